@@ -324,6 +324,10 @@
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
             <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+            <!-- A compilation ends before the optimizing JIT compiler has paid off. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms512m</arg>
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>-Xdoclint:all,-missing</arg>
             <arg>-Werror</arg>
