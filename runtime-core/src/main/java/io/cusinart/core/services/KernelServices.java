@@ -1,5 +1,6 @@
 package io.cusinart.core.services;
 
+import io.cusinart.api.KeyOwners;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -46,6 +47,15 @@ public interface KernelServices {
    * @param check returns the issue found, if any; runs on a virtual thread and may block
    */
   Registration addHealthCheck(String name, Supplier<Optional<HealthIssue>> check);
+
+  /**
+   * Lets a service answer {@code Target.ownerOf} for the tasks that this node submits. Of several
+   * services the one that was added last answers; key owners that the node was started with take
+   * precedence. Does nothing by default, as in a simulation, which has no tasks.
+   */
+  default Registration addKeyOwners(KeyOwners owners) {
+    return () -> {};
+  }
 
   /**
    * Adds an action that runs when the node is closed by its program, by an operator or by the end
