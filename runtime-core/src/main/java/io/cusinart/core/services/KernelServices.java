@@ -30,6 +30,11 @@ public interface KernelServices {
   /** Returns the registry of commands that operators' tools can send to this node. */
   Admin admin();
 
+  /** Returns the registry of the metrics that the node serves. */
+  default Metrics metrics() {
+    return Metrics.NONE;
+  }
+
   /** Returns the codec for users' objects, which also encodes tasks and their results. */
   ObjectCodec objects();
 
