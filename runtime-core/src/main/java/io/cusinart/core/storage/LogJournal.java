@@ -102,6 +102,11 @@ final class LogJournal implements AutoCloseable {
     return segments.segment();
   }
 
+  /** Returns the length of all files. */
+  long length() {
+    return segments.length();
+  }
+
   /** Returns the durable state of the logs. */
   LogCatalog catalog() {
     return catalog;

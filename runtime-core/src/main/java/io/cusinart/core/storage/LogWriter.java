@@ -1,6 +1,8 @@
 package io.cusinart.core.storage;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Metrics;
+import io.cusinart.core.services.Registration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -60,6 +62,9 @@ final class LogWriter implements AutoCloseable {
   private final LogJournal journal;
   private final String service;
   private final Thread thread;
+  private final Metrics.Timer syncTimes;
+  private final Registration sizeGauge;
+  private volatile long journalBytes;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private List<Operation> arrived = new ArrayList<>();
@@ -89,7 +94,22 @@ final class LogWriter implements AutoCloseable {
 
   /** Creates a writer for the logs of a service, which closes the journal when it stops. */
   LogWriter(LogJournal journal, String service) {
+    this(journal, service, Metrics.NONE);
+  }
+
+  LogWriter(LogJournal journal, String service, Metrics metrics) {
     this.journal = journal;
+    this.journalBytes = journal.length();
+    this.syncTimes =
+        metrics.timer(
+            "cusinart_log_sync_seconds", "Time of one write with its fsync.", "service", service);
+    this.sizeGauge =
+        metrics.gauge(
+            "cusinart_log_bytes",
+            "Size of the files of the logs.",
+            () -> (double) journalBytes,
+            "service",
+            service);
     this.service = service;
     this.thread =
         Thread.ofPlatform().name("cusinart-logs-" + service).daemon().unstarted(this::run);
@@ -150,6 +170,7 @@ final class LogWriter implements AutoCloseable {
         // Continues with what has arrived in the meantime.
       }
     } finally {
+      sizeGauge.close();
       journal.close();
     }
   }
@@ -233,7 +254,7 @@ final class LogWriter implements AutoCloseable {
       length += each.record().length();
       entries += each.record().bytes().length;
     }
-    journal.write(records);
+    writeMeasured(records);
     records.forEach(_ -> batch.remove());
     durable += records.size();
     lock.lock();
@@ -243,6 +264,13 @@ final class LogWriter implements AutoCloseable {
       lock.unlock();
     }
     buffers.forEach(each -> each.release(durable));
+  }
+
+  private void writeMeasured(List<LogRecord> records) throws IOException {
+    long startNanos = System.nanoTime();
+    journal.write(records);
+    syncTimes.recordNanos(System.nanoTime() - startNanos);
+    journalBytes = journal.length();
   }
 
   private void resetFull() {

@@ -6,6 +6,7 @@ import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.ExclusiveLock;
 import io.cusinart.core.services.AppendLog;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,14 +33,16 @@ public final class NodeStorage implements Storage, AutoCloseable {
   private final Path directory;
   private final String service;
   private final String owner;
+  private final Metrics metrics;
   private final Map<String, AtomicFile> files = new HashMap<>();
   private volatile @Nullable LogStore logs;
   private boolean closed;
 
-  private NodeStorage(Path directory, String service, String owner) {
-    this.directory = directory;
+  NodeStorage(DataDirectory data, String service, Metrics metrics) {
+    this.directory = data.of(service);
     this.service = service;
-    this.owner = owner;
+    this.owner = data.owner();
+    this.metrics = metrics;
   }
 
   /**
@@ -48,7 +51,7 @@ public final class NodeStorage implements Storage, AutoCloseable {
    * @param service name of the service: lower-case letters, digits and hyphens
    */
   public static NodeStorage of(DataDirectory data, String service) {
-    return new NodeStorage(data.of(service), service, data.owner());
+    return new NodeStorage(data, service, Metrics.NONE);
   }
 
   @Override
@@ -124,7 +127,7 @@ public final class NodeStorage implements Storage, AutoCloseable {
   private LogStore openStore() {
     try {
       LogJournal journal = openJournal();
-      var writer = new LogWriter(journal, service);
+      var writer = new LogWriter(journal, service, metrics);
       var store = new LogStore(journal, writer);
       writer.start();
       return store;

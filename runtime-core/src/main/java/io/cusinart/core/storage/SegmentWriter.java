@@ -129,7 +129,11 @@ public final class SegmentWriter {
 
   /** Returns the length of all segments together. */
   public long length() {
-    return lengths.values().stream().mapToLong(each -> each).sum();
+    long sum = 0;
+    for (int each : lengths.values()) {
+      sum += each;
+    }
+    return sum;
   }
 
   /**

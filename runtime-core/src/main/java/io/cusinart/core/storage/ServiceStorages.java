@@ -2,6 +2,7 @@ package io.cusinart.core.storage;
 
 import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Storage;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,6 +15,7 @@ public final class ServiceStorages implements AutoCloseable {
   public static final String HEALTH_CHECK = "logs";
 
   private final Optional<DataDirectory> data;
+  private final Metrics metrics;
   private final Map<String, NodeStorage> storages = new HashMap<>();
 
   /**
@@ -22,13 +24,21 @@ public final class ServiceStorages implements AutoCloseable {
    * @param data the data directory of the node, if it has one; closed after this object
    */
   public ServiceStorages(Optional<DataDirectory> data) {
+    this(data, Metrics.NONE);
+  }
+
+  /**
+   * Creates an object without files, whose logs report their size and the times of their writes.
+   */
+  public ServiceStorages(Optional<DataDirectory> data, Metrics metrics) {
     this.data = data;
+    this.metrics = metrics;
   }
 
   /** Returns the storage of a service; empty if the node has no data directory. */
   public synchronized Optional<Storage> of(String service) {
-    return data.map(
-        directory -> storages.computeIfAbsent(service, name -> NodeStorage.of(directory, name)));
+    return data.map(directory ->
+        storages.computeIfAbsent(service, name -> new NodeStorage(directory, name, metrics)));
   }
 
   /** Returns an issue if the logs of a service cannot be written now. */
