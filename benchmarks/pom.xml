@@ -36,6 +36,14 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>sharding</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>kvs-sample</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>peers-common</artifactId>
     </dependency>
     <dependency>
@@ -97,7 +105,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>benchmarks see the kernel, runtime-testkit, ddata-state and chat-server; nothing sees them.</message>
+                  <message>benchmarks see the kernel, runtime-testkit, the capabilities and the services; nothing sees them.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
@@ -107,6 +115,8 @@
                     <include>io.cusinart:runtime-testkit</include>
                     <include>io.cusinart:ddata-state</include>
                     <include>io.cusinart:chat-server</include>
+                    <include>io.cusinart:sharding</include>
+                    <include>io.cusinart:kvs-sample</include>
                     <include>io.cusinart:peers-common</include>
                   </includes>
                 </bannedDependencies>
