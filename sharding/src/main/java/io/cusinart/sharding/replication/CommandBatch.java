@@ -15,12 +15,10 @@ import java.util.List;
  */
 record CommandBatch(long timeMillis, List<Command> commands) {
 
-  /** ReplicatedSession of a command that a leader made itself; it is never repeated. */
+  /** Session of a command that a leader made itself; it is never repeated. */
   static final long NO_SESSION = 0;
 
-  /**
-   * ReplicatedSession of a command that opens a session; its reply is the number of the new one.
-   */
+  /** Session of a command that opens a session; its reply is the number of the new one. */
   static final long NEW_SESSION = -1;
 
   static final int OVERHEAD_BYTES = 3 * Long.BYTES + Integer.BYTES;
@@ -28,6 +26,10 @@ record CommandBatch(long timeMillis, List<Command> commands) {
   /** A command with what is needed to carry it out at most once. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Command(long session, long number, long lowestOpen, byte[] data) {
+
+    Command withData(byte[] newData) {
+      return new Command(session, number, lowestOpen, newData);
+    }
 
     int sizeBytes() {
       return OVERHEAD_BYTES + data.length;

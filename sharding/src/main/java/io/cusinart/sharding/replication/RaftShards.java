@@ -74,6 +74,11 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
     return node.leaderNodeOf(shardOf(key.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /** Returns the node that should lead a shard in a calm cluster, if it is known. */
+  public Optional<NodeId> firstOwnerOf(int shard) {
+    return node.leaderNodeOf(shard);
+  }
+
   @Override
   public void close() {
     node.close();

@@ -72,7 +72,7 @@ final class ShardNode implements ShardRouter, AutoCloseable {
     this.name = name;
     this.logs = storage(name);
     this.table = new TableAgreement(node, name, settings.space(), logs, this::openReplicas);
-    Executor threads = task -> node.scheduler().after(Duration.ZERO, task);
+    Executor threads = node.scheduler()::execute;
     this.context =
         new ReplicaContext(
             table.member(),

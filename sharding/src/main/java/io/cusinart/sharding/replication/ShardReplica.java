@@ -1,6 +1,7 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.raft.GroupConfiguration;
 import io.cusinart.sharding.raft.LogEntry;
@@ -46,6 +47,7 @@ final class ShardReplica implements RaftHost {
   private final SnapshotTransfer transfer;
   private final SessionStateMachine machine;
   private final ProposalQueue proposals = new ProposalQueue();
+  private final @Nullable PassiveStateMachine passive;
   private final GroupClock clock;
   private final RaftMember raft;
 
@@ -76,6 +78,7 @@ final class ShardReplica implements RaftHost {
     this.snapshots = new SnapshotStore(context.snapshots(), shard);
     this.transfer = new SnapshotTransfer(snapshots, context.threads());
     this.machine = new SessionStateMachine(machine);
+    this.passive = machine instanceof PassiveStateMachine primary ? primary : null;
     this.clock = new GroupClock(context.scheduler());
     this.raft =
         new RaftMember(
@@ -164,16 +167,37 @@ final class ShardReplica implements RaftHost {
   }
 
   CompletionStage<ShardReply> execute(Command command) {
+    PassiveStateMachine primary = passive;
+    if (primary == null || command.session() == CommandBatch.NEW_SESSION) {
+      return propose(command);
+    }
+    return request(reply -> {
+      if (!primary.execute(
+          command.data(),
+          update -> propose(command.withData(update)).thenAccept(reply::complete))) {
+        reply.complete(ShardReply.Busy.INSTANCE);
+      }
+    });
+  }
+
+  private CompletionStage<ShardReply> propose(Command command) {
     return request(reply -> proposals.add(command, reply));
   }
 
   CompletionStage<ShardReply> query(byte[] query) {
     return request(reply ->
-        raft.read(index ->
-            reply.complete(
-                index == RaftMember.REFUSED
-                    ? new ShardReply.NotLeader(raft.leaderId())
-                    : new ShardReply.Result(machine.query(query, clock.nowMillis())))));
+        raft.read(index -> {
+          if (index == RaftMember.REFUSED) {
+            reply.complete(new ShardReply.NotLeader(raft.leaderId()));
+          } else if (passive == null) {
+            reply.complete(new ShardReply.Result(machine.query(query, clock.nowMillis())));
+          } else {
+            var _ =
+                passive
+                    .queryAsync(query, clock.nowMillis())
+                    .thenAccept(data -> reply.complete(new ShardReply.Result(data)));
+          }
+        }));
   }
 
   private CompletionStage<ShardReply> request(Consumer<CompletableFuture<ShardReply>> action) {
