@@ -12,6 +12,7 @@
   <description>Keys with a home: hash space, replicated state machines (Raft), entities.</description>
 
   <properties>
+    <module.name>io.cusinart.sharding</module.name>
     <test.forks>2</test.forks>
   </properties>
 
@@ -78,6 +79,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Empty without tests, yet there: other modules name it. -->
+              <skip>false</skip>
               <includes>
                 <include>io/cusinart/sharding/linearizability/**</include>
               </includes>
