@@ -12,15 +12,10 @@ import io.cusinart.state.crdt.DotValue.Count;
 import java.util.concurrent.CompletionStage;
 
 /** Both kinds of counters; a grow-only one rejects negative changes. Thread-safe. */
-final class Counter extends Handle<Long> implements GCounter, PNCounter {
+abstract class Counter extends Handle<Long> {
 
   Counter(HandleContext context) {
     super(context);
-  }
-
-  @Override
-  public Counter at(Consistency consistency) {
-    return new Counter(context.withLevel(consistency));
   }
 
   @Override
@@ -49,7 +44,6 @@ final class Counter extends Handle<Long> implements GCounter, PNCounter {
     builder.increment(context.key(), by);
   }
 
-  @Override
   public CompletionStage<Long> increment(long by) {
     return context.write(builder -> {
       long before = value(builder.before());
@@ -58,8 +52,29 @@ final class Counter extends Handle<Long> implements GCounter, PNCounter {
     });
   }
 
-  @Override
-  public CompletionStage<Long> increment() {
-    return increment(1);
+  /** A counter that can only grow. */
+  static final class GrowOnly extends Counter implements GCounter {
+
+    GrowOnly(HandleContext context) {
+      super(context);
+    }
+
+    @Override
+    public GCounter at(Consistency consistency) {
+      return new GrowOnly(context.withLevel(consistency));
+    }
+  }
+
+  /** A counter that can grow and shrink. */
+  static final class PositiveNegative extends Counter implements PNCounter {
+
+    PositiveNegative(HandleContext context) {
+      super(context);
+    }
+
+    @Override
+    public PNCounter at(Consistency consistency) {
+      return new PositiveNegative(context.withLevel(consistency));
+    }
   }
 }

@@ -45,12 +45,12 @@ record HandleFactory(StateContext state, StateOptions options) implements StateM
 
   @Override
   public GCounter gCounter(String name) {
-    return new Counter(contextOf(name, StateKind.G_COUNTER));
+    return new Counter.GrowOnly(contextOf(name, StateKind.G_COUNTER));
   }
 
   @Override
   public PNCounter pnCounter(String name) {
-    return new Counter(contextOf(name, StateKind.PN_COUNTER));
+    return new Counter.PositiveNegative(contextOf(name, StateKind.PN_COUNTER));
   }
 
   @Override

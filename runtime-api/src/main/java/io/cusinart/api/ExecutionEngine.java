@@ -50,6 +50,11 @@ public interface ExecutionEngine extends AutoCloseable {
     return submit(computation, input, Options.DEFAULT).result();
   }
 
+  /** Submits a computation with {@link Options#DEFAULT} and returns a handle to the task. */
+  default <I, O> TaskHandle<O> submit(DistributedComputation<I, O> computation, I input) {
+    return submit(computation, input, Options.DEFAULT);
+  }
+
   /**
    * Submits a computation with these options and returns a handle to the task.
    *
@@ -67,7 +72,8 @@ public interface ExecutionEngine extends AutoCloseable {
   }
 
   /**
-   * Runs a computation for each input and publishes the outcomes as they arrive, in any order.
+   * Runs a computation for each input and publishes the outcomes as they arrive, in any order. The
+   * sequence numbers of their task ids ascend in the order of the inputs.
    *
    * <p><b>Backpressure.</b> At most as many tasks are in flight as the subscriber has requested,
    * and never more than 16,384. Inputs are not read further ahead than that. The stream pauses
@@ -99,6 +105,30 @@ public interface ExecutionEngine extends AutoCloseable {
   default <I, O> Flow.Publisher<Outcome<O>> map(
       DistributedComputation<I, O> computation, Iterable<? extends I> inputs) {
     return map(computation, inputs, Options.DEFAULT);
+  }
+
+  /**
+   * Runs a computation for each input, as {@link #map} does, and returns the results in the order
+   * of the inputs. Blocks. The first task that ends without a result cancels the others, and its
+   * exception is thrown according to the table above.
+   *
+   * @return an unmodifiable list
+   * @throws RuntimeFailure if a task failed, was rejected, or its outcome is unknown
+   * @throws java.util.concurrent.CancellationException if a task was cancelled or the calling
+   *     thread is interrupted
+   */
+  default <I, O> List<O> mapAll(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options) {
+    return ResultCollector.collect(map(computation, inputs, options));
+  }
+
+  /**
+   * Runs a computation for each input with {@link Options#DEFAULT} and returns the results in
+   * order. Blocks.
+   */
+  default <I, O> List<O> mapAll(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs) {
+    return mapAll(computation, inputs, Options.DEFAULT);
   }
 
   /** Runs a computation on every worker that is up, with {@link Options#DEFAULT}. */

@@ -4,8 +4,8 @@ import java.util.Optional;
 
 /**
  * A lookup of the nodes that own the keys of a sharded structure, for {@link
- * Target#ownerOf(String)}. It is passed to a node when the node starts; a node without one rejects
- * such targets on submission.
+ * Target#ownerOf(String)}. A node that has opened shards has one built in, which one passed to the
+ * node at its start overrides. A node without any rejects such targets on submission.
  *
  * <p>The runtime asks once per attempt, on the submitting thread or one of its own, while it holds
  * a lock on the task. Implementations must therefore be thread-safe, must not block, and should

@@ -14,7 +14,7 @@ public sealed interface Target {
 
   /**
    * The node that owns a key of a sharded structure. {@link KeyOwners} are asked for it before each
-   * attempt; a node that was started without them rejects this target on submission.
+   * attempt; a node that has none rejects this target on submission.
    */
   record OwnerOf(String key) implements Target {}
 
@@ -28,12 +28,20 @@ public sealed interface Target {
     return new Node(new NodeId(name));
   }
 
+  /** Returns a target for this node. */
+  static Target node(NodeId id) {
+    return new Node(id);
+  }
+
   /** Returns a target that matches any worker with this label. */
   static Target label(String label) {
     return new Label(label);
   }
 
-  /** Returns a target for the node that owns {@code key}. Needs {@link KeyOwners}. */
+  /**
+   * Returns a target for the node that owns {@code key}. On a node that has opened entities or
+   * other shards, this is the leader of the key's shard; other nodes need {@link KeyOwners}.
+   */
   static Target ownerOf(String key) {
     return new OwnerOf(key);
   }

@@ -1,5 +1,6 @@
 package io.cusinart.api.state;
 
+import io.cusinart.api.Stages;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -16,4 +17,25 @@ public interface LwwRegister<T> extends Replicated<Optional<T>> {
 
   /** Replaces the value. */
   CompletionStage<Void> set(T value);
+
+  @Override
+  default Blocking<T> blocking() {
+    return new Blocking<>(this);
+  }
+
+  /** The blocking view of a register. */
+  final class Blocking<T> extends BlockingHandle<Optional<T>> {
+
+    private final LwwRegister<T> handle;
+
+    private Blocking(LwwRegister<T> handle) {
+      super(handle);
+      this.handle = handle;
+    }
+
+    /** Replaces the value. */
+    public void set(T value) {
+      Stages.join(handle.set(value));
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.api.state;
 
+import io.cusinart.api.Stages;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -24,4 +25,35 @@ public interface ORMap<K, V> extends Replicated<Map<K, V>> {
 
   /** Returns the value of a key; empty if there is none. */
   CompletionStage<Optional<V>> get(K key);
+
+  @Override
+  default Blocking<K, V> blocking() {
+    return new Blocking<>(this);
+  }
+
+  /** The blocking view of a map. */
+  final class Blocking<K, V> extends BlockingHandle<Map<K, V>> {
+
+    private final ORMap<K, V> handle;
+
+    private Blocking(ORMap<K, V> handle) {
+      super(handle);
+      this.handle = handle;
+    }
+
+    /** Associates a value with a key. */
+    public void put(K key, V value) {
+      Stages.join(handle.put(key, value));
+    }
+
+    /** Removes a key. */
+    public void remove(K key) {
+      Stages.join(handle.remove(key));
+    }
+
+    /** Returns the value of a key; empty if there is none. */
+    public Optional<V> get(K key) {
+      return Stages.join(handle.get(key));
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.api.state;
 
+import io.cusinart.api.Stages;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -22,4 +23,35 @@ public interface ORSet<E> extends Replicated<Set<E>> {
 
   /** Returns whether the set contains an element. */
   CompletionStage<Boolean> contains(E element);
+
+  @Override
+  default Blocking<E> blocking() {
+    return new Blocking<>(this);
+  }
+
+  /** The blocking view of a set. */
+  final class Blocking<E> extends BlockingHandle<Set<E>> {
+
+    private final ORSet<E> handle;
+
+    private Blocking(ORSet<E> handle) {
+      super(handle);
+      this.handle = handle;
+    }
+
+    /** Adds an element. */
+    public void add(E element) {
+      Stages.join(handle.add(element));
+    }
+
+    /** Removes an element. */
+    public void remove(E element) {
+      Stages.join(handle.remove(element));
+    }
+
+    /** Returns whether the set contains an element. */
+    public boolean contains(E element) {
+      return Stages.join(handle.contains(element));
+    }
+  }
 }

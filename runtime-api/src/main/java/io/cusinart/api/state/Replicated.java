@@ -53,4 +53,9 @@ public interface Replicated<V> {
    * never returns. A name that was only emptied keeps its kind and durability.
    */
   CompletionStage<Void> delete();
+
+  /** Returns a view of this handle whose calls wait for their result. */
+  default BlockingHandle<V> blocking() {
+    return new BlockingHandle<>(this);
+  }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.api.state;
 
+import io.cusinart.api.Stages;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -36,4 +37,40 @@ public interface Versioned<T> extends Replicated<Optional<T>> {
 
   /** Returns the most recently resolved conflicts, latest first. */
   CompletionStage<List<Merge<T>>> history();
+
+  @Override
+  default Blocking<T> blocking() {
+    return new Blocking<>(this);
+  }
+
+  /** The blocking view of a versioned value. */
+  final class Blocking<T> extends BlockingHandle<Optional<T>> {
+
+    private final Versioned<T> handle;
+
+    private Blocking(Versioned<T> handle) {
+      super(handle);
+      this.handle = handle;
+    }
+
+    /** Replaces the value that {@link #get} returns. */
+    public void set(T value) {
+      Stages.join(handle.set(value));
+    }
+
+    /** Returns all concurrent writes, latest first. */
+    public List<Version<T>> versions() {
+      return Stages.join(handle.versions());
+    }
+
+    /** Replaces all versions by one value. */
+    public void resolve(T value) {
+      Stages.join(handle.resolve(value));
+    }
+
+    /** Returns the most recently resolved conflicts, latest first. */
+    public List<Merge<T>> history() {
+      return Stages.join(handle.history());
+    }
+  }
 }
