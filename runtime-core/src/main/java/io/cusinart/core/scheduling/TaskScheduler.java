@@ -112,7 +112,19 @@ public final class TaskScheduler {
 
   /** Returns whether key owners are known; if not, no node matches a target that names a key. */
   public boolean knowsOwners() {
-    return owners.known().isPresent();
+    return owners
+        .known()
+        .filter(known -> !(known instanceof KeyOwnerRegistry services && services.isEmpty()))
+        .isPresent();
+  }
+
+  /**
+   * Returns whether the target names a key of one of the node's services, which replace an owner
+   * that is unknown or gone by themselves.
+   */
+  public boolean failsOver(Target target) {
+    return target instanceof Target.OwnerOf
+        && owners.known().orElse(null) instanceof KeyOwnerRegistry;
   }
 
   /** Returns whether the target selects this node now, regardless of the node's state. */

@@ -89,12 +89,16 @@ final class AttemptPlacer {
   }
 
   /**
-   * Returns whether a node could run the task once all suspected and joining nodes are up.
+   * Returns whether a node could run the task once all suspected and joining nodes are up, or once
+   * its key has a new owner.
    *
    * @param view the view in which no node was found; a newer view must not be used, because a node
    *     that has come up since then would no longer be joining, although it was not considered
    */
   boolean mayAppear(PendingTask entry, ClusterView view) {
+    if (dependencies.scheduler().get().failsOver(entry.task.options().target())) {
+      return true;
+    }
     List<NodeView> others =
         view.nodes().stream()
             .filter(node -> COMING.contains(node.info().state()))
