@@ -76,6 +76,7 @@ final class WorkerPool {
   private final NestedQueue<TaskAttempt> queue;
   private final TaskSlots<TaskAttempt> slots;
   private final WorkerRegistry workers;
+  private final BusyTime busyTime = new BusyTime(System::nanoTime);
   private LaneSettings limits;
   private int idleThreads;
   private int startingThreads;
@@ -192,6 +193,11 @@ final class WorkerPool {
     locked(() -> admission.recordRun(predictedNanos, ranNanos));
   }
 
+  /** Returns the total time for which threads have been occupied by bodies. */
+  long busyNanos() {
+    return locked(busyTime::totalNanos);
+  }
+
   /** Returns the current counts. */
   Counts counts() {
     return locked(() -> new Counts(queue.size(), workers.runningCount(), workers.stuckCount()));
@@ -273,18 +279,28 @@ final class WorkerPool {
     }
   }
 
+  private @Nullable TaskAttempt startNext() {
+    TaskAttempt next = slots.startNext();
+    countBusyThreads();
+    return next;
+  }
+
+  private void countBusyThreads() {
+    busyTime.setBusyThreads(Math.min(slots.running(), size.threads()));
+  }
+
   private @Nullable TaskAttempt awaitStartable() {
     long remainingNanos = IDLE_TIMEOUT_NANOS;
     idleThreads++;
     checkIntervalNanos = MIN_CHECK_INTERVAL_NANOS;
     try {
-      TaskAttempt next = slots.startNext();
+      TaskAttempt next = startNext();
       while (next == null && !closed && remainingNanos > 0) {
         remainingNanos =
             checking || !slots.isStarved()
                 ? taskMayStart.awaitNanos(remainingNanos)
                 : remainingNanos - awaitAndCheckBodies();
-        next = slots.startNext();
+        next = startNext();
       }
       return next;
     } catch (InterruptedException _) {
@@ -405,6 +421,7 @@ final class WorkerPool {
       workers.detachStuck(limits);
       detectWaits();
       addSlots();
+      countBusyThreads();
       for (int missing = slots.startable() - idleThreads - startingThreads;
           missing > 0;
           missing--) {

@@ -63,6 +63,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final AdaptiveSweep sweeping = new AdaptiveSweep();
   private final DepartedSubmitters departed = new DepartedSubmitters();
   private final RejectionReplies rejections;
+  private final long createdNanos = System.nanoTime();
   private volatile boolean draining;
   private final ExecutionStatistics statistics = new ExecutionStatistics();
 
@@ -316,6 +317,18 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   /** Returns how close each pool is to its limits, beyond which it rejects tasks. */
   public List<Utilization> utilization() {
     return ExecutionStatistics.utilization(settings, cpu, blocking);
+  }
+
+  /** Returns the usage of the cpu pool since its creation. */
+  public PoolUsage usage() {
+    int threads = settings.effectiveCpuThreads();
+    int stuck = Math.max(cpu.counts().stuck(), blocking.counts().stuck());
+    return new PoolUsage(
+        threads,
+        System.nanoTime() - createdNanos,
+        cpu.busyNanos(),
+        cpu.backlog().toNanos() * threads,
+        stuck >= settings.lanes().maxStuck());
   }
 
   /** Returns the current load of the pools. */
