@@ -14,7 +14,7 @@ import java.util.List;
  *   <li>Quotes may begin or end within a word, and {@code ''} is an empty word.
  * </ul>
  */
-final class CommandTokenizer {
+public final class CommandTokenizer {
 
   private static final char NONE = 0;
 
@@ -30,7 +30,7 @@ final class CommandTokenizer {
    *
    * @throws IllegalArgumentException if the line ends within a quote or after a backslash
    */
-  static List<String> of(String line) {
+  public static List<String> of(String line) {
     var tokenizer = new CommandTokenizer();
     boolean escaped = false;
     for (int i = 0; i < line.length(); i++) {
@@ -81,7 +81,7 @@ final class CommandTokenizer {
   }
 
   /** Returns a command line that {@link #of} splits into exactly these words. */
-  static String join(List<String> words) {
+  public static String join(List<String> words) {
     return String.join(" ", words.stream().map(CommandTokenizer::quote).toList());
   }
 

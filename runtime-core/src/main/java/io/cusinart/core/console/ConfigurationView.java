@@ -28,11 +28,13 @@ public record ConfigurationView(Kind kind, List<String> lines) {
     lines = lines.stream().map(line -> line.replaceAll("\\p{Cntrl}", "?")).toList();
   }
 
-  static ConfigurationView done(List<String> lines) {
+  /** Returns the reply to a command that was carried out. */
+  public static ConfigurationView done(List<String> lines) {
     return new ConfigurationView(Kind.DONE, lines);
   }
 
-  static ConfigurationView refused(String why) {
+  /** Returns the reply to a command that was not carried out. */
+  public static ConfigurationView refused(String why) {
     return new ConfigurationView(Kind.REFUSED, List.of(why));
   }
 

@@ -34,7 +34,12 @@ public final class ConsoleClient implements AutoCloseable {
    * @throws RuntimeFailure.Invalid if the path of the socket is too long for the operating system
    */
   public ConsoleClient(Path directory) {
-    this.socket = ConsoleSocket.in(directory);
+    this(directory, ConsoleSocket.NAME);
+  }
+
+  /** Like {@link #ConsoleClient(Path)}, for a socket with another file name. */
+  public ConsoleClient(Path directory, String name) {
+    this.socket = ConsoleSocket.in(directory, name);
   }
 
   /**

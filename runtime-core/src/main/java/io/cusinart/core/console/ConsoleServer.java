@@ -101,6 +101,18 @@ public final class ConsoleServer implements AutoCloseable {
   static ConsoleServer start(Path directory, CommandHandler handler, Timeouts timeouts) {
     Path socket = ConsoleSocket.in(directory);
     ConsoleSocket.prepare(directory);
+    return listen(socket, handler, timeouts);
+  }
+
+  /**
+   * Starts to listen at this socket, whose directory other users may enter; they are rejected by
+   * their credentials. Fails like {@link #start(Path, CommandHandler)}.
+   */
+  public static ConsoleServer startAt(Path socket, CommandHandler handler) {
+    return listen(socket, handler, Timeouts.DEFAULT);
+  }
+
+  private static ConsoleServer listen(Path socket, CommandHandler handler, Timeouts timeouts) {
     try {
       ServerSocketChannel listening = ConsoleSocket.listen(socket);
       UserPrincipal owner = Files.getOwner(socket, LinkOption.NOFOLLOW_LINKS);

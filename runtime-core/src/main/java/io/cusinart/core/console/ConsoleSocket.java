@@ -53,7 +53,12 @@ public final class ConsoleSocket {
    * @throws RuntimeFailure.Invalid if the path is too long for the operating system
    */
   public static Path in(Path directory) {
-    Path path = directory.toAbsolutePath().normalize().resolve(NAME);
+    return in(directory, NAME);
+  }
+
+  /** Like {@link #in(Path)}, for a socket with another file name. */
+  public static Path in(Path directory, String name) {
+    Path path = directory.toAbsolutePath().normalize().resolve(name);
     int bytes = path.toString().getBytes(StandardCharsets.UTF_8).length;
     if (bytes > MAX_PATH_BYTES) {
       throw new RuntimeFailure.Invalid(

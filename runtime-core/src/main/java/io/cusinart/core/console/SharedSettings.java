@@ -81,6 +81,27 @@ public final class SharedSettings {
     publisher.accept(recordChange(name, value, by));
   }
 
+  /**
+   * Changes a setting here and publishes the change, without waiting for other nodes. Blocks until
+   * it is on disk.
+   *
+   * @param name {@code MODULE::KEY}
+   * @throws IllegalArgumentException if the value is not allowed
+   * @throws UncheckedIOException if the change cannot be stored
+   */
+  public void setForAllNodes(String name, String value, String by) {
+    SettingName parsed = SettingName.parse(name);
+    SharedSetting changed;
+    // The lock keeps an older change of another node from being applied between these steps.
+    synchronized (this) {
+      if (!modules.get(parsed).equals(value)) {
+        modules.set(parsed, List.of(value), by);
+      }
+      changed = recordChange(parsed, value, by);
+    }
+    publisher.accept(changed);
+  }
+
   private synchronized SharedSetting recordChange(SettingName name, String value, String by) {
     SharedSetting before = applied.get(name.toString());
     long now = clock.millis();
