@@ -40,7 +40,7 @@ public final class MemberRoles {
    * Returns the node name in the roles, the first one if there are several. Returns {@code
    * otherwise} for a foreign program that joined without a valid name.
    */
-  static NodeId name(Set<String> roles, String otherwise) {
+  public static NodeId name(Set<String> roles, String otherwise) {
     return roles.stream()
         .filter(role -> role.startsWith(NAME))
         .sorted()

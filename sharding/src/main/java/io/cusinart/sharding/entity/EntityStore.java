@@ -1,87 +1,121 @@
 package io.cusinart.sharding.entity;
 
-import io.cusinart.sharding.ReplicatedStateMachine;
+import io.cusinart.core.services.Mailboxes;
+import io.cusinart.sharding.PassiveStateMachine;
+import io.cusinart.sharding.entity.StoreCommand.Request;
+import io.cusinart.sharding.entity.StoreCommand.Save;
+import io.cusinart.sharding.entity.StoreCommand.Update;
+import io.cusinart.sharding.entity.StoreReply.Conflict;
+import io.cusinart.sharding.entity.StoreReply.Replied;
+import io.cusinart.sharding.entity.StoreReply.Saved;
+import io.cusinart.sharding.entity.StoreReply.State;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 
 /**
- * The states of the entities of one shard with their versions. A state is saved only if nobody has
- * saved another one since it was read. Not thread-safe.
+ * The stored entities of one shard. Called by one thread at a time.
  *
- * <p>A command is the version that it builds on (8 bytes), the length of the key (4 bytes), the key
- * and the new state; a query is the key. Both are answered with a {@link StoredState}.
+ * <p>The leader executes the commands to an entity one after the other, on virtual threads, and
+ * keeps no instance between them. Each results in one update, also if the entity refuses it:
+ * otherwise a late copy of a refused command could succeed. The version in the update is a fencing
+ * token: a leader that was replaced cannot overwrite a state that it has not seen.
  */
-final class EntityStore implements ReplicatedStateMachine {
+final class EntityStore implements PassiveStateMachine {
 
-  private static final byte[] NOTHING = {};
+  private static final int MAX_WAITING = 10_000;
 
-  /**
-   * A state as it is stored. Immutable.
-   *
-   * @param version number of times that the entity was saved; 0 if it never was
-   */
-  @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record StoredState(long version, byte[] data) {
+  /** Keeps the repeated commands to one slow entity from displacing those to all others. */
+  private static final int MAX_WAITING_PER_ENTITY = 256;
 
-    static final StoredState NONE = new StoredState(0, NOTHING);
+  private final EntityHost host;
+  private final Executor threads;
+  private final Mailboxes mailboxes;
 
-    byte[] encode() {
-      return ByteBuffer.allocate(Long.BYTES + data.length).putLong(version).put(data).array();
-    }
+  /** Also read by the threads that execute commands. */
+  private volatile NavigableMap<String, State> states = new ConcurrentSkipListMap<>();
 
-    static StoredState decode(byte[] encoded) {
-      ByteBuffer source = ByteBuffer.wrap(encoded);
-      long version = source.getLong();
-      byte[] data = new byte[source.remaining()];
-      source.get(data);
-      return new StoredState(version, data);
-    }
+  EntityStore(EntityHost host, Executor threads) {
+    this.host = host;
+    this.threads = threads;
+    this.mailboxes = new Mailboxes(threads, MAX_WAITING, MAX_WAITING_PER_ENTITY);
   }
 
-  private Map<String, StoredState> states = new TreeMap<>();
-
-  static byte[] encodeSave(String key, long basedOn, byte[] state) {
-    byte[] name = key.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + name.length + state.length)
-        .putLong(basedOn)
-        .putInt(name.length)
-        .put(name)
-        .put(state)
-        .array();
+  private State stateOf(String key) {
+    return states.getOrDefault(key, State.NONE);
   }
 
-  /**
-   * Saves a state if it builds on the current one. The reply has the next version and no data if
-   * so, otherwise the current state.
-   */
+  @Override
+  public boolean execute(byte[] request, Proposer proposer) {
+    StoreCommand command = StoreCommand.decode(request);
+    return mailboxes
+        .offer(command.key(), () -> proposer.propose(entryFor(command).encode()).thenRun(() -> {}))
+        .isPresent();
+  }
+
+  private StoreCommand entryFor(StoreCommand command) {
+    if (!(command instanceof Request request)) {
+      return command;
+    }
+    Optional<Update> update = host.execute(request, stateOf(request.key()));
+    return update.isPresent() ? update.get() : new Request(request.key(), 0, new byte[0]);
+  }
+
   @Override
   public byte[] apply(byte[] command, long timeMillis) {
-    ByteBuffer source = ByteBuffer.wrap(command);
-    long basedOn = source.getLong();
-    byte[] name = new byte[source.getInt()];
-    source.get(name);
-    String key = new String(name, StandardCharsets.UTF_8);
-    StoredState current = states.getOrDefault(key, StoredState.NONE);
-    if (current.version != basedOn) {
-      return current.encode();
+    return apply(StoreCommand.decode(command)).encode();
+  }
+
+  private StoreReply apply(StoreCommand command) {
+    return switch (command) {
+      case Request _ -> State.NONE;
+      case Update(String key, long version, byte[] state, byte[] reply) ->
+          compareAndSet(key, version, state) ? new Replied(reply) : new Conflict();
+      case Save(String key, long version, byte[] state) ->
+          compareAndSet(key, version, state) ? new Saved(version + 1) : stateOf(key);
+    };
+  }
+
+  /**
+   * Returns whether an entity has the expected version, and if so stores a state that is not empty.
+   */
+  private boolean compareAndSet(String key, long expectedVersion, byte[] state) {
+    boolean current = stateOf(key).version() == expectedVersion;
+    if (current && state.length > 0) {
+      states.put(key, new State(expectedVersion + 1, state));
     }
-    byte[] data = new byte[source.remaining()];
-    source.get(data);
-    states.put(key, new StoredState(basedOn + 1, data));
-    return new StoredState(basedOn + 1, NOTHING).encode();
+    return current;
   }
 
   @Override
+  public CompletionStage<byte[]> queryAsync(byte[] query, long timeMillis) {
+    if (StoreCommand.isRequest(query) && StoreCommand.decode(query) instanceof Request request) {
+      State confirmed = stateOf(request.key());
+      return CompletableFuture.supplyAsync(() -> answer(request, confirmed).encode(), threads);
+    }
+    return CompletableFuture.completedStage(query(query, timeMillis));
+  }
+
+  private StoreReply answer(Request query, State state) {
+    return host.execute(query, state)
+        .<StoreReply>map(update -> new Replied(update.reply()))
+        .orElse(State.NONE);
+  }
+
+  /** Returns the state that is stored under a key. */
+  @Override
   public byte[] query(byte[] query, long timeMillis) {
-    return states
-        .getOrDefault(new String(query, StandardCharsets.UTF_8), StoredState.NONE)
-        .encode();
+    return stateOf(new String(query, StandardCharsets.UTF_8)).encode();
   }
 
   @Override
@@ -90,10 +124,10 @@ final class EntityStore implements ReplicatedStateMachine {
     return target -> {
       var data = new DataOutputStream(target);
       data.writeInt(copy.size());
-      for (Map.Entry<String, StoredState> each : copy.entrySet()) {
+      for (Map.Entry<String, State> each : copy.entrySet()) {
         writeBytes(each.getKey().getBytes(StandardCharsets.UTF_8), data);
-        data.writeLong(each.getValue().version);
-        writeBytes(each.getValue().data, data);
+        data.writeLong(each.getValue().version());
+        writeBytes(each.getValue().data(), data);
       }
       data.flush();
     };
@@ -107,11 +141,12 @@ final class EntityStore implements ReplicatedStateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     var data = new DataInputStream(snapshot);
-    states = new TreeMap<>();
+    var restored = new ConcurrentSkipListMap<String, State>();
     for (int i = data.readInt(); i > 0; i--) {
       String key = new String(data.readNBytes(data.readInt()), StandardCharsets.UTF_8);
       long version = data.readLong();
-      states.put(key, new StoredState(version, data.readNBytes(data.readInt())));
+      restored.put(key, new State(version, data.readNBytes(data.readInt())));
     }
+    states = restored;
   }
 }

@@ -1,147 +1,126 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.services.ProtobufReader;
-import io.cusinart.core.services.ProtobufWriter;
-import io.cusinart.core.services.RecordCodec;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.entity.Entity.Next;
-import io.cusinart.sharding.entity.EntityStore.StoredState;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import io.cusinart.sharding.entity.StoreCommand.Request;
+import io.cusinart.sharding.entity.StoreCommand.Save;
+import io.cusinart.sharding.entity.StoreReply.Conflict;
+import io.cusinart.sharding.entity.StoreReply.Replied;
+import io.cusinart.sharding.entity.StoreReply.Saved;
+import io.cusinart.sharding.entity.StoreReply.State;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /**
- * Entities whose state is in the shards. Thread-safe.
+ * The way to the stored entities of one type. Thread-safe.
  *
- * <p>A command runs on the node that was asked: it reads the state, runs the entity and saves the
- * result with the version that it builds on. If another node has saved the entity meanwhile, the
- * command runs again on the newer state. So nobody can overwrite a state that it has not seen, and
- * a node that was paused for long can do no harm. The commands of one node to one entity wait for
- * each other.
+ * <p>A command goes to the leader of its shard, whose sessions suppress duplicates. If the leader
+ * cannot execute it, this node does, with optimistic concurrency control: it reads the state, and
+ * saves the result with the version that it builds on.
  */
-final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityType<C, R> {
+final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityClient.Sender<C, R> {
 
-  private static final int MAX_STATE_BYTES = 256 * 1_024;
-
-  private static final int MAX_OPEN = 10_000;
-
+  private final EntityDefinition<S, C, R> definition;
+  private final int fingerprint;
   private final ReplicatedShards shards;
   private final Scheduler scheduler;
-  private final long timeoutNanos;
-  private final AtomicInteger open = new AtomicInteger();
-  private final String type;
-  private final S initial;
-  private final RecordCodec<S> codec;
 
-  /** The latest command of this node to each entity that has one under way. */
-  private final Map<String, CompletableFuture<?>> latest = new ConcurrentHashMap<>();
-
-  @SuppressWarnings("unchecked") // The class of an S.
   StoredEntities(
-      ReplicatedShards shards, Scheduler scheduler, Duration timeout, String type, S initial) {
+      EntityDefinition<S, C, R> definition, ReplicatedShards shards, Scheduler scheduler) {
+    this.definition = definition;
+    this.fingerprint = definition.fingerprint();
     this.shards = shards;
     this.scheduler = scheduler;
-    this.timeoutNanos = timeout.toNanos();
-    this.type = type;
-    this.initial = initial;
-    this.codec = RecordCodec.of((Class<S>) initial.getClass());
   }
 
   @Override
-  public CompletableFuture<R> ask(String id, C command) {
-    if (open.incrementAndGet() > MAX_OPEN) {
-      open.decrementAndGet();
-      return CompletableFuture.failedFuture(
-          unavailable("%d commands to entities of [%s] are open".formatted(MAX_OPEN, type)));
-    }
-    var result = new CompletableFuture<R>();
-    var _ = result.whenComplete((_, _) -> open.decrementAndGet());
-    long deadline = scheduler.nanoTime() + timeoutNanos;
-    CompletableFuture<?> before = latest.put(id, result);
-    if (before == null) {
-      run(id, command, result);
-    } else {
-      var _ = before.whenComplete((_, _) -> runBefore(deadline, id, command, result));
-    }
-    return result.copy();
+  public CompletionStage<R> send(String id, C command, long deadlineNanos) {
+    var call = new Call(id, command, deadlineNanos);
+    return encode(command).map(call::sendToLeader).orElseGet(call::readAndExecute);
   }
 
-  private void runBefore(long deadline, String id, C command, CompletableFuture<R> result) {
-    if (scheduler.nanoTime() - deadline < 0) {
-      run(id, command, result);
-    } else {
-      latest.remove(id, result);
-      result.completeExceptionally(
-          unavailable("earlier commands to [%s/%s] took too long".formatted(type, id)));
+  private Optional<byte[]> encode(C command) {
+    try {
+      return Optional.of(definition.objects().encode(command))
+          .filter(bytes -> bytes.length <= EntityHost.MAX_MESSAGE_BYTES);
+    } catch (RuntimeFailure.Invalid _) {
+      return Optional.empty();
     }
   }
 
-  private static RuntimeFailure unavailable(String text) {
-    return new RuntimeFailure.Unavailable(text, Duration.ofSeconds(1));
-  }
+  /**
+   * One command. A further step follows only when the shard has said that the last one had no
+   * effect.
+   */
+  private final class Call {
 
-  private void run(String id, C command, CompletableFuture<R> result) {
-    int shard = shards.shardOf(id.getBytes(StandardCharsets.UTF_8));
-    String key = type + "/" + id;
-    var _ =
-        shards
-            .query(shard, key.getBytes(StandardCharsets.UTF_8))
-            .thenCompose(state -> handle(shard, key, StoredState.decode(state), command))
-            .whenComplete((reply, failure) -> {
-              latest.remove(id, result);
-              if (failure == null) {
-                result.complete(reply);
-              } else {
-                result.completeExceptionally(
-                    failure.getCause() == null ? failure : failure.getCause());
-              }
-            });
-  }
+    private final int shard;
+    private final String key;
+    private final C command;
+    private final long deadlineNanos;
 
-  private CompletionStage<R> handle(int shard, String key, StoredState stored, C command) {
-    Next<S, R> next = decode(key, stored).on(command);
-    S state = next.state();
-    if (state == null) {
-      return CompletableFuture.completedStage(next.reply());
+    Call(String id, C command, long deadlineNanos) {
+      this.shard = shards.shardOf(id.getBytes(StandardCharsets.UTF_8));
+      this.key = definition.keyOf(id);
+      this.command = command;
+      this.deadlineNanos = deadlineNanos;
     }
-    return shards
-        .execute(shard, EntityStore.encodeSave(key, stored.version(), encode(key, state)))
-        .thenCompose(saved -> {
-          StoredState now = StoredState.decode(saved);
-          return now.version() == stored.version() + 1 && now.data().length == 0
-              ? CompletableFuture.completedStage(next.reply())
-              : handle(shard, key, now, command);
-        });
-  }
 
-  private S decode(String key, StoredState stored) {
-    if (stored.version() == 0) {
-      return initial;
+    CompletionStage<R> sendToLeader(byte[] encoded) {
+      checkDeadline();
+      byte[] request = new Request(key, fingerprint, encoded).encode();
+      return onReply(
+          command instanceof Query ? shards.query(shard, request) : shards.execute(shard, request),
+          reply ->
+              switch (reply) {
+                case Replied(byte[] value) ->
+                    CompletableFuture.completedStage(
+                        EntityClient.<R>decodeReply(definition.objects(), value));
+                case Conflict _ -> sendToLeader(encoded);
+                case State _ -> readAndExecute();
+                case Saved _ ->
+                    throw new RuntimeFailure.Indeterminate(
+                        "[%s] was saved, but its new leader has an older version and lacks the reply"
+                            .formatted(key));
+              });
     }
-    S state = codec.read(new ProtobufReader(stored.data()));
-    if (state == null) {
-      throw new RuntimeFailure.Invalid(
-          "the state of [%s] was written by a newer version".formatted(key));
-    }
-    return state;
-  }
 
-  private byte[] encode(String key, S state) {
-    var bytes = Unpooled.buffer();
-    codec.write(state, new ProtobufWriter(bytes));
-    if (bytes.readableBytes() > MAX_STATE_BYTES) {
-      throw new RuntimeFailure.Invalid(
-          "the state of [%s] has %d bytes, the limit is %d; divide it among several entities"
-              .formatted(key, bytes.readableBytes(), MAX_STATE_BYTES));
+    CompletionStage<R> readAndExecute() {
+      return onReply(
+          shards.query(shard, key.getBytes(StandardCharsets.UTF_8)),
+          state -> execute((State) state));
     }
-    return ByteBufUtil.getBytes(bytes);
+
+    private CompletionStage<R> execute(State stored) {
+      checkDeadline();
+      Next<S, R> next = definition.run(definition.decodeState(key, stored), command);
+      CompletionStage<R> done = CompletableFuture.completedStage(next.reply());
+      S state = next.state();
+      if (state == null) {
+        return done;
+      }
+      var save = new Save(key, stored.version(), definition.encodeState(key, state));
+      return onReply(
+          shards.execute(shard, save.encode()),
+          reply -> reply instanceof State newer ? execute(newer) : done);
+    }
+
+    /** Continues on a virtual thread, since the next step runs the user's code. */
+    private CompletionStage<R> onReply(
+        CompletionStage<byte[]> reply, Function<StoreReply, CompletionStage<R>> next) {
+      return reply.thenApply(StoreReply::decode).thenComposeAsync(next, scheduler::execute);
+    }
+
+    private void checkDeadline() {
+      if (scheduler.nanoTime() - deadlineNanos >= 0) {
+        throw EntityClient.unavailable(
+            "[%s] was busy until the timeout; nothing was changed".formatted(key));
+      }
+    }
   }
 }

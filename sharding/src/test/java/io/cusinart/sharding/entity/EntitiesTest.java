@@ -67,6 +67,7 @@ final class EntitiesTest {
     assertThat(ask(1, "alice", new Deposit(5))).isEqualTo(new Balance(5));
     cluster.node(2).kill();
     cluster.node(3).kill();
+    cluster.advance(Duration.ofSeconds(5));
 
     assertThatThrownBy(() -> ask(1, "alice", new Withdraw(1)))
         .hasCauseInstanceOf(RuntimeFailure.Unavailable.class);

@@ -1,0 +1,123 @@
+package io.cusinart.sharding.entity;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Mailboxes;
+import io.cusinart.core.services.ObjectCodec;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.Scheduler;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The caller's side of a type of entities. It sends the commands to one entity one after the other,
+ * which keeps their order over retries, and completes their stages on virtual threads, where
+ * callers may block. Thread-safe.
+ */
+final class EntityClient {
+
+  static final int MAX_OPEN = 10_000;
+
+  /** The way to the entities of one type. */
+  @FunctionalInterface
+  interface Sender<C, R> {
+
+    /** Sends a command, repeatedly if need be, and returns its reply. */
+    CompletionStage<R> send(String id, C command, long deadlineNanos);
+  }
+
+  private final String type;
+  private final Scheduler scheduler;
+  private final Duration timeout;
+  private final Mailboxes waiting;
+  private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  EntityClient(String type, Scheduler scheduler, Duration timeout) {
+    this.type = type;
+    this.scheduler = scheduler;
+    this.timeout = timeout;
+    this.waiting = new Mailboxes(scheduler::execute, MAX_OPEN, MAX_OPEN);
+  }
+
+  /** Returns the entities that a sender reaches. */
+  <C, R> EntityType<C, R> through(Sender<C, R> sender) {
+    return (id, command) -> ask(id, deadline -> sender.send(id, command, deadline));
+  }
+
+  private <R> CompletableFuture<R> ask(String id, LongFunction<CompletionStage<R>> send) {
+    Objects.requireNonNull(id, "id");
+    var result = new CompletableFuture<R>();
+    // Added before the check, so that a concurrent close either finds the command or is seen here.
+    open.add(result);
+    if (closed) {
+      complete(result, null, unavailable("the entities of this node are closed"));
+    } else {
+      var _ =
+          enqueue(id, send)
+              .whenCompleteAsync(
+                  (reply, failure) -> complete(result, reply, failure), scheduler::execute);
+    }
+    return result.copy();
+  }
+
+  private <R> CompletionStage<R> enqueue(String id, LongFunction<CompletionStage<R>> send) {
+    long deadline = scheduler.nanoTime() + timeout.toNanos();
+    return waiting
+        .offer(id, () -> sendBefore(deadline, id, send))
+        .orElseGet(() ->
+            CompletableFuture.failedStage(
+                unavailable(
+                    "%d commands to entities of [%s] are open; wait for replies"
+                        .formatted(MAX_OPEN, type))));
+  }
+
+  private <R> CompletionStage<R> sendBefore(
+      long deadline, String id, LongFunction<CompletionStage<R>> send) {
+    if (closed || scheduler.nanoTime() - deadline >= 0) {
+      throw unavailable("earlier commands to [%s/%s] took too long".formatted(type, id));
+    }
+    return send.apply(deadline);
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // A future equals itself alone.
+  private <R> void complete(
+      CompletableFuture<R> result, @Nullable R reply, @Nullable Throwable failure) {
+    open.remove(result);
+    if (failure == null) {
+      result.complete(reply);
+    } else {
+      result.completeExceptionally(PeerClient.causeOf(failure));
+    }
+  }
+
+  /** Fails the open commands, whose timers end with the node, and refuses further ones. */
+  void close() {
+    closed = true;
+    var failure =
+        new RuntimeFailure.Indeterminate("the entities of this node were closed before the reply");
+    open.forEach(each -> complete(each, null, failure));
+  }
+
+  /** Decodes the reply to a command that was carried out. */
+  // The nodes that declare a type must agree on the type of its replies, which may be null.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"})
+  static <R> R decodeReply(ObjectCodec objects, byte[] reply) {
+    try {
+      return (R) objects.decode(reply);
+    } catch (RuntimeFailure.Invalid unreadable) {
+      throw new RuntimeFailure.Indeterminate(
+          "the command was carried out, but its reply cannot be read here: "
+              + unreadable.getMessage());
+    }
+  }
+
+  static RuntimeFailure unavailable(String text) {
+    return new RuntimeFailure.Unavailable(text, Duration.ofSeconds(1));
+  }
+}

@@ -1,0 +1,170 @@
+package io.cusinart.sharding.entity;
+
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.node.IncarnationListener;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Registration;
+import io.cusinart.core.services.Scheduler;
+import io.cusinart.sharding.entity.EntityActor.Answer;
+import io.cusinart.sharding.entity.EntityActor.Ask;
+import io.cusinart.sharding.replication.RaftShards;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The way to the in-memory entities of one type, with a region in each incarnation of the node.
+ * Thread-safe.
+ *
+ * <p>Pekko drops messages during a hand-off, so a command is sent again until it has an answer.
+ */
+final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
+    implements EntityClient.Sender<C, R>, IncarnationListener {
+
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+  private static final int MAX_ID_BYTES = 1_024;
+
+  private final EntityDefinition<S, C, R> definition;
+  private final Optional<Duration> idle;
+  private final RaftShards table;
+  private final ActorAccess actors;
+  private final Scheduler scheduler;
+  private final long caller = new SecureRandom().nextLong();
+  private final AtomicLong numbers = new AtomicLong();
+
+  /** Empty while the node is no member. */
+  private volatile Optional<EntityRegion> region = Optional.empty();
+
+  InMemoryEntities(
+      EntityDefinition<S, C, R> definition,
+      Optional<Duration> idle,
+      RaftShards table,
+      KernelServices node) {
+    this.definition = definition;
+    this.idle = idle;
+    this.table = table;
+    this.actors = ActorAccess.of(node);
+    this.scheduler = node.scheduler();
+  }
+
+  boolean isDeclaredWith(S initial, Optional<Duration> otherIdle) {
+    return definition.initial().equals(initial) && idle.equals(otherIdle);
+  }
+
+  @Override
+  public void began(NodeInfo self) {
+    var policy = new AllocationPolicy(table::firstOwnerOf);
+    region =
+        Optional.of(
+            EntityRegion.start(
+                actors.actors(),
+                definition.type(),
+                EntityActor.create(definition, self.id()),
+                policy,
+                idle));
+    if (self.worker()) {
+      allocateShards();
+    }
+  }
+
+  /**
+   * Has all shards allocated as soon as there is a table, because the coordinator allocates none
+   * while a node is unreachable.
+   */
+  private void allocateShards() {
+    region.ifPresent(current -> {
+      if (table.firstOwnerOf(0).isPresent()) {
+        IntStream.range(0, table.count()).forEach(current::allocate);
+      } else {
+        var _ = scheduler.after(RETRY_INTERVAL, this::allocateShards);
+      }
+    });
+  }
+
+  @Override
+  public void ended(NodeInfo self) {
+    region = Optional.empty();
+  }
+
+  @Override
+  public CompletionStage<R> send(String id, C command, long deadlineNanos) {
+    var call = new Call(id, command, deadlineNanos);
+    call.attempt();
+    return call.answer.thenApplyAsync(this::decodeReply, scheduler::execute);
+  }
+
+  private R decodeReply(Answer answer) {
+    EntityActor.Thrown thrown = answer.thrown();
+    if (thrown != null) {
+      throw thrown.toFailure();
+    }
+    return EntityClient.decodeReply(definition.objects(), answer.reply());
+  }
+
+  private int shardOf(String id) {
+    byte[] key = id.getBytes(StandardCharsets.UTF_8);
+    if (key.length > MAX_ID_BYTES) {
+      throw new RuntimeFailure.Invalid(
+          "the id of an in-memory entity has %d bytes, the limit is %d; choose a shorter one"
+              .formatted(key.length, MAX_ID_BYTES));
+    }
+    return table.shardOf(key);
+  }
+
+  /** One command, whose attempts follow each other. The first answer to any of them counts. */
+  private final class Call {
+
+    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+    private final String key;
+    private final Function<ActorRef<Answer>, Ask> request;
+    private final boolean readOnly;
+    private final long deadlineNanos;
+    private boolean sent;
+
+    Call(String id, C command, long deadlineNanos) {
+      int shard = shardOf(id);
+      byte[] encoded = EntityActor.requireFits("command", definition.objects().encode(command));
+      long number = numbers.incrementAndGet();
+      this.key = definition.keyOf(id);
+      this.request = replyTo -> new Ask(shard, id, caller, number, encoded, replyTo);
+      this.readOnly = command instanceof Query;
+      this.deadlineNanos = deadlineNanos;
+    }
+
+    void attempt() {
+      Duration remaining = Duration.ofNanos(deadlineNanos - scheduler.nanoTime());
+      if (!remaining.isPositive()) {
+        answer.completeExceptionally(failure());
+        return;
+      }
+      region.ifPresent(current -> {
+        sent = true;
+        var _ = current.ask(request, remaining).thenAccept(answer::complete);
+      });
+      Registration timer =
+          scheduler.after(Collections.min(List.of(remaining, RETRY_INTERVAL)), this::attempt);
+      var _ = answer.thenRun(timer::close);
+    }
+
+    private RuntimeFailure failure() {
+      if (!sent) {
+        return EntityClient.unavailable("this node is currently not a member of its cluster");
+      }
+      String text =
+          "[%s] did not reply in time; a node may have failed, or a worker has not declared the type"
+              .formatted(key);
+      return readOnly ? EntityClient.unavailable(text) : new RuntimeFailure.Indeterminate(text);
+    }
+  }
+}

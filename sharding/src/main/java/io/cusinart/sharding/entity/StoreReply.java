@@ -1,0 +1,56 @@
+package io.cusinart.sharding.entity;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The reply of an {@link EntityStore}: a version or a negative code (8 bytes), then data.
+ * Immutable.
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+sealed interface StoreReply {
+
+  long REPLIED = -1;
+  long CONFLICT = -2;
+
+  /** The encoded reply of the entity. */
+  record Replied(byte[] reply) implements StoreReply {}
+
+  /** The refusal of an update that does not build on the current version. */
+  record Conflict() implements StoreReply {}
+
+  /** The confirmation of a save. */
+  record Saved(long version) implements StoreReply {}
+
+  /**
+   * A stored state. In reply to a command it says that nothing was done.
+   *
+   * @param version number of times that the entity was saved
+   */
+  record State(long version, byte[] data) implements StoreReply {
+
+    static final State NONE = new State(0, new byte[0]);
+  }
+
+  default byte[] encode() {
+    return switch (this) {
+      case Replied(byte[] reply) -> encode(REPLIED, reply);
+      case Conflict() -> encode(CONFLICT, new byte[0]);
+      case Saved(long version) -> encode(version, new byte[0]);
+      case State(long version, byte[] data) -> encode(version, data);
+    };
+  }
+
+  private static byte[] encode(long version, byte[] data) {
+    return ByteBuffer.allocate(Long.BYTES + data.length).putLong(version).put(data).array();
+  }
+
+  static StoreReply decode(byte[] encoded) {
+    long version = ByteBuffer.wrap(encoded).getLong();
+    byte[] data = Arrays.copyOfRange(encoded, Long.BYTES, encoded.length);
+    if (version < 0) {
+      return version == REPLIED ? new Replied(data) : new Conflict();
+    }
+    return version > 0 && data.length == 0 ? new Saved(version) : new State(version, data);
+  }
+}

@@ -1,0 +1,151 @@
+package io.cusinart.sharding.entity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.entity.EntityActor.Ask;
+import io.cusinart.sharding.entity.TextRegister.Append;
+import io.cusinart.sharding.entity.TextRegister.Command;
+import io.cusinart.sharding.entity.TextRegister.Read;
+import io.cusinart.sharding.entity.TextRegister.SavingQuery;
+import io.cusinart.sharding.entity.TextRegister.Throw;
+import io.cusinart.sharding.entity.TextRegister.Transform;
+import io.cusinart.sharding.entity.TextRegister.Write;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.Props;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests in-memory entities on two real nodes. */
+@Timeout(120)
+final class InMemoryEntitiesTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  // Initialized before all tests, which NullAway does not recognize.
+  @SuppressWarnings("NullAway.Init")
+  private static LocalCluster cluster;
+
+  private static List<Entities> entities = List.of();
+
+  @BeforeAll
+  static void startCluster() {
+    cluster = Cusinart.local(2);
+    ShardSettings settings = ShardSettings.DEFAULT.withTimeout(TIMEOUT);
+    entities =
+        cluster.nodes().stream().map(each -> Entities.open(each.services(), settings)).toList();
+    // Waits for the table, so that no shard begins elsewhere and moves during a test.
+    entities.forEach(each -> each.stored("stored", TextRegister.EMPTY).ask("a", new Read()).join());
+    entities.forEach(each -> each.inMemory("text régister", TextRegister.EMPTY));
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.close();
+  }
+
+  private static String ask(int node, String id, Command command) {
+    return Stages.join(
+        entities.get(node).inMemory("text régister", TextRegister.EMPTY).ask(id, command));
+  }
+
+  @Test
+  void entityIsTheSameFromAllNodesWhateverItsId() {
+    for (String id : List.of("", "a", "$a/b-c d", "日本")) {
+      assertThat(ask(0, id, new Append("1"))).isEqualTo("1");
+      assertThat(ask(1, id, new Append("2"))).isEqualTo("12");
+    }
+  }
+
+  @Test
+  void failedCommandsLeaveTheEntityUnchanged() {
+    String text = "x".repeat(100_000);
+    ask(0, "failing", new Write(text));
+
+    for (int node : List.of(0, 1)) {
+      assertThatThrownBy(() -> ask(node, "failing", new Throw()))
+          .isInstanceOf(RuntimeFailure.ComputationFailed.class)
+          .hasMessageContaining("made to throw");
+      assertThatThrownBy(() -> ask(node, "failing", new Transform(_ -> "")))
+          .isInstanceOf(RuntimeFailure.Invalid.class);
+      assertThatThrownBy(() -> ask(node, "failing", new SavingQuery()))
+          .isInstanceOf(RuntimeFailure.Invalid.class);
+      assertThatThrownBy(() -> ask(node, "failing", new Append(text)))
+          .hasMessageContaining("a reply of");
+      assertThatThrownBy(() -> ask(node, "failing", new Write(text + text)))
+          .hasMessageContaining("a command of");
+      assertThat(ask(node, "failing", new Read())).isEqualTo(text);
+    }
+  }
+
+  @Test
+  void idleEntityBeginsAgainWithTheInitialState() {
+    var sessions =
+        entities.stream()
+            .map(each -> each.inMemory("session", TextRegister.EMPTY, Duration.ofMillis(100)))
+            .toList()
+            .getFirst();
+
+    assertThat(sessions.ask("a", new Append("1")).join()).isEqualTo("1");
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(500))
+        .until(() -> sessions.ask("a", new Read()).join().isEmpty());
+  }
+
+  @Test
+  void repeatedAndLateCopiesOfACommandAreNotApplied() {
+    KernelServices node = cluster.nodes().getFirst().services();
+    var system = ActorAccess.of(node).actors();
+    var definition = new EntityDefinition<>("copies", TextRegister.EMPTY, node.objects());
+    var entity =
+        new EntityRegion(
+            system,
+            system.systemActorOf(
+                EntityActor.create(definition, new NodeId("a")), "copies", Props.empty()));
+
+    var answers =
+        Stream.of(1, 1, 2, 1, 3)
+            .map(number ->
+                entity.ask(
+                    replyTo ->
+                        new Ask(
+                            0,
+                            "a",
+                            7,
+                            number,
+                            node.objects().encode(new Append("" + number)),
+                            replyTo),
+                    TIMEOUT))
+            .toList();
+
+    assertThat(node.objects().decode(Stages.join(answers.get(1)).reply())).isEqualTo("1");
+    assertThat(node.objects().decode(Stages.join(answers.get(4)).reply())).isEqualTo("123");
+  }
+
+  @Test
+  void wrongDeclarationsAndIdsAreRefused() {
+    Entities first = entities.getFirst();
+
+    assertThatThrownBy(() -> first.inMemory("a/b", TextRegister.EMPTY))
+        .hasMessageContaining("without /");
+    assertThatThrownBy(() -> first.inMemory("a", TextRegister.EMPTY, Duration.ZERO))
+        .hasMessageContaining("100 ms");
+    assertThatThrownBy(() -> first.inMemory("text régister", new TextRegister("other")))
+        .hasMessageContaining("another initial state");
+    assertThatThrownBy(() -> ask(0, "x".repeat(1_025), new Read())).hasMessageContaining("shorter");
+  }
+}
