@@ -193,6 +193,24 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     return learned.minimalCompletionStage();
   }
 
+  /**
+   * Fetches all buckets from a majority, so that this node has every write that a majority has
+   * confirmed. After all workers have done so, such a write is in every majority of any size.
+   *
+   * <p>The transfer ends early if the members are no majority: the size is then about to follow
+   * workers that were removed for good, and they have sent their changes when they left.
+   */
+  public CompletionStage<Void> catchUp() {
+    Consistency enough =
+        membership.now().expectedWorkers() > 0 ? StateTransfer.MAJORITY : StateTransfer.ALL;
+    BooleanSupplier futile =
+        () -> closed.get() || membership.now().others().size() + 1 < quorum().majority();
+    return CompletableFuture.supplyAsync(
+            () -> new StateTransfer(replica, enough, _ -> {}, futile),
+            CoarseTimer.ON_VIRTUAL_THREADS)
+        .thenCompose(transfer -> transfer.start(replica.slots()));
+  }
+
   private Quorum quorum() {
     MembershipView view = membership.now();
     int size = view.expectedWorkers();

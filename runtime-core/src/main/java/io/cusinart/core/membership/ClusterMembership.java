@@ -6,6 +6,8 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -21,6 +23,7 @@ public final class ClusterMembership implements Membership {
   private final NodeManager nodes;
   private final IntSupplier expectedWorkers;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private final List<ResizeBarrier> barriers = new CopyOnWriteArrayList<>();
   private volatile MembershipView view;
 
   /** True once the cluster has removed the latest incarnation. Changed with the monitor held. */
@@ -47,7 +50,22 @@ public final class ClusterMembership implements Membership {
     update();
   }
 
-  private void update() {
+  @Override
+  public Registration beforeResize(ResizeBarrier barrier) {
+    barriers.add(barrier);
+    return () -> barriers.remove(barrier);
+  }
+
+  /** Completes when the barriers of all services are passed. */
+  public CompletionStage<Void> whenReplicated(boolean shrinking) {
+    return CompletableFuture.allOf(
+        barriers.stream()
+            .map(each -> each.whenReplicated(shrinking).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Reads the members and their expected number again, and tells the listeners of a change. */
+  public void update() {
     synchronized (this) {
       PeerId self = view.self();
       boolean joined = nodes.isCurrent() && nodes.isMember(self.incarnation());
