@@ -2,8 +2,10 @@ package io.cusinart.cli;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.cusinart.api.NodeInfo;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.IncarnationListener;
+import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.state.ReplicatedState;
@@ -13,6 +15,8 @@ import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletionException;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -52,6 +56,7 @@ final class NodeProcess {
     process.closeOnExit(node::close);
     process.startState(state);
     Runtime.getRuntime().addShutdownHook(new Thread(process::close, "leave"));
+    process.startPlugins();
     return process;
   }
 
@@ -64,6 +69,33 @@ final class NodeProcess {
       closeOnExit(state::close);
       closeOnExit(StateCommands.register(node.services().admin(), state)::close);
     }
+  }
+
+  /**
+   * Starts the plugins that this thread's class loader finds, which includes the jars of {@code
+   * --lib}.
+   */
+  private void startPlugins() {
+    String plugin = NodePlugin.class.getName();
+    try {
+      for (NodePlugin each : ServiceLoader.load(NodePlugin.class)) {
+        plugin = each.getClass().getName();
+        each.start(node.services());
+      }
+    } catch (ServiceConfigurationError failed) {
+      throw pluginFailure("a plugin cannot be loaded", failed);
+    } catch (RuntimeException | LinkageError failed) {
+      throw pluginFailure("the plugin %s cannot start".formatted(plugin), failed);
+    }
+  }
+
+  private RuntimeFailure pluginFailure(String problem, Throwable cause) {
+    close();
+    var failure =
+        new RuntimeFailure.Invalid(
+            "%s (%s); correct it, or leave out its --lib".formatted(problem, cause));
+    failure.initCause(cause);
+    return failure;
   }
 
   Cusinart node() {
