@@ -22,9 +22,11 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -214,9 +216,13 @@ final class PeerFaultsTest {
       client.send(nodes.get(1).id(), new Counted(0));
       await().until(() -> sender.connected.size() == 1);
 
+      // Random, because 100 MB that compress well would fit into the buffers of the sockets.
+      var noise = new byte[3 << 18];
+      new Random(1).nextBytes(noise);
+      String padding = Base64.getEncoder().encodeToString(noise);
       int sent = 100;
       for (int i = 0; i < sent; i++) {
-        client.send(nodes.get(1).id(), new Counted(i, "x".repeat(1 << 20)));
+        client.send(nodes.get(1).id(), new Counted(i, padding));
       }
 
       assertThat(resultOf(client.call(nodes.get(2).id(), new Counted(5))).value()).isEqualTo(5);
