@@ -13,6 +13,7 @@
 
   <properties>
     <integration.tests.required>true</integration.tests.required>
+    <module.name>io.cusinart.chat</module.name>
     <test.forks>2</test.forks>
   </properties>
 
