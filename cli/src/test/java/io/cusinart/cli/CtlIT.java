@@ -107,6 +107,7 @@ final class CtlIT extends CommandFixture {
                 Execution
                 Health
                 Logging
+                Membership
                 Scheduler
                 TCP
               Type `help <module_name>' for more information.

@@ -70,7 +70,7 @@ final class LiveSettingsTest {
   void consoleListsAllKernelModulesAndAcceptsTheirValues() {
     assertThat(ask(1, "help"))
         .isEqualTo(
-            "Modules:\n  Execution\n  Health\n  Scheduler\n  TCP\n"
+            "Modules:\n  Execution\n  Health\n  Membership\n  Scheduler\n  TCP\n"
                 + "Type `help <module_name>' for more information.");
     for (String key : runCommand(1, "keys").lines()) {
       String value = ask(1, "get " + key);

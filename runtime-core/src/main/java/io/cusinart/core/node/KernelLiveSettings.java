@@ -4,6 +4,7 @@ import io.cusinart.core.console.AtomicSettings;
 import io.cusinart.core.console.DynamicConfigurator;
 import io.cusinart.core.console.LiveSetting;
 import io.cusinart.core.console.RecordConfigurator;
+import io.cusinart.core.settings.ClusterSettings;
 import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.settings.HealthSettings;
 import io.cusinart.core.settings.KernelSettings;
@@ -31,7 +32,19 @@ final class KernelLiveSettings {
         new RecordConfigurator<>("TCP", kernel, tcp()),
         new RecordConfigurator<>("Scheduler", kernel, scheduler(extensions)),
         new RecordConfigurator<>("Execution", kernel, execution()),
+        new RecordConfigurator<>("Membership", kernel, membership()),
         new RecordConfigurator<>("Health", kernel, health()));
+  }
+
+  private static List<LiveSetting<KernelSettings>> membership() {
+    return List.of(
+        LiveSetting.<ClusterSettings>whole(
+                "Size",
+                "workers of the complete cluster, to be changed by one on all nodes",
+                0,
+                10_000)
+            .in(ClusterSettings::size, ClusterSettings::withSize)
+            .of(KernelSettings::cluster, KernelSettings::withCluster));
   }
 
   private static List<LiveSetting<KernelSettings>> tcp() {

@@ -96,6 +96,10 @@ final class NodeDiagnostics implements AutoCloseable {
     return Optional.of(server);
   }
 
+  void recordEvent(EventDetails event) {
+    events.add(List.of(event));
+  }
+
   private void recordSettingChange(String who, String name, String before, String after) {
     events.add(
         List.of(

@@ -154,6 +154,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
     return current.get().actors();
   }
 
+  /** Returns the operations that self-healing needs. */
+  public NodeControl control() {
+    return new RunningNodeControl(rejoinState, current, shutdown);
+  }
+
   /** Returns the manager of the streams to and from other nodes. For tests. */
   public StreamManager streams() {
     return rejoinState.streams();

@@ -124,6 +124,7 @@ public final class RunningNode implements AutoCloseable {
     NodeSettings settings = live.now();
     var rejoinState =
         new RejoinState(settings, NodeDependencies.of(live, extensions, budget, stateMachines));
+    live.onChange(kernel -> kernel.cluster().size(), _ -> rejoinState.membership().update());
     live.onChange(
         KernelSettings::transport,
         kernel -> restartSoon(rejoinState.streams(), kernel.transport()));

@@ -1,0 +1,33 @@
+package io.cusinart.core.node;
+
+import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.execution.PoolUsage;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The operations on a node that self-healing needs. Not intended for applications. Thread-safe. */
+public interface NodeControl {
+
+  /** Returns the usage of the cpu pool in the current incarnation; empty on a client. */
+  Optional<PoolUsage> poolUsage();
+
+  /** Appends an event to those that {@code cusinart events} shows. */
+  void recordEvent(EventDetails event);
+
+  /**
+   * Changes {@code cusinart.cluster.size} here, and soon on all nodes. Blocks until it is on disk.
+   */
+  void setClusterSize(int size, String by);
+
+  /** Completes when the resize barriers of all services on this node are passed. */
+  CompletionStage<Void> whenReplicated(boolean shrinking);
+
+  /**
+   * Rejects tasks for the rest of this incarnation and returns waiting ones to their submitters.
+   * Running ones go on, and the node stays a member.
+   */
+  void rejectTasks();
+
+  /** Starts to close the node and returns. */
+  void startClosing();
+}
