@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.Options;
+import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.security.TlsIdentity;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * @param live settings that may change while the node runs
  */
 record NodeDependencies(
-    NodeSettings settings,
+    KeyOwnerRegistry keyOwners,
     Supplier<TaskScheduler> scheduler,
     UserObjectCodec codec,
     RetryBudget budget,
@@ -56,9 +57,10 @@ record NodeDependencies(
     ClassLoader loader = ofCaller == null ? NodeGuardian.class.getClassLoader() : ofCaller;
     NodeSettings settings = live.now();
     KernelSettings kernel = settings.kernel();
+    var keyOwners = new KeyOwnerRegistry();
     return new NodeDependencies(
-        settings,
-        liveScheduler(live, extensions),
+        keyOwners,
+        liveScheduler(live, extensions, keyOwners),
         UserObjectCodec.create(kernel.serialization(), loader),
         budget,
         stateMachines,
@@ -67,23 +69,23 @@ record NodeDependencies(
         live);
   }
 
-  private static Supplier<TaskScheduler> liveScheduler(LiveSettings live, Extensions extensions) {
-    var scheduler = new AtomicReference<>(createScheduler(live.kernel(), extensions));
+  private static Supplier<TaskScheduler> liveScheduler(
+      LiveSettings live, Extensions extensions, KeyOwnerRegistry keyOwners) {
+    var scheduler = new AtomicReference<>(createScheduler(live.kernel(), extensions, keyOwners));
     live.onChange(
-        KernelSettings::scheduling, kernel -> scheduler.set(createScheduler(kernel, extensions)));
+        KernelSettings::scheduling,
+        kernel -> scheduler.set(createScheduler(kernel, extensions, keyOwners)));
     return scheduler::get;
   }
 
-  private static TaskScheduler createScheduler(KernelSettings kernel, Extensions extensions) {
+  private static TaskScheduler createScheduler(
+      KernelSettings kernel, Extensions extensions, KeyOwnerRegistry keyOwners) {
     TaskScheduler scheduler =
         extensions
             .strategy()
             .map(own -> TaskScheduler.create(kernel.scheduling(), own, logOnce()))
             .orElseGet(() -> TaskScheduler.create(kernel.scheduling()));
-    return extensions
-        .owners()
-        .map(owners -> scheduler.withOwners(owners, logOnce()))
-        .orElse(scheduler);
+    return scheduler.withOwners(extensions.owners().orElse(keyOwners), logOnce());
   }
 
   /**

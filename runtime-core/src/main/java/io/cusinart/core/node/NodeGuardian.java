@@ -368,7 +368,7 @@ final class NodeGuardian {
     ExecutionEngine started = engine.get();
     if (started == null) {
       throw new IllegalStateException(
-          "the engine of node " + dependencies.settings().name() + " is starting");
+          "the engine of node " + dependencies.live().now().name() + " is starting");
     }
     return started;
   }

@@ -1,5 +1,6 @@
 package io.cusinart.core.node;
 
+import io.cusinart.api.KeyOwners;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.health.HealthCheck;
@@ -131,6 +132,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
             "the check [%s] does not end; take a thread dump".formatted(name),
             _ -> CompletableFuture.supplyAsync(check, task -> Thread.ofVirtual().start(task)));
     return rejoinState.diagnostics().addCheck(added)::run;
+  }
+
+  @Override
+  public Registration addKeyOwners(KeyOwners owners) {
+    return rejoinState.keyOwners().add(owners)::run;
   }
 
   @Override

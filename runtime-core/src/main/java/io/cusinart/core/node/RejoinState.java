@@ -22,6 +22,7 @@ import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.operator.OutsideStatusHandler;
+import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Admin;
@@ -201,6 +202,10 @@ final class RejoinState {
 
   Optional<DataDirectory> data() {
     return data;
+  }
+
+  KeyOwnerRegistry keyOwners() {
+    return dependencies.keyOwners();
   }
 
   UserObjectCodec codec() {
