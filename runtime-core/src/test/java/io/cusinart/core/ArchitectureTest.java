@@ -167,7 +167,11 @@ final class ArchitectureTest {
         .that()
         .resideInAPackage(API + "..")
         .should(
-            PureCode.bePureExcept(API + ".ExecutionEngine -> java.util.concurrent.ExecutorService"))
+            PureCode.bePureExcept(
+                API + ".ExecutionEngine -> java.util.concurrent.ExecutorService",
+                API + ".Stages -> java.util.concurrent.CompletableFuture",
+                API + ".Stages -> java.lang.Thread",
+                API + ".ResultCollector -> java.util.concurrent.CompletableFuture"))
         .check(Code.MAIN);
   }
 

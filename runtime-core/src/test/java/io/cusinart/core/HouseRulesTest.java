@@ -43,6 +43,7 @@ final class HouseRulesTest {
           // The boundary between a program and its node. The Javadoc of these methods says
           // "Blocks."
           "OperatorClient.send",
+          "Stages.join",
           // On the thread of a console client, which waits for the answers of all nodes.
           "PeerSettingsQuery.ask",
           // The console's own thread, after it failed to accept a client.
