@@ -11,6 +11,7 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.task.AdaptiveSweep;
 import java.lang.management.ManagementFactory;
@@ -64,11 +65,17 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final DepartedSubmitters departed = new DepartedSubmitters();
   private final RejectionReplies rejections;
   private final long createdNanos = System.nanoTime();
+  private final ExecutorMetrics executorMetrics;
   private volatile boolean draining;
   private final ExecutionStatistics statistics = new ExecutionStatistics();
 
   /** Creates the worker pools of a node. */
   public WorkerPools(NodeContext nodeContext, ExecutionSettings settings) {
+    this(nodeContext, settings, Metrics.NONE);
+  }
+
+  /** Creates worker pools that report to this registry. */
+  public WorkerPools(NodeContext nodeContext, ExecutionSettings settings, Metrics registry) {
     NodeId node = nodeContext.node();
     this.settings = settings;
     this.metrics =
@@ -89,6 +96,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     this.blocking =
         createPool(
             blockingSize(settings), Thread.ofVirtual().name("cusinart-blocking-" + node + "-", 1));
+    this.executorMetrics = new ExecutorMetrics(registry, cpu, blocking);
   }
 
   private static WorkerPool.Size cpuSize(ExecutionSettings settings) {
@@ -144,7 +152,10 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   @Override
   public void handleRequest(Request request, ReplySender replies) {
     switch (request) {
-      case Request.RunTask task -> offer(task, replies).ifPresent(replies::tell);
+      case Request.RunTask task -> {
+        ReplySender observed = executorMetrics.observe(replies);
+        offer(task, observed).ifPresent(observed::tell);
+      }
       case Request.Cancel(AttemptKey key) -> {
         if (!cancel(key)) {
           replies.tell(new Reply.Missing(key));

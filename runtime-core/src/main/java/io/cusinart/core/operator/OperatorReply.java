@@ -74,9 +74,20 @@ public sealed interface OperatorReply {
    * @param leader {@code HOST:PORT} of the member that leads changes of membership, or an empty
    *     string
    * @param nodes all nodes, ordered by name
+   * @param expectedWorkers the configured size of the cluster; 0, and omitted, if there is none
    */
-  record Status(String cluster, String self, String leader, List<NodeLine> nodes)
+  record Status(
+      String cluster,
+      String self,
+      String leader,
+      List<NodeLine> nodes,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int expectedWorkers)
       implements OperatorReply {
+
+    /** Creates the status of a cluster without a configured size. */
+    public Status(String cluster, String self, String leader, List<NodeLine> nodes) {
+      this(cluster, self, leader, nodes, 0);
+    }
 
     /** Rejects missing components and copies the list. */
     public Status {

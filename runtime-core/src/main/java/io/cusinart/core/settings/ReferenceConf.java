@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -31,9 +32,18 @@ public final class ReferenceConf {
           all = all.withFallback(ConfigFactory.parseURL(each));
         }
       }
+      requireMerged(all, root);
       return all;
     } catch (IOException broken) {
       throw new UncheckedIOException("cannot read reference.conf", broken);
+    }
+  }
+
+  private static void requireMerged(Config all, String root) {
+    if (root.equals(NodeSettings.ROOT) && !all.hasPath(root + ".node")) {
+      throw new RuntimeFailure.Invalid(
+          "the settings cusinart.node are missing; a fat jar must merge the reference.conf of all"
+              + " jars: give maven-shade-plugin an AppendingTransformer for reference.conf");
     }
   }
 
@@ -45,12 +55,14 @@ public final class ReferenceConf {
 
   /** Returns the settings under this root that {@code ConfigFactory.load()} would return. */
   public static Config load(String root) {
+    // Read first, because the initializer of the schema would wrap a failure in an Error.
+    Config reference = read(root);
     try {
       return SettingsSchema.ofReference()
           .withTypedValues(
               ConfigFactory.defaultOverrides()
                   .withFallback(ConfigFactory.defaultApplication(ProgramClassLoader.ofCaller()))
-                  .withFallback(read(root))
+                  .withFallback(reference)
                   .resolve());
     } catch (ConfigException.UnresolvedSubstitution _) {
       // Loads all files, because the application's configuration refers to settings of libraries.
