@@ -14,13 +14,10 @@ import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.api.state.Versioned;
-import io.cusinart.state.crdt.DotStore;
-import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
 /** Creates handles with the same options. Immutable. */
@@ -35,12 +32,7 @@ record HandleFactory(StateContext state, StateOptions options) implements StateM
           "a name must have 1 to %d bytes of UTF-8 but has %d; choose a shorter one"
               .formatted(MAX_NAME_BYTES, bytes));
     }
-    return new HandleContext(
-        state,
-        new EntryKey(name, StateKindCodes.numberOf(kind)),
-        kind,
-        options,
-        Consistency.local());
+    return state.contextOf(new EntryKey(name, StateKindCodes.numberOf(kind)), kind, options);
   }
 
   @Override
@@ -85,56 +77,16 @@ record HandleFactory(StateContext state, StateOptions options) implements StateM
 
   @Override
   public List<StateEntry> entries() {
-    state.replica().awaitOpened();
-    var names = new TreeSet<String>();
-    state.replica().forEach((_, bucket) -> bucket.forEach((key, _) -> names.add(key.name())));
-    return names.stream().map(this::entryNow).flatMap(Optional::stream).toList();
+    return state.entries();
   }
 
   @Override
   public Optional<StateEntry> entry(String name) {
-    state.replica().awaitOpened(name);
-    return entryNow(name);
+    return state.entry(name);
   }
 
   @Override
   public CompletionStage<Optional<StateEntry>> delete(String name, Consistency consistency) {
-    return state
-        .replica()
-        .whenOpened(
-            name,
-            () -> {
-              Optional<StateEntry> there = entryNow(name);
-              return state.deleteAll(name, consistency).thenApply(_ -> there);
-            });
-  }
-
-  private Optional<StateEntry> entryNow(String name) {
-    return state
-        .usageOf(name)
-        .flatMap(usage ->
-            StateKindCodes.of(usage.kind())
-                .map(kind ->
-                    new StateEntry(
-                        name,
-                        kind,
-                        usage.durable(),
-                        state
-                            .replica()
-                            .bucketOf(name, usage.durable())
-                            .get(new EntryKey(name, usage.kind()))
-                            .filter(store -> isConflict(kind, store))
-                            .isPresent())));
-  }
-
-  private boolean isConflict(StateKind kind, DotStore store) {
-    return kind == StateKind.VERSIONED
-        && store.writes().stream()
-            .skip(1)
-            .anyMatch(each -> !state.isSame(valueOf(store.writes().getFirst()), valueOf(each)));
-  }
-
-  private static EncodedValue valueOf(DotStore.Write write) {
-    return LastWriterWins.written(write).value();
+    return state.delete(name, consistency);
   }
 }

@@ -2,39 +2,31 @@ package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.Consistency;
-import io.cusinart.core.node.ActorAccess;
+import io.cusinart.api.state.StateEntry;
+import io.cusinart.api.state.StateKind;
+import io.cusinart.api.state.StateManager;
+import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.services.KernelServices;
-import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
-import io.cusinart.state.replica.Replica;
+import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.replica.StateSettings;
-import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
-/** The replica, settings and codec that all handles of a node share. Thread-safe. */
-final class StateContext {
+/** The settings, codec and access to the replicas that all handles of a node share. Thread-safe. */
+abstract class StateContext {
 
   /** Limit for a set element, for a key or value of a map, and for a register. */
   static final int MAX_VALUE_BYTES = 16 * 1_024;
 
-  private final Replica replica;
-  private final KernelServices node;
+  final KernelServices node;
   private final StateSettings settings;
-  private final MemoryLimit memory;
 
-  StateContext(Replica replica, KernelServices node, StateSettings settings) {
-    this.replica = replica;
+  StateContext(KernelServices node, StateSettings settings) {
     this.node = node;
     this.settings = settings;
-    this.memory = new MemoryLimit(replica::memoryBytes, ActorAccess.of(node)::leastWorkerHeapBytes);
-  }
-
-  Replica replica() {
-    return replica;
   }
 
   StateSettings settings() {
@@ -42,66 +34,20 @@ final class StateContext {
   }
 
   long nowMillis() {
-    return replica.nowMillis();
+    return node.scheduler().currentTimeMillis();
   }
 
-  /**
-   * The kind and durability of a name in use.
-   *
-   * @param kind its code
-   */
-  record Usage(int kind, boolean durable) {}
+  /** Returns the context of a handle with local consistency. */
+  abstract HandleContext contextOf(EntryKey key, StateKind kind, StateOptions options);
 
-  /**
-   * Returns the usage of a name; empty if it is not in use. Nodes with the same state agree on it.
-   * A name that was created both durable and in memory is durable.
-   */
-  Optional<Usage> usageOf(String name) {
-    long now = nowMillis();
-    int onDisk = settings.store().isEmpty() ? 0 : replica.bucketOf(name, true).kindOf(name, now);
-    int kind = onDisk != 0 ? onDisk : replica.bucketOf(name, false).kindOf(name, now);
-    return kind == 0 ? Optional.empty() : Optional.of(new Usage(kind, onDisk != 0));
-  }
+  /** See {@link StateManager#entries}. */
+  abstract List<StateEntry> entries();
 
-  /** Deletes a name, regardless of its kind: first on disk, then in memory. */
-  CompletionStage<Void> deleteAll(String name, Consistency level) {
-    CompletionStage<Void> onDisk =
-        settings.store().isEmpty()
-            ? CompletableFuture.completedStage(null)
-            : deleteAll(new Replica.Location(name, true), level);
-    return onDisk.thenCompose(_ -> deleteAll(new Replica.Location(name, false), level));
-  }
+  /** See {@link StateManager#entry}. */
+  abstract Optional<StateEntry> entry(String name);
 
-  private CompletionStage<Void> deleteAll(Replica.Location location, Consistency level) {
-    Function<DeltaBuilder, Boolean> update =
-        builder -> {
-          builder.removeAll(location.name());
-          return true;
-        };
-    return replica.update(location, level, Optional.empty(), update, _ -> {}).thenAccept(_ -> {});
-  }
-
-  MemoryLimit memory() {
-    return memory;
-  }
-
-  /**
-   * Returns the failure of writes that depend on the clock, if this node's clock differs too much
-   * from the others; empty otherwise.
-   */
-  Optional<RuntimeFailure> clockRejection() {
-    Duration limit = settings.maxClockSkew();
-    return node.scheduler()
-        .clockSkew(limit)
-        .map(skew ->
-            new RuntimeFailure.Unavailable(
-                "this node's clock is %d ms %s those of most others, more than cusinart.state.max-clock-skew %s; synchronize all clocks with the same NTP servers"
-                    .formatted(
-                        Math.abs(skew.toMillis()),
-                        skew.isNegative() ? "ahead of" : "behind",
-                        limit),
-                Duration.ofSeconds(10)));
-  }
+  /** See {@link StateManager#delete}. */
+  abstract CompletionStage<Optional<StateEntry>> delete(String name, Consistency consistency);
 
   /**
    * Encodes a user's object.

@@ -28,6 +28,12 @@ public final class DeltaBuilder {
   public record Author(
       long replica, long floor, String node, long nowMillis, long expiresAtMillis) {}
 
+  /**
+   * The replica id with which a client, which has no replica, builds deltas for {@link
+   * #applyClientDelta}.
+   */
+  public static final long CLIENT = 0;
+
   private final Bucket before;
   private final Author author;
   private final Map<EntryKey, List<Write>> changed = new TreeMap<>();
@@ -267,6 +273,37 @@ public final class DeltaBuilder {
       var left = new ArrayList<>(writesAt(key));
       left.removeAll(deleted);
       changed.put(key, left);
+    }
+  }
+
+  /**
+   * Makes the changes of a client's delta to one name. Its new writes get dots of this replica, so
+   * that clients leave no ids in the causal context. Only the writes that the client has observed
+   * are removed.
+   */
+  public void applyClientDelta(EntryKey name, Bucket delta) {
+    before.forEachOf(
+        name,
+        (key, store) -> {
+          List<Write> observed =
+              store.writes().stream().filter(each -> delta.context().contains(each.dot())).toList();
+          // A count is removed only when it has expired, which increment finds out by itself.
+          if (!observed.isEmpty() && observed.getFirst().content() instanceof Written) {
+            removeWrites(key, observed);
+          }
+        });
+    delta.forEachOf(
+        name,
+        (key, store) ->
+            store.writes().stream()
+                .filter(each -> each.dot().replica() == CLIENT)
+                .forEach(each -> rewrite(key, each.content())));
+  }
+
+  private void rewrite(EntryKey key, DotValue content) {
+    switch (content) {
+      case Count count -> increment(key, count.value());
+      case Written written -> put(key, written.value(), List.of());
     }
   }
 

@@ -220,6 +220,10 @@ final class Journal<T> implements AutoCloseable {
   }
 
   /** Releases the disk. */
+  long sizeBytes() {
+    return segments.length();
+  }
+
   @Override
   public void close() {
     disk.close();

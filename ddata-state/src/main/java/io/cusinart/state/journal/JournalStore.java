@@ -64,7 +64,7 @@ public final class JournalStore extends AbstractActor {
     try {
       Journal<DurableDataEnvelope> journal = open();
       loaded = journal.values();
-      writer = JournalWriter.start(journal, this::leaveCluster);
+      writer = JournalWriter.start(journal, this::leaveCluster, JournalMetrics.of(system));
     } catch (IOException | RuntimeException unusable) {
       leaveCluster(unusable);
       throw unusable;

@@ -59,6 +59,7 @@ final class JournalWriter<T> implements AutoCloseable {
   }
 
   private final Journal<T> journal;
+  private final JournalMetrics metrics;
   private final Consumer<IOException> failed;
   private final Thread thread;
   private final ReentrantLock lock = new ReentrantLock();
@@ -72,7 +73,8 @@ final class JournalWriter<T> implements AutoCloseable {
   private boolean full;
   private boolean sealed;
 
-  private JournalWriter(Journal<T> journal, Consumer<IOException> failed) {
+  private JournalWriter(Journal<T> journal, Consumer<IOException> failed, JournalMetrics metrics) {
+    this.metrics = metrics;
     this.journal = journal;
     this.failed = failed;
     this.thread = Thread.ofPlatform().name("cusinart-journal").daemon().unstarted(this::run);
@@ -84,7 +86,13 @@ final class JournalWriter<T> implements AutoCloseable {
    * @param failed called once if the disk fails and nothing more can be stored
    */
   static <T> JournalWriter<T> start(Journal<T> journal, Consumer<IOException> failed) {
-    var writer = new JournalWriter<>(journal, failed);
+    return start(journal, failed, new JournalMetrics());
+  }
+
+  static <T> JournalWriter<T> start(
+      Journal<T> journal, Consumer<IOException> failed, JournalMetrics metrics) {
+    metrics.recordSize(journal.sizeBytes());
+    var writer = new JournalWriter<>(journal, failed, metrics);
     writer.thread.start();
     return writer;
   }
@@ -213,7 +221,10 @@ final class JournalWriter<T> implements AutoCloseable {
 
   private void write(FrameBuilder<T> frame, List<PendingValue<T>> taken) throws IOException {
     try {
+      long startNanos = System.nanoTime();
       journal.write(frame);
+      metrics.recordSync(System.nanoTime() - startNanos);
+      metrics.recordSize(journal.sizeBytes());
       if (full) {
         full = false;
         LOG.info("State is stored again: the disk has space");

@@ -25,7 +25,7 @@ import java.util.List;
  *
  * <p>Equal buckets have equal bytes, since replicas compare digests of them.
  */
-final class BucketWire {
+public final class BucketWire {
 
   // Fields of a bucket.
   private static final int CONTEXT = 1;
@@ -61,7 +61,7 @@ final class BucketWire {
     return new EncodedValue(write(bucket));
   }
 
-  static byte[] write(Bucket bucket) {
+  public static byte[] write(Bucket bucket) {
     ByteBuf target = Unpooled.buffer(bucket.bytes() + 64);
     var out = new ProtobufWriter(target);
     List<Long> replicas = writeContext(out, bucket.context());
@@ -130,7 +130,7 @@ final class BucketWire {
    *
    * @throws ProtocolFailure if the bytes are malformed
    */
-  static Bucket read(byte[] bytes) {
+  public static Bucket read(byte[] bytes) {
     var in = new ProtobufReader(bytes);
     var builder = new BucketBuilder();
     for (int field = in.next(); field != 0; field = in.next()) {

@@ -9,9 +9,11 @@ import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
+import io.cusinart.state.journal.JournalMetrics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -61,6 +63,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   private final Replica replica;
   private final ActorAccess node;
   private final Membership membership;
+  private final Metrics metrics;
   private final PeerClient<ReplicaRequest, ReplicaReply> peers;
   private final BooleanSupplier isNodeClosed;
   private final StateSettings settings;
@@ -99,6 +102,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     this.replica = replica;
     this.node = ActorAccess.of(node);
     this.membership = node.membership();
+    this.metrics = node.metrics();
     this.isNodeClosed = isNodeClosed;
     this.settings = settings;
     this.folder = folder;
@@ -123,6 +127,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   }
 
   private void startReplication() {
+    JournalMetrics.of(node.actors()).reportTo(metrics);
     Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
     ActorRef<StateSynchronizer.Command> actor =
         node.actors()

@@ -45,7 +45,7 @@ public sealed interface Consistency {
 
   /**
    * Returns the consistency of this node alone: calls complete immediately, even while the node is
-   * cut off. The default of all handles.
+   * cut off. The default of all handles. On a client it means one worker.
    */
   static Consistency local() {
     return Local.INSTANCE;

@@ -35,8 +35,8 @@ public interface Replicated<V> {
    *
    * @param change receives the value as known to this node. Called once, on the caller's thread,
    *     before this method returns; other changes of this node to the same data wait for it. If it
-   *     throws, the exception reaches the caller and nothing is changed. While the node starts, it
-   *     is called later and on another thread, and its exception fails the stage
+   *     throws, the exception reaches the caller and nothing is changed. On a client, and while the
+   *     node starts, it is called later and on another thread, and its exception fails the stage
    * @return completes with the result of the function
    */
   CompletionStage<V> update(UnaryOperator<V> change);

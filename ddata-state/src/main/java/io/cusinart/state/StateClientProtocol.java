@@ -1,0 +1,107 @@
+package io.cusinart.state;
+
+import io.cusinart.api.state.Consistency;
+import io.cusinart.api.state.StateEntry;
+import io.cusinart.api.state.StateKind;
+import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.replica.BucketWire;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/** The calls by which a client uses the state of a worker. */
+@SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
+final class StateClientProtocol {
+
+  /** Maximum time for which a worker holds a {@link Watch}. */
+  static final Duration WATCH_TIME = Duration.ofSeconds(2);
+
+  /** Maximum number of entries in a reply. */
+  static final int PAGE_SIZE = 10_000;
+
+  /** The timeout exceeds the 10 s for which a starting worker holds a call. */
+  static final PeerProtocol<Call, Result> PROTOCOL =
+      new PeerProtocol<>(
+          "state-clients",
+          RecordCodec.of(
+              Read.class,
+              Write.class,
+              Delete.class,
+              Watch.class,
+              ListNames.class,
+              Describe.class,
+              DeleteName.class),
+          RecordCodec.of(Result.class),
+          new PeerProtocol.Limits(Duration.ofSeconds(12), 10_000, 16 << 20, 64L << 20));
+
+  private StateClientProtocol() {}
+
+  /** A {@link Consistency}; local if the timeout is zero. */
+  record Level(boolean all, Duration timeout) {
+
+    static final Level LOCAL = new Level(false, Duration.ZERO);
+
+    static Level of(Consistency consistency) {
+      return switch (consistency) {
+        case Consistency.Local _ -> LOCAL;
+        case Consistency.Majority(Duration timeout) -> new Level(false, timeout);
+        case Consistency.All(Duration timeout) -> new Level(true, timeout);
+      };
+    }
+
+    Consistency toConsistency() {
+      if (timeout.isZero()) {
+        return Consistency.local();
+      }
+      return all ? Consistency.all(timeout) : Consistency.majority(timeout);
+    }
+  }
+
+  /** The properties of the handle that makes a call. */
+  record Descriptor(String name, StateKind kind, StateOptions options, Level level) {}
+
+  sealed interface Call {}
+
+  /** Asks for the entries of a name. */
+  record Read(Descriptor handle) implements Call {}
+
+  /** Applies a delta that builds on entries read from the same worker. */
+  record Write(Descriptor handle, byte[] delta) implements Call {}
+
+  record Delete(Descriptor handle) implements Call {}
+
+  /**
+   * Asks for the entries of a name as soon as their checksum differs (long polling); without a
+   * change the reply is empty.
+   */
+  record Watch(Descriptor handle, long checksum) implements Call {}
+
+  /** Asks for a page of the names that follow this one. */
+  record ListNames(String after) implements Call {}
+
+  record Describe(String name) implements Call {}
+
+  /** Deletes a name regardless of its kind. */
+  record DeleteName(String name, Level level) implements Call {}
+
+  /** The reply to any call. */
+  record Result(Optional<byte[]> bucket, List<StateEntry> entries) {
+
+    static final Result EMPTY = new Result(Optional.empty(), List.of());
+
+    /** Returns the checksum of the bucket, or -1 without one. */
+    long checksum() {
+      var checksum = new CRC32C();
+      bucket.ifPresent(checksum::update);
+      return bucket.isPresent() ? checksum.getValue() : -1;
+    }
+
+    Bucket decodeBucket() {
+      return bucket.map(BucketWire::read).orElse(Bucket.EMPTY);
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.cusinart.state.journal;
+
+import io.cusinart.core.services.Metrics;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+
+/**
+ * The metrics of the journal. An extension of the actor system, since Pekko creates the {@link
+ * JournalStore} from its configuration alone. Thread-safe.
+ */
+public final class JournalMetrics implements Extension {
+
+  private static final AbstractExtensionId<JournalMetrics> ID =
+      new AbstractExtensionId<>() {
+        @Override
+        public JournalMetrics createExtension(ExtendedActorSystem system) {
+          return new JournalMetrics();
+        }
+      };
+
+  private volatile Metrics.Timer syncs = _ -> {};
+  private volatile long bytes;
+
+  JournalMetrics() {}
+
+  /** Returns the metrics of the journal in an actor system. */
+  public static JournalMetrics of(ClassicActorSystemProvider system) {
+    return ID.get(system);
+  }
+
+  /** Reports to a registry, in place of the journal of an earlier incarnation. */
+  public void reportTo(Metrics metrics) {
+    syncs =
+        metrics.timer(
+            "cusinart_state_journal_sync_seconds",
+            "Time to write and sync the journal of durable state");
+    var _ =
+        metrics.gauge(
+            "cusinart_state_journal_bytes", "Size of the journal of durable state", () -> bytes);
+  }
+
+  void recordSync(long nanos) {
+    syncs.recordNanos(nanos);
+  }
+
+  void recordSize(long newBytes) {
+    bytes = newBytes;
+  }
+}

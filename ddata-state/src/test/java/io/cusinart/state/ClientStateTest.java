@@ -1,0 +1,248 @@
+package io.cusinart.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.api.state.ConflictResolver;
+import io.cusinart.api.state.Consistency;
+import io.cusinart.api.state.PNCounter;
+import io.cusinart.api.state.StateEntry;
+import io.cusinart.api.state.StateKind;
+import io.cusinart.api.state.StateManager;
+import io.cusinart.api.state.StateOptions;
+import io.cusinart.api.state.Version;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests replicated state from a client of two real workers, through the blocking views. */
+@Timeout(120)
+// The fields are initialized before all tests, which NullAway does not recognize.
+@SuppressWarnings("NullAway.Init")
+final class ClientStateTest {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Consistency ALL = Consistency.all(TIMEOUT);
+
+  private static LocalCluster cluster;
+  private static List<ReplicatedState> workers;
+  private static Cusinart clientNode;
+  private static ReplicatedState client;
+
+  @BeforeAll
+  static void start(@TempDir Path data) {
+    cluster = LocalCluster.start(2, NodeSettings.defaults().withData(data.toString()));
+    workers = new ArrayList<>(cluster.nodes().stream().map(ReplicatedState::start).toList());
+    List<String> seeds = List.of(cluster.nodes().getFirst().self().address());
+    clientNode =
+        Cusinart.start(
+            NodeSettings.defaults().withName("client").withPort(0).withSeeds(seeds).asClient());
+    client = ReplicatedState.start(clientNode);
+    workers.forEach(each -> Stages.join(each.learned()));
+  }
+
+  @AfterAll
+  static void stop() {
+    clientNode.close();
+    cluster.close();
+  }
+
+  @Test
+  void randomCallsHaveTheSameResultsOnAClientAsOnAWorker() {
+    var random = new Random(1);
+    for (int i = 0; i < 300; i++) {
+      int call = random.nextInt(14);
+      int value = random.nextInt(4);
+
+      assertThat(run(client, "client-", call, value))
+          .as("step %s, call %s", i, call)
+          .isEqualTo(run(workers.getFirst(), "worker-", call, value));
+    }
+  }
+
+  private static List<Object> run(StateManager state, String prefix, int call, int value) {
+    var counter = state.pnCounter(prefix + "counter").blocking();
+    var set = state.<List<Integer>>orSet(prefix + "set").blocking();
+    var map = state.<Integer, Integer>orMap(prefix + "map").blocking();
+    var flag = state.flag(prefix + "flag").blocking();
+    var register = state.<Integer>lwwRegister(prefix + "register").blocking();
+    switch (call) {
+      case 0 -> counter.increment(value);
+      case 1 -> counter.decrement();
+      case 2 -> counter.update(count -> value - count);
+      case 3 -> set.add(List.of(value));
+      case 4 -> set.remove(new ArrayList<>(List.of(value)));
+      case 5 -> set.update(_ -> Set.of(List.of(value), List.of()));
+      case 6 -> map.put(value / 2, value);
+      case 7 -> map.remove(value);
+      case 8 -> map.update(_ -> Map.of(value, 1));
+      case 9 -> flag.enable();
+      case 10 -> flag.disable();
+      case 11 -> register.set(value);
+      case 12 -> register.update(_ -> Optional.empty());
+      default -> List.of(counter, set, map, flag).get(value).delete();
+    }
+    return List.of(
+        counter.get(),
+        set.get(),
+        set.contains(List.of(1)),
+        map.get(),
+        map.get(1),
+        flag.get(),
+        register.get());
+  }
+
+  @Test
+  void durableWriteReachesAllWorkersAndIsListedAndDeleted() {
+    StateOptions durable = StateOptions.DEFAULT.onDisk();
+    var entry = new StateEntry("orders", StateKind.G_COUNTER, true, false);
+
+    assertThat(client.with(durable).gCounter("orders").at(ALL).blocking().increment()).isOne();
+
+    assertThat(workers)
+        .allMatch(each -> each.with(durable).gCounter("orders").blocking().get() == 1);
+    assertThat(client.entries()).contains(entry);
+    assertThat(Stages.join(client.delete("orders", ALL))).contains(entry);
+    assertThat(client.entry("orders")).isEmpty();
+  }
+
+  @Test
+  void writeThatTheClientHasNotSeenSurvivesAsAConflict() {
+    var address =
+        client.<String>versioned("address", ConflictResolver.keepAll()).at(ALL).blocking();
+    address.set("old");
+
+    address.update(_ -> {
+      workers
+          .getFirst()
+          .<String>versioned("address", ConflictResolver.keepAll())
+          .at(ALL)
+          .blocking()
+          .set("worker");
+      return Optional.of("client");
+    });
+
+    assertThat(address.versions())
+        .map(Version::value)
+        .containsExactlyInAnyOrder("worker", "client");
+    address.resolve("both");
+    assertThat(address.versions()).map(Version::value).containsExactly("both");
+    assertThat(address.history()).hasSize(1);
+  }
+
+  @Test
+  void expiredCounterBeginsAgainAtZero() {
+    var counter =
+        client
+            .with(StateOptions.DEFAULT.withTimeToLive(Duration.ofSeconds(1)))
+            .pnCounter("brief")
+            .blocking();
+    counter.increment(5);
+    await().atMost(TIMEOUT).until(() -> counter.get() == 0);
+
+    client.pnCounter("brief").blocking().increment();
+
+    assertThat(counter.get()).isOne();
+  }
+
+  @Test
+  void wrongCallsFailAsInvalidAndChangeNothing() {
+    var counter = client.gCounter("full").blocking();
+    counter.increment(Long.MAX_VALUE);
+
+    assertThatThrownBy(counter::increment).isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThatThrownBy(() -> counter.increment(-1)).hasMessageContaining("can only grow");
+    assertThatThrownBy(client.flag("full").blocking()::enable)
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContaining("of the kind");
+    assertThatThrownBy(() -> ReplicatedState.start(clientNode))
+        .isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThat(counter.get()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void closingFinishesOpenCallsEndsSubscriptionsAndRefusesLaterCalls() {
+    PNCounter counter = client.pnCounter("closing");
+    Latest seen = Latest.of(counter);
+    var _ = counter.increment();
+    var _ = counter.increment();
+
+    client.close();
+    client = ReplicatedState.start(clientNode);
+
+    assertThatThrownBy(counter.blocking()::get).isInstanceOf(RuntimeFailure.Unavailable.class);
+    assertThat(client.pnCounter("closing").at(ALL).blocking().get()).isEqualTo(2);
+    assertThat(seen.end()).succeedsWithin(TIMEOUT);
+  }
+
+  @Test
+  void callsAndSubscriptionsMoveToAnotherWorkerWhenOneStops() {
+    PNCounter counter = client.pnCounter("moving");
+    Latest seen = Latest.of(counter);
+    for (int i = 0; i < 2; i++) {
+      Cusinart node = cluster.nodes().get(i);
+      workers.get(i).close();
+
+      long count = counter.blocking().increment();
+
+      assertThat(count).isEqualTo(i + 1);
+      await().atMost(TIMEOUT).until(() -> seen.value().get() == count);
+      workers.set(
+          i,
+          await()
+              .atMost(TIMEOUT)
+              .ignoreExceptions()
+              .until(() -> ReplicatedState.start(node), _ -> true));
+      Stages.join(workers.get(i).learned());
+    }
+  }
+
+  private record Latest(AtomicLong value, CompletableFuture<Void> end)
+      implements Flow.Subscriber<Long> {
+
+    static Latest of(PNCounter counter) {
+      var latest = new Latest(new AtomicLong(-1), new CompletableFuture<>());
+      counter.changes().subscribe(latest);
+      return latest;
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscription.request(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void onNext(Long next) {
+      value.set(next);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      end.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      end.complete(null);
+    }
+  }
+}
