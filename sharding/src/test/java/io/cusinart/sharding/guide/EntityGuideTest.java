@@ -2,11 +2,15 @@ package io.cusinart.sharding.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.Cusinart;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.NodePlugin;
+import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.entity.Entities;
 import io.cusinart.sharding.entity.Entity;
 import io.cusinart.sharding.entity.EntityType;
 import io.cusinart.testkit.services.SimulatedCluster;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
@@ -61,5 +65,56 @@ final class EntityGuideTest {
     // end::ask
 
     assertThat(cluster.await(reply)).isEqualTo(new Account.Balance(200));
+  }
+
+  // tag::memory
+  /** The requests of one user since a minute of silence. */
+  record Burst(int requests) implements Entity<Burst, Integer, Boolean> {
+
+    @Override
+    public Next<Burst, Boolean> on(Integer more) {
+      return requests + more > 100 ? reply(false) : save(new Burst(requests + more), true);
+    }
+  }
+
+  // end::memory
+
+  // tag::plugin
+  /** Declares the entities of the application on each worker. */
+  public static final class Bank implements NodePlugin {
+
+    @Override
+    public void start(KernelServices node) {
+      Entities.open(node).stored("account", new Account(0));
+    }
+  }
+
+  // end::plugin
+
+  @Test
+  void clientUsesTheEntitiesThatAPluginHasDeclared() {
+    var cluster = new SimulatedCluster(3, 1);
+    cluster.nodes().forEach(each -> new Bank().start(each.services()));
+    var accounts = open(cluster.addClient().services());
+
+    assertThat(cluster.await(accounts.ask("bob", new Account.Deposit(7))))
+        .isEqualTo(new Account.Balance(7));
+  }
+
+  @Test
+  void burstBeyondTheLimitIsRefused() {
+    try (var cluster = Cusinart.local(1);
+        var entities =
+            Entities.open(
+                cluster.nodes().getFirst().services(),
+                ShardSettings.DEFAULT.withTimeout(Duration.ofMinutes(1)))) {
+      // tag::idle
+      var bursts = entities.inMemory("burst", new Burst(0), Duration.ofMinutes(1));
+      boolean allowed = bursts.ask("alice", 60).join();
+      // end::idle
+
+      assertThat(allowed).isTrue();
+      assertThat(bursts.ask("alice", 60).join()).isFalse();
+    }
   }
 }
