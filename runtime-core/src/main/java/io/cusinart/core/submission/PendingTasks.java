@@ -12,6 +12,7 @@ import io.cusinart.core.protocol.Reply.Timing;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.task.AdaptiveSweep;
 import io.cusinart.core.task.AttemptResult;
@@ -63,12 +64,18 @@ public final class PendingTasks {
   private final HedgingPolicy hedges;
   private final TaskDriver driver;
   private final AttemptResultHandler results;
+  private final TaskMetrics metrics;
   private final WaitTimes waits = new WaitTimes();
   private final AtomicLong sequence = new AtomicLong();
   private volatile @Nullable String leftReason;
 
   /** Creates an engine's set of tasks, without tasks and routes. */
   public PendingTasks(Dependencies dependencies) {
+    this(dependencies, Metrics.NONE);
+  }
+
+  /** Creates an engine's set of tasks that reports to this registry. */
+  public PendingTasks(Dependencies dependencies, Metrics registry) {
     long now = System.nanoTime();
     var limits = dependencies.settings().submission();
     this.dependencies = dependencies;
@@ -77,6 +84,7 @@ public final class PendingTasks {
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
     this.driver = new TaskDriver(dependencies, placer, hedges, inspector, this::forgetEnded);
     this.results = new AttemptResultHandler(dependencies, driver, waits);
+    this.metrics = new TaskMetrics(registry, this::tasksOut);
   }
 
   private void forgetEnded(PendingTask entry) {
@@ -222,7 +230,7 @@ public final class PendingTasks {
         nextId(task),
         task,
         dependencies.stateMachines().apply(task.options()),
-        sink,
+        metrics.observe(sink),
         System.nanoTime());
   }
 
@@ -232,7 +240,7 @@ public final class PendingTasks {
         nextId(task),
         task,
         dependencies.stateMachines().apply(task.options()),
-        batch,
+        metrics.observe(batch),
         System.nanoTime());
   }
 
