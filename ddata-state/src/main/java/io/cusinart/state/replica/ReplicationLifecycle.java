@@ -13,6 +13,7 @@ import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
+import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.journal.JournalMetrics;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,10 +49,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
    */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
 
-  /**
-   * Maximum gossip interval at which Pekko's replicator sends deltas often enough without being
-   * triggered.
-   */
+  /** Maximum gossip interval at which Pekko's replicator sends deltas often enough. */
   private static final Duration MAX_UNPUSHED_INTERVAL = Duration.ofSeconds(1);
 
   private static final Duration MIN_PROPAGATION_TIME = Duration.ofSeconds(5);
@@ -138,7 +136,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
                         replicatorSettings(),
                         pending,
                         settings.maxClockSkew(),
-                        settings.gossipInterval().compareTo(MAX_UNPUSHED_INTERVAL) > 0)),
+                        this::push)),
                 StateSynchronizer.NAME,
                 Props.empty());
     var replicas = new PeerReplicaClient(membership, peers);
@@ -149,6 +147,17 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     current.set(Optional.of(new Participation(propagator, listening)));
     replica.attachPropagator(propagator);
     fetchState();
+  }
+
+  /**
+   * Sends a delta to all workers if gossip is rare. The replicator's own deltas do not suffice:
+   * after one that a starting node has missed, that node drops all further ones until the next
+   * gossip.
+   */
+  private void push(BucketSlot slot, Bucket delta) {
+    if (isPushing()) {
+      var _ = peers.broadcast(new ReplicaRequest(slot.id().ordinal(), BucketWire.bytes(delta)));
+    }
   }
 
   private void fetchState() {
