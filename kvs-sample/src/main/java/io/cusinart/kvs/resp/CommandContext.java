@@ -1,5 +1,6 @@
 package io.cusinart.kvs.resp;
 
+import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.StoreClient;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -23,5 +24,19 @@ record CommandContext(
     byte[] given = password.getBytes(StandardCharsets.UTF_8);
     byte[] expected = settings.password().getBytes(StandardCharsets.UTF_8);
     return needsPassword() && user.equals("default") && MessageDigest.isEqual(given, expected);
+  }
+
+  /**
+   * Returns the shard of a key.
+   *
+   * @throws CommandException if the key is too long
+   */
+  int shardOf(Bytes key) {
+    if (key.length() > settings.maxKeyBytes()) {
+      throw new CommandException(
+          "ERR key of %d bytes exceeds the limit of %d (cusinart.kvs.max-key)"
+              .formatted(key.length(), settings.maxKeyBytes()));
+    }
+    return store.shardOf(key);
   }
 }

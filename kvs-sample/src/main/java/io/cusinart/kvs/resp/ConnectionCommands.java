@@ -24,6 +24,8 @@ final class ConnectionCommands {
   static final Set<String> NEVER_QUEUED =
       Set.of("multi", "exec", "discard", "watch", "quit", "reset");
 
+  private static final int MAX_WATCHED = 1_000;
+
   private ConnectionCommands() {}
 
   static List<RedisCommand> all() {
@@ -58,10 +60,12 @@ final class ConnectionCommands {
             "unwatch",
             1,
             (_, session, _) ->
-                new CommandPlan.Alone(() -> {
-                  session.watched.clear();
-                  return CompletableFuture.completedStage(RespReply.OK);
-                })));
+                session.watched.isEmpty()
+                    ? new Answer(RespReply.OK)
+                    : new CommandPlan.Alone(() -> {
+                      session.watched.clear();
+                      return CompletableFuture.completedStage(RespReply.OK);
+                    })));
   }
 
   private static RedisCommand command(String name, int arity, RedisCommand.Planner planner) {
@@ -243,6 +247,10 @@ final class ConnectionCommands {
       throw new CommandException("ERR WATCH inside MULTI is not allowed");
     }
     List<Bytes> keys = List.copyOf(request.parts().subList(1, request.size()));
+    if (session.watched.size() + keys.size() > MAX_WATCHED) {
+      throw new CommandException(
+          "ERR a connection watches at most %d keys; send UNWATCH first".formatted(MAX_WATCHED));
+    }
     return new CommandPlan.Alone(() -> readVersions(context, session, keys));
   }
 
@@ -253,7 +261,7 @@ final class ConnectionCommands {
       all =
           context
               .store()
-              .send(context.store().shardOf(key), new Operation.Get(key, false))
+              .send(context.shardOf(key), new Operation.Get(key, false))
               .thenCombine(
                   all,
                   (result, ok) -> {

@@ -7,6 +7,7 @@ import io.cusinart.kvs.store.BatchReply;
 import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.OperationResult;
 import io.cusinart.kvs.store.StoreBatch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class PendingReply {
   private final List<Step> steps;
   private final Function<List<BatchReply>, RespReply> toReply;
   private @Nullable RespReply reply;
+  private int endedSteps;
 
   private PendingReply(
       int version,
@@ -55,16 +57,18 @@ final class PendingReply {
   /** Returns a pending reply for steps of one operation each. */
   static PendingReply ofResults(
       int version, List<Step> steps, Function<List<OperationResult>, RespReply> toReply) {
-    List<Operation> operations =
-        steps.stream().map(step -> step.batch.operations().getFirst()).toList();
     return of(
         version,
         steps,
-        replies ->
-            ReplyErrors.toReply(
-                operations,
-                replies.stream().map(reply -> reply.results().getFirst()).toList(),
-                toReply));
+        replies -> {
+          var operations = new ArrayList<Operation>(steps.size());
+          var results = new ArrayList<OperationResult>(steps.size());
+          for (int i = 0; i < steps.size(); i++) {
+            operations.add(steps.get(i).batch.operations().getFirst());
+            results.add(replies.get(i).results().getFirst());
+          }
+          return ReplyErrors.toReply(operations, results, toReply);
+        });
   }
 
   void complete(RespReply newReply) {
@@ -73,10 +77,22 @@ final class PendingReply {
 
   /** Returns the reply, or null if it is not complete. */
   @Nullable RespReply reply() {
-    if (reply == null && !steps.isEmpty() && steps.stream().allMatch(Step::ended)) {
+    while (endedSteps < steps.size() && steps.get(endedSteps).ended()) {
+      endedSteps++;
+    }
+    if (reply == null && !steps.isEmpty() && endedSteps == steps.size()) {
       reply = makeReply();
     }
     return reply;
+  }
+
+  /** Returns the size of the replies of all steps. */
+  long sizeBytes() {
+    long bytes = 0;
+    for (Step each : steps) {
+      bytes += each.replyBytes();
+    }
+    return bytes;
   }
 
   private RespReply makeReply() {
@@ -85,7 +101,8 @@ final class PendingReply {
         return ReplyErrors.of(each.failure, mayHaveChanged());
       }
     }
-    List<BatchReply> replies = steps.stream().map(PendingReply::replyOf).toList();
+    var replies = new ArrayList<BatchReply>(steps.size());
+    steps.forEach(each -> replies.add(replyOf(each)));
     for (BatchReply each : replies) {
       RespReply error = ReplyErrors.errorOf(each.status());
       if (error != null) {

@@ -8,7 +8,6 @@ import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.StoreClient;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -19,10 +18,10 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,18 +35,16 @@ import org.slf4j.LoggerFactory;
 final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
 
   private static final Logger LOG = LoggerFactory.getLogger(RespConnection.class);
-  private static final int MAX_PENDING = 1_024;
-  private static final int WRITE_BYTES = 64 * 1_024;
 
   private final CommandContext context;
   private final RespSession session;
   private final RespDecoder decoder;
   private final Channel channel;
-  private final LongAdder commands;
+
   private final StoreClient store;
   private final ShardLanes lanes;
   private final ArrayDeque<RespRequest> waiting = new ArrayDeque<>();
-  private final ArrayDeque<PendingReply> pending = new ArrayDeque<>();
+  private final ReplyQueue pending;
 
   /** True if the next request waits for all earlier ones, or a running one must stay alone. */
   private boolean alone;
@@ -60,14 +57,15 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
       RespSession session,
       RespDecoder decoder,
       Channel channel,
-      LongAdder commands) {
+      RequestMetrics metrics,
+      RequestMemory memory) {
     this.context = context;
     this.session = session;
     this.decoder = decoder;
     this.channel = channel;
-    this.commands = commands;
+    this.pending = new ReplyQueue(channel, metrics, memory);
     this.store = context.store();
-    this.lanes = new ShardLanes(store, channel.eventLoop(), this::advance);
+    this.lanes = new ShardLanes(store, channel.eventLoop(), pending::hold, this::advance);
     decoder.setRestricted(!session.authenticated);
   }
 
@@ -90,6 +88,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
   @Override
   public void channelInactive(ChannelHandlerContext handler) throws Exception {
     session.reset();
+    pending.close();
     super.channelInactive(handler);
   }
 
@@ -118,12 +117,14 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
 
   /** Starts what can start, and writes what is complete. */
   private void advance() {
-    writeReplies();
-    startRequests();
-    if (channel.isWritable()) {
-      lanes.startBatches();
-    }
-    writeReplies();
+    do {
+      startRequests();
+      // Requests that have started are carried out, also if the client has gone.
+      if (pending.isWritable() || !channel.isActive()) {
+        lanes.startBatches();
+      }
+      pending.writeReplies();
+    } while (!waiting.isEmpty() && canStart());
     channel.config().setAutoRead(waiting.isEmpty() && !closing);
     if (inputClosed && waiting.isEmpty() && pending.isEmpty()) {
       var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
@@ -138,65 +139,76 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
   }
 
   private boolean canStart() {
-    return !closing
-        && pending.size() < MAX_PENDING
-        && (!alone || pending.isEmpty())
-        && channel.isWritable();
+    return !closing && (!alone || pending.isEmpty()) && pending.hasRoom();
   }
 
   private void start(RespRequest request) {
-    commands.increment();
+    String name = RequestMetrics.UNKNOWN;
     try {
       if (request.problem() != null) {
         throw new CommandException(request.problem());
       }
       RedisCommand command = CommandTable.find(request);
-      if (!session.authenticated && !ConnectionCommands.BEFORE_AUTH.contains(command.name())) {
-        throw new CommandException("NOAUTH Authentication required.");
-      }
-      if (session.inTransaction() && !ConnectionCommands.NEVER_QUEUED.contains(command.name())) {
-        session.queue(request);
-        pending.add(reply(new RespReply.Status("QUEUED")));
+      name = command.name();
+      CommandPlan plan = plan(command, request);
+      alone = plan instanceof CommandPlan.Alone;
+      if (alone && !pending.isEmpty()) {
+        waiting.addFirst(request);
       } else {
-        run(request, command.planner().plan(context, session, request));
+        pending.add(name, request, run(plan));
       }
     } catch (CommandException wrong) {
-      if (request.malformed() || !isTransactionCommand(request)) {
-        session.breakTransaction();
-      }
-      closing = request.malformed();
-      pending.add(PendingReply.of(session.version, new RespReply.Failure(wrong.text()), closing));
+      pending.add(name, request, refuse(request, wrong));
     }
+  }
+
+  private CommandPlan plan(RedisCommand command, RespRequest request) {
+    if (!session.authenticated && !ConnectionCommands.BEFORE_AUTH.contains(command.name())) {
+      throw new CommandException("NOAUTH Authentication required.");
+    }
+    if (session.inTransaction() && !ConnectionCommands.NEVER_QUEUED.contains(command.name())) {
+      session.queue(request);
+      return new CommandPlan.Answer(new RespReply.Status("QUEUED"));
+    }
+    return command.planner().plan(context, session, request);
+  }
+
+  private PendingReply refuse(RespRequest request, CommandException wrong) {
+    if (request.malformed() || !isTransactionCommand(request)) {
+      session.breakTransaction();
+    }
+    closing = request.malformed();
+    return PendingReply.of(session.version, new RespReply.Failure(wrong.text()), closing);
   }
 
   private static boolean isTransactionCommand(RespRequest request) {
     return !request.parts().isEmpty() && ConnectionCommands.NEVER_QUEUED.contains(request.name());
   }
 
-  private void run(RespRequest request, CommandPlan plan) {
-    switch (plan) {
+  private PendingReply run(CommandPlan plan) {
+    return switch (plan) {
       case CommandPlan.Answer(RespReply reply) -> {
         decoder.setRestricted(!session.authenticated);
-        pending.add(reply(reply));
+        yield reply(reply);
       }
       case CommandPlan.AnswerAndClose(RespReply reply) -> {
         closing = true;
-        pending.add(PendingReply.of(session.version, reply, true));
+        yield PendingReply.of(session.version, reply, true);
       }
       case CommandPlan.OnKeys(var operations, var toReply) -> {
-        List<Step> steps =
-            operations.stream().map(each -> step(store.shardOf(checkKey(each)), each)).toList();
-        addSteps(steps, PendingReply.ofResults(session.version, steps, toReply));
+        var steps = new ArrayList<Step>(operations.size());
+        operations.forEach(each -> steps.add(step(context.shardOf(each.key()), each)));
+        yield addSteps(steps, PendingReply.ofResults(session.version, steps, toReply));
       }
       case CommandPlan.OnAllShards(Operation operation, var toReply) -> {
         List<Step> steps =
             IntStream.range(0, store.count()).mapToObj(shard -> step(shard, operation)).toList();
-        addSteps(steps, PendingReply.ofResults(session.version, steps, toReply));
+        yield addSteps(steps, PendingReply.ofResults(session.version, steps, toReply));
       }
       case CommandPlan.IfAllAbsent(List<Operation.Put> puts) -> putIfAllAbsent(puts);
-      case CommandPlan.Alone later -> runAlone(request, later);
+      case CommandPlan.Alone later -> runAlone(later);
       case CommandPlan.Execute() -> execute();
-    }
+    };
   }
 
   private PendingReply reply(RespReply reply) {
@@ -207,24 +219,13 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
     return PendingReply.step(shard, operation, store.limits());
   }
 
-  private void addSteps(List<Step> steps, PendingReply reply) {
+  private PendingReply addSteps(List<Step> steps, PendingReply reply) {
     steps.forEach(lanes::add);
-    pending.add(reply);
+    return reply;
   }
 
-  /** Returns the key of an operation unless it is too long. */
-  private Bytes checkKey(Operation.OnKey operation) {
-    int most = context.settings().maxKeyBytes();
-    if (operation.key().length() > most) {
-      throw new CommandException(
-          "ERR key of %d bytes exceeds the limit of %d (cusinart.kvs.max-key)"
-              .formatted(operation.key().length(), most));
-    }
-    return operation.key();
-  }
-
-  private void putIfAllAbsent(List<Operation.Put> puts) {
-    var shards = puts.stream().map(each -> store.shardOf(checkKey(each))).distinct().toList();
+  private PendingReply putIfAllAbsent(List<Operation.Put> puts) {
+    var shards = puts.stream().map(each -> context.shardOf(each.key())).distinct().toList();
     if (shards.size() > 1) {
       throw TransactionPlan.crossSlot();
     }
@@ -233,7 +234,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
     var step =
         new Step(
             shards.getFirst(), new StoreBatch(List.copyOf(puts), absent, true, store.limits()));
-    addSteps(
+    return addSteps(
         List.of(step),
         PendingReply.of(
             session.version,
@@ -245,15 +246,10 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
                         puts, replies.getFirst().results(), _ -> RespReply.flag(true))));
   }
 
-  private void runAlone(RespRequest request, CommandPlan.Alone later) {
-    alone = true;
-    if (!pending.isEmpty()) {
-      waiting.addFirst(request);
-      return;
-    }
+  private PendingReply runAlone(CommandPlan.Alone later) {
     CompletionStage<RespReply> started = later.start().get();
     var reply = PendingReply.later(session.version);
-    pending.add(reply);
+
     started.whenComplete((result, failure) ->
         channel
             .eventLoop()
@@ -261,44 +257,23 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
               reply.complete(failure == null ? result : ReplyErrors.of(failure, false));
               advance();
             }));
+    return reply;
   }
 
-  private void execute() {
+  private PendingReply execute() {
     List<RespRequest> requests = session.takeTransaction();
     Map<Bytes, Long> watched = Map.copyOf(session.watched);
     session.watched.clear();
     var transaction = new TransactionPlan(context, session);
     requests.forEach(transaction::add);
     if (transaction.isEmpty() && watched.isEmpty()) {
-      pending.add(reply(transaction.toReply(new BatchReply(BatchReply.Status.DONE, List.of()))));
-      return;
+      return reply(transaction.toReply(new BatchReply(BatchReply.Status.DONE, List.of())));
     }
     Step step = transaction.toStep(watched);
-    addSteps(
+    return addSteps(
         List.of(step),
         PendingReply.of(
             session.version, List.of(step), replies -> transaction.toReply(replies.getFirst())));
-  }
-
-  private void writeReplies() {
-    while (!pending.isEmpty() && pending.getFirst().reply() != null) {
-      ByteBuf buffer = channel.alloc().buffer();
-      boolean closes = false;
-      while (!pending.isEmpty() && buffer.readableBytes() < WRITE_BYTES && !closes) {
-        RespReply reply = pending.getFirst().reply();
-        if (reply == null) {
-          break;
-        }
-        PendingReply written = pending.removeFirst();
-        RespReply.write(reply, written.version, buffer);
-        closes = written.closes;
-      }
-      var sent = channel.writeAndFlush(buffer);
-      if (closes) {
-        pending.clear();
-        var _ = sent.addListener(ChannelFutureListener.CLOSE);
-      }
-    }
   }
 
   /** Returns whether the client owes the rest of a request, or has not read its replies. */

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes requests. Memory is taken only for bytes that have arrived, never for announced ones. An
- * argument beyond the limit is skipped, and the request gets an error as reply.
+ * argument beyond the limit is skipped, and the request gets an error as reply as soon as its
+ * length is known.
  */
 final class RespDecoder extends ByteToMessageDecoder {
 
@@ -46,6 +47,7 @@ final class RespDecoder extends ByteToMessageDecoder {
   private long storedBytes;
   private long skipBytes;
   private @Nullable String problem;
+  private boolean refused;
 
   /**
    * Creates a decoder.
@@ -90,6 +92,7 @@ final class RespDecoder extends ByteToMessageDecoder {
       }
     } catch (CommandException wrong) {
       closing = true;
+      in.skipBytes(in.readableBytes());
       out.add(RespRequest.malformed(wrong.text()));
     }
   }
@@ -97,7 +100,7 @@ final class RespDecoder extends ByteToMessageDecoder {
   private void countMemory(long bytes) {
     long difference = bytes - countedBytes;
     countedBytes = bytes;
-    if (!memory.change(difference)) {
+    if (difference != 0 && !memory.change(difference) && bytes > MAX_BYTES_BEFORE_AUTH) {
       throw new CommandException("ERR the server receives too many large requests at once");
     }
   }
@@ -119,21 +122,37 @@ final class RespDecoder extends ByteToMessageDecoder {
       } else {
         List<Bytes> inline = InlineCommand.split(line);
         if (!inline.isEmpty()) {
+          refuseHttp(inline.getFirst());
           return RespRequest.of(inline);
         }
       }
     }
     while (missingParts > 0) {
       if (!readPart(in)) {
-        return null;
+        return problem == null || refused ? null : refuse();
       }
       missingParts--;
     }
     return takeRequest();
   }
 
-  private RespRequest takeRequest() {
-    var request = new RespRequest(parts, problem, false);
+  /** Ends a connection that a web page has opened, whose body would otherwise run as commands. */
+  private static void refuseHttp(Bytes firstWord) {
+    String word = firstWord.toString();
+    if (word.equalsIgnoreCase("POST") || word.equalsIgnoreCase("Host:")) {
+      throw protocolError("this port is for Redis clients, not for HTTP");
+    }
+  }
+
+  private RespRequest refuse() {
+    refused = true;
+    return new RespRequest(List.of(), problem, false);
+  }
+
+  /** Returns the request that has ended, or null if it was refused before. */
+  private @Nullable RespRequest takeRequest() {
+    RespRequest request = refused ? null : new RespRequest(parts, problem, false);
+    refused = false;
     parts = new ArrayList<>();
     problem = null;
     requestBytes = 0;

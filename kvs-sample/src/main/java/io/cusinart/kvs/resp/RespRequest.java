@@ -31,6 +31,15 @@ record RespRequest(List<Bytes> parts, @Nullable String problem, boolean malforme
     return text(0).toLowerCase(Locale.ROOT);
   }
 
+  /** Returns the approximate memory that the request takes while it is carried out. */
+  long sizeBytes() {
+    long bytes = 0;
+    for (Bytes each : parts) {
+      bytes += each.length() + 128L;
+    }
+    return bytes;
+  }
+
   int size() {
     return parts.size();
   }

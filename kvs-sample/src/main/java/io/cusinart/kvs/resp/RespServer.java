@@ -1,6 +1,7 @@
 package io.cusinart.kvs.resp;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.kvs.store.StoreClient;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
@@ -46,10 +46,9 @@ public final class RespServer implements AutoCloseable {
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicLong nextId = new AtomicLong();
-  private final LongAdder commands = new LongAdder();
+  private final RequestMetrics metrics;
 
-  /** Most of it is outside the heap, where Netty has as much as the heap. */
-  private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory() / 4);
+  private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory() / 6);
 
   private final long startNanos = System.nanoTime();
 
@@ -57,13 +56,15 @@ public final class RespServer implements AutoCloseable {
       StoreClient store,
       RespSettings settings,
       Optional<Supplier<SSLEngine>> tls,
-      Map<String, String> details) {
+      Map<String, String> details,
+      Metrics metrics) {
+    this.metrics = new RequestMetrics(metrics);
     this.context =
         new CommandContext(store, settings, store.scheduler()::currentTimeMillis, figures(details));
     this.tls = tls;
     this.group =
         new MultiThreadIoEventLoopGroup(
-            Runtime.getRuntime().availableProcessors(),
+            Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
             new DefaultThreadFactory("cusinart-kvs", true),
             NioIoHandler.newFactory());
     try {
@@ -86,7 +87,17 @@ public final class RespServer implements AutoCloseable {
       RespSettings settings,
       Optional<Supplier<SSLEngine>> tls,
       Map<String, String> details) {
-    return new RespServer(store, settings, tls, details);
+    return start(store, settings, tls, details, Metrics.NONE);
+  }
+
+  /** Starts a server that counts its requests in these metrics. */
+  public static RespServer start(
+      StoreClient store,
+      RespSettings settings,
+      Optional<Supplier<SSLEngine>> tls,
+      Map<String, String> details,
+      Metrics metrics) {
+    return new RespServer(store, settings, tls, details, metrics);
   }
 
   /** Returns the address on which the server listens. */
@@ -118,7 +129,12 @@ public final class RespServer implements AutoCloseable {
 
       @Override
       public long commands() {
-        return commands.sum();
+        return metrics.total();
+      }
+
+      @Override
+      public long acceptedConnections() {
+        return nextId.get();
       }
 
       @Override
@@ -179,7 +195,7 @@ public final class RespServer implements AutoCloseable {
             tls.isEmpty() && !context.needsPassword(),
             memory);
     var decoder = new RespDecoder(settings.maxValueBytes(), MAX_REQUEST_BYTES, memory);
-    var connection = new RespConnection(context, session, decoder, channel, commands);
+    var connection = new RespConnection(context, session, decoder, channel, metrics, memory);
     channel
         .pipeline()
         .addLast(decoder)

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The commands about the server itself. Stateless. */
@@ -74,14 +75,22 @@ final class ServerCommands {
     Map<String, String> known =
         new TreeMap<>(
             Map.of(
-                "appendonly", "yes",
-                "databases", "1",
-                "maxclients", Integer.toString(settings.maxConnections()),
-                "maxmemory-policy", "noeviction",
-                "port", Integer.toString(context.figures().port()),
-                "proto-max-bulk-len", Integer.toString(settings.maxValueBytes()),
-                "save", "",
-                "timeout", "0"));
+                "appendonly",
+                context.figures().durable() ? "yes" : "no",
+                "databases",
+                "1",
+                "maxclients",
+                Integer.toString(settings.maxConnections()),
+                "maxmemory-policy",
+                "noeviction",
+                "port",
+                Integer.toString(context.figures().port()),
+                "proto-max-bulk-len",
+                Integer.toString(settings.maxValueBytes()),
+                "save",
+                "",
+                "timeout",
+                "0"));
     var pairs = new ArrayList<RespReply>();
     known.forEach((name, value) -> {
       boolean wanted =
@@ -162,6 +171,10 @@ final class ServerCommands {
     }
     return count(context.store(), false)
         .thenCombine(count(context.store(), true), ServerCommands::keyspace)
+        // Clients and monitors need the other sections while a shard has no leader, too.
+        .toCompletableFuture()
+        .orTimeout(2, TimeUnit.SECONDS)
+        .exceptionally(_ -> "")
         .thenApply(keyspace ->
             new RespReply.Text(ServerReport.of(context, all ? "all" : wanted, keyspace)));
   }

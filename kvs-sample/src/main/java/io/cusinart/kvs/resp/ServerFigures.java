@@ -4,6 +4,8 @@ import java.util.Map;
 
 /** The figures that {@code INFO} shows. Thread-safe. */
 public interface ServerFigures {
+  /** The detail that is {@code false} if the data is in memory only. */
+  String DURABLE = "durable";
 
   /** Returns the port for clients. */
   int port();
@@ -13,6 +15,14 @@ public interface ServerFigures {
 
   /** Returns the number of open connections. */
   int connections();
+
+  /** Returns the number of connections so far. */
+  long acceptedConnections();
+
+  /** Returns whether changes are written to a disk. */
+  default boolean durable() {
+    return !"false".equals(details().get(DURABLE));
+  }
 
   /** Returns the number of commands so far. */
   long commands();

@@ -52,8 +52,14 @@ final class ServerReport {
             runtime.maxMemory(),
             "maxmemory_policy",
             "noeviction"));
-    sections.put("Persistence", lines("loading", 0, "aof_enabled", 1));
-    sections.put("Stats", lines("total_commands_processed", figures.commands()));
+    sections.put("Persistence", lines("loading", 0, "aof_enabled", figures.durable() ? 1 : 0));
+    sections.put(
+        "Stats",
+        lines(
+            "total_connections_received",
+            figures.acceptedConnections(),
+            "total_commands_processed",
+            figures.commands()));
     sections.put("Replication", lines("role", "master", "connected_slaves", 0));
     sections.put("Cluster", lines("cluster_enabled", 0));
     sections.put("Keyspace", keyspace);

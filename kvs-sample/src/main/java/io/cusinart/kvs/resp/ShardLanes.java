@@ -1,10 +1,14 @@
 package io.cusinart.kvs.resp;
 
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.kvs.store.BatchReply;
 import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.OperationResult;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.StoreClient;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -14,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,13 +50,8 @@ final class ShardLanes {
       return reply != null || failure != null;
     }
 
-    private int bytes() {
-      int bytes = 0;
-      for (Operation each : batch.operations()) {
-        bytes += each instanceof Operation.Put put ? put.value().length() : 0;
-        bytes += each instanceof Operation.Append append ? append.suffix().length() : 0;
-      }
-      return bytes;
+    int replyBytes() {
+      return reply == null ? 0 : reply.sizeBytes();
     }
   }
 
@@ -62,6 +62,7 @@ final class ShardLanes {
 
   private final StoreClient store;
   private final Executor eventLoop;
+  private final Consumer<Step> onReply;
   private final Runnable onProgress;
   private final Map<Integer, Lane> lanes = new TreeMap<>();
 
@@ -69,9 +70,11 @@ final class ShardLanes {
    * Creates lanes without steps.
    *
    * @param eventLoop runs everything that happens here
+   * @param onReply called with each step that has got its reply
    * @param onProgress called after steps have ended
    */
-  ShardLanes(StoreClient store, Executor eventLoop, Runnable onProgress) {
+  ShardLanes(StoreClient store, Executor eventLoop, Consumer<Step> onReply, Runnable onProgress) {
+    this.onReply = onReply;
     this.store = store;
     this.eventLoop = eventLoop;
     this.onProgress = onProgress;
@@ -116,7 +119,7 @@ final class ShardLanes {
     int bytes = 0;
     for (Iterator<Step> each = lane.steps.iterator(); each.hasNext() && count < MAX_STEPS; ) {
       Step next = each.next();
-      bytes += next.bytes();
+      bytes += next.batch.sizeBytes();
       if (next.batch.atomic() || (count > 0 && bytes > MAX_BYTES)) {
         break;
       }
@@ -132,16 +135,34 @@ final class ShardLanes {
       for (int i = 0; i < count; i++) {
         lane.steps.removeFirst().failure = failure;
       }
+      failWaiting(lane, requireNonNull(failure, "failure"));
     } else if (lane.steps.getFirst().batch.atomic() || reply.results().isEmpty()) {
       for (int i = 0; i < count; i++) {
-        lane.steps.removeFirst().reply = reply;
+        endFirst(lane, reply);
       }
     } else {
       // Fewer results than steps if the reply was large. The others stay for the next batch.
       for (OperationResult each : reply.results()) {
-        lane.steps.removeFirst().reply = new BatchReply(reply.status(), List.of(each));
+        endFirst(lane, new BatchReply(reply.status(), List.of(each)));
       }
     }
     onProgress.run();
+  }
+
+  private void endFirst(Lane lane, BatchReply reply) {
+    Step step = lane.steps.removeFirst();
+    step.reply = reply;
+    onReply.accept(step);
+  }
+
+  /** Fails the steps behind a batch that had no reply, so that their timeouts do not add up. */
+  private static void failWaiting(Lane lane, Throwable thrown) {
+    Throwable cause = StoreClient.causeOf(thrown);
+    if (!(cause instanceof RuntimeFailure.Invalid)) {
+      var notSent =
+          new RuntimeFailure.Unavailable(String.valueOf(cause.getMessage()), Duration.ofSeconds(1));
+      lane.steps.forEach(each -> each.failure = notSent);
+      lane.steps.clear();
+    }
   }
 }

@@ -41,7 +41,7 @@ final class TransactionPlan {
     switch (plan) {
       case CommandPlan.Answer(RespReply reply) -> replies.add(_ -> reply);
       case CommandPlan.OnKeys(var onKeys, var toReply) -> {
-        onKeys.forEach(each -> shards.add(context.store().shardOf(each.key())));
+        onKeys.forEach(each -> shards.add(context.shardOf(each.key())));
         add(onKeys, toReply);
       }
       case CommandPlan.OnAllShards(Operation operation, var toReply) -> {

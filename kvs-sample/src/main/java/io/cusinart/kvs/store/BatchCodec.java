@@ -43,23 +43,25 @@ public final class BatchCodec {
 
   /** Encodes a batch. */
   public static byte[] encode(StoreBatch batch) {
-    return encode(target -> {
-      for (Operation each : batch.operations()) {
-        target.nested(OPERATION, inner -> OperationCodec.write(each, inner));
-      }
-      for (StoreBatch.Watched each : batch.watched()) {
-        target.nested(
-            WATCHED,
-            inner ->
-                inner
-                    .bytes(WATCHED_KEY, each.key().array())
-                    .number(WATCHED_VERSION, each.version()));
-      }
-      target
-          .flag(ATOMIC, batch.atomic())
-          .number(VALUE_BYTES, limit(batch.limits().valueBytes()))
-          .number(STORE_BYTES, limit(batch.limits().storeBytes()));
-    });
+    return encode(
+        batch.sizeBytes(),
+        target -> {
+          for (Operation each : batch.operations()) {
+            target.nested(OPERATION, inner -> OperationCodec.write(each, inner));
+          }
+          for (StoreBatch.Watched each : batch.watched()) {
+            target.nested(
+                WATCHED,
+                inner ->
+                    inner
+                        .bytes(WATCHED_KEY, each.key().array())
+                        .number(WATCHED_VERSION, each.version()));
+          }
+          target
+              .flag(ATOMIC, batch.atomic())
+              .number(VALUE_BYTES, limit(batch.limits().valueBytes()))
+              .number(STORE_BYTES, limit(batch.limits().storeBytes()));
+        });
   }
 
   /** Returns 0, which is not written, for no limit. */
@@ -67,8 +69,8 @@ public final class BatchCodec {
     return bytes == Long.MAX_VALUE ? 0 : bytes;
   }
 
-  private static byte[] encode(Consumer<ProtobufWriter> content) {
-    ByteBuf target = Unpooled.buffer();
+  private static byte[] encode(int expectedBytes, Consumer<ProtobufWriter> content) {
+    ByteBuf target = Unpooled.buffer(expectedBytes + expectedBytes / 8 + 32);
     content.accept(new ProtobufWriter(target));
     return ByteBufUtil.getBytes(target);
   }
@@ -117,12 +119,14 @@ public final class BatchCodec {
 
   /** Encodes a reply. */
   public static byte[] encode(BatchReply reply) {
-    return encode(target -> {
-      target.number(STATUS, numberOf(reply.status()));
-      for (OperationResult each : reply.results()) {
-        target.nested(RESULT, inner -> write(each, inner));
-      }
-    });
+    return encode(
+        reply.sizeBytes(),
+        target -> {
+          target.number(STATUS, numberOf(reply.status()));
+          for (OperationResult each : reply.results()) {
+            target.nested(RESULT, inner -> write(each, inner));
+          }
+        });
   }
 
   private static void write(OperationResult result, ProtobufWriter target) {

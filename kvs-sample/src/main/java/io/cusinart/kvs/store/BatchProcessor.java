@@ -112,7 +112,7 @@ final class BatchProcessor {
 
   private OperationResult process(Operation operation) {
     return switch (operation) {
-      case Operation.Get get -> get(get);
+      case Operation.Get get -> describe(find(get.key()), get.returnsValue());
       case Operation.Put put -> put(put);
       case Operation.Delete delete -> delete(delete);
       case Operation.Increment increment -> increment(increment);
@@ -121,6 +121,8 @@ final class BatchProcessor {
       case Operation.Expire expire -> expire(expire);
       case Operation.Scan scan -> scan(scan);
       case Operation.Count count -> count(count);
+      case Operation.Changes changes ->
+          querying ? changes(changes) : OperationResult.of(OperationResult.Status.ABSENT);
       case Operation.Clear _ -> clear();
       case Operation.Export export ->
           querying
@@ -147,17 +149,29 @@ final class BatchProcessor {
     return entry == null || !wanted ? null : Bytes.of(entry.value);
   }
 
-  private OperationResult get(Operation.Get get) {
-    StoredEntry entry = find(get.key());
+  /** Lists changes as the log has them, so an expired key is there until a command removes it. */
+  private OperationResult changes(Operation.Changes wanted) {
+    long revisions = keys.revision() - wanted.after();
+    List<Optional<StoredEntry>> entries =
+        keys.history().covers(revisions)
+            ? keys.history().changesOf(wanted.key(), revisions)
+            : List.of(Optional.ofNullable(keys.get(wanted.key())));
+    var reply =
+        new BatchReply(
+            Status.DONE, entries.stream().map(each -> describe(each.orElse(null), true)).toList());
+    return OperationResult.number(keys.revision()).withValue(Bytes.of(BatchCodec.encode(reply)));
+  }
+
+  private OperationResult describe(@Nullable StoredEntry entry, boolean withValue) {
     if (entry == null) {
       return OperationResult.of(OperationResult.Status.ABSENT);
     }
     return new OperationResult(
         OperationResult.Status.DONE,
-        valueOf(entry, get.returnsValue()),
+        valueOf(entry, withValue),
         entry.value.length,
         entry.version,
-        entry.expires() ? entry.deadlineMillis - timeMillis : -1,
+        entry.expires() ? Math.max(0, entry.deadlineMillis - timeMillis) : -1,
         List.of());
   }
 

@@ -31,6 +31,15 @@ public record BatchReply(Status status, List<OperationResult> results) {
     results = List.copyOf(results);
   }
 
+  /** Returns the approximate encoded size in bytes. */
+  public int sizeBytes() {
+    int bytes = 0;
+    for (OperationResult each : results) {
+      bytes += each.sizeBytes();
+    }
+    return bytes;
+  }
+
   static BatchReply of(Status status) {
     return new BatchReply(status, List.of());
   }

@@ -34,7 +34,8 @@ final class ExportViews {
     lastUseMillis = timeMillis;
     long revision = export.revision() == 0 ? keys.revision() : export.revision();
     if (export.revision() == 0) {
-      views.putIfAbsent(revision, keys.view());
+      // An older view of this revision may have other deadlines.
+      views.put(revision, keys.view());
       if (views.size() > MAX_VIEWS) {
         views.remove(views.keySet().iterator().next());
       }

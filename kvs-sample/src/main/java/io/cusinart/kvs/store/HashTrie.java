@@ -8,23 +8,59 @@ import org.jspecify.annotations.Nullable;
  * Entries ordered by the hash of their key, with views that later changes do not affect. Used by
  * one thread; views are thread-safe.
  *
- * <p>A trie over six bits of the hash at a time. Leaves are never changed, only replaced. A branch
- * is changed in place, unless a view may refer to it: then it is copied first. So a view costs
- * nothing until something changes, and afterwards one copy of each branch on the way to a change.
+ * <p>A trie over four bits of the hash at a time. A node is changed in place, unless a view may
+ * refer to it: then it is copied first. So a view costs nothing until something changes, and
+ * afterwards one copy of each node on the way to a change.
  */
 final class HashTrie {
 
-  private static final int BITS = 6;
+  private static final int BITS = 4;
   private static final int WIDTH = 1 << BITS;
   private static final int MAX_DEPTH = Long.SIZE / BITS;
-  private static final int MAX_LEAF = 16;
+  private static final int MAX_LEAF = 64;
 
   private sealed interface Node {}
 
-  /** Entries in their order: at most {@code MAX_LEAF}, unless their hashes are nearly equal. */
-  @SuppressWarnings(
-      "ArrayRecordComponent") // Compared by identity only; a wrapper would cost memory.
-  private record Leaf(StoredEntry[] entries) implements Node {}
+  /**
+   * Entries in their order: at most {@code MAX_LEAF}, unless their hashes are equal.
+   *
+   * @param generation the generation of the trie that may replace entries of this leaf
+   * @param tags the lowest byte of each hash, which spares a search the reading of other entries
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Compared by identity only.
+  private record Leaf(long generation, byte[] tags, StoredEntry[] entries) implements Node {
+
+    static Leaf of(long generation, StoredEntry[] entries) {
+      var tags = new byte[entries.length];
+      for (int i = 0; i < tags.length; i++) {
+        tags[i] = (byte) entries[i].hash;
+      }
+      return new Leaf(generation, tags, entries);
+    }
+
+    /** Returns the position of a key, or -1. */
+    int find(long hash, byte[] key) {
+      for (int i = 0; i < tags.length; i++) {
+        if (tags[i] == (byte) hash && entries[i].hasKey(hash, key)) {
+          return i;
+        }
+      }
+      return -1;
+    }
+
+    Leaf with(StoredEntry entry, long newGeneration) {
+      int at = -Arrays.binarySearch(entries, entry) - 1;
+      int length = tags.length;
+      var next =
+          new Leaf(
+              newGeneration, Arrays.copyOf(tags, length + 1), Arrays.copyOf(entries, length + 1));
+      System.arraycopy(tags, at, next.tags, at + 1, length - at);
+      System.arraycopy(entries, at, next.entries, at + 1, length - at);
+      next.tags[at] = (byte) entry.hash;
+      next.entries[at] = entry;
+      return next;
+    }
+  }
 
   private static final class Branch implements Node {
 
@@ -93,11 +129,8 @@ final class HashTrie {
       node = branch.children[indexOf(hash, depth)];
     }
     if (node instanceof Leaf leaf) {
-      for (StoredEntry each : leaf.entries) {
-        if (each.hasKey(hash, key)) {
-          return each;
-        }
-      }
+      int found = leaf.find(hash, key);
+      return found < 0 ? null : leaf.entries[found];
     }
     return null;
   }
@@ -111,7 +144,7 @@ final class HashTrie {
     return switch (node) {
       case null -> {
         size++;
-        yield new Leaf(new StoredEntry[] {entry});
+        yield Leaf.of(generation, new StoredEntry[] {entry});
       }
       case Leaf leaf -> putIntoLeaf(leaf, entry, depth);
       case Branch branch -> {
@@ -124,22 +157,20 @@ final class HashTrie {
   }
 
   private Node putIntoLeaf(Leaf leaf, StoredEntry entry, int depth) {
-    StoredEntry[] old = leaf.entries;
-    int found = Arrays.binarySearch(old, entry);
+    int found = leaf.find(entry.hash, entry.key);
     if (found >= 0) {
-      StoredEntry[] replaced = old.clone();
-      replaced[found] = entry;
-      return new Leaf(replaced);
+      Leaf owned =
+          leaf.generation == generation
+              ? leaf
+              : new Leaf(generation, leaf.tags, leaf.entries.clone());
+      owned.entries[found] = entry;
+      return owned;
     }
     size++;
-    int at = -found - 1;
-    var entries = new StoredEntry[old.length + 1];
-    System.arraycopy(old, 0, entries, 0, at);
-    entries[at] = entry;
-    System.arraycopy(old, at, entries, at + 1, old.length - at);
-    return entries.length <= MAX_LEAF || depth == MAX_DEPTH
-        ? new Leaf(entries)
-        : split(entries, depth);
+    Leaf larger = leaf.with(entry, generation);
+    return larger.entries.length <= MAX_LEAF || depth == MAX_DEPTH
+        ? larger
+        : split(larger.entries, depth);
   }
 
   /** Distributes entries, which are in order, over a new branch. */
@@ -155,7 +186,7 @@ final class HashTrie {
       StoredEntry[] part = Arrays.copyOfRange(entries, from, to);
       children[index] =
           part.length <= MAX_LEAF || depth + 1 == MAX_DEPTH
-              ? new Leaf(part)
+              ? Leaf.of(generation, part)
               : split(part, depth + 1);
       from = to;
     }
@@ -183,7 +214,7 @@ final class HashTrie {
 
   private @Nullable Node removeFromLeaf(Leaf leaf, StoredEntry entry) {
     StoredEntry[] old = leaf.entries;
-    int found = Arrays.binarySearch(old, entry);
+    int found = leaf.find(entry.hash, entry.key);
     if (found < 0) {
       return leaf;
     }
@@ -193,7 +224,7 @@ final class HashTrie {
     }
     StoredEntry[] entries = Arrays.copyOf(old, old.length - 1);
     System.arraycopy(old, found + 1, entries, found, old.length - found - 1);
-    return new Leaf(entries);
+    return Leaf.of(generation, entries);
   }
 
   private static boolean isEmpty(Branch branch) {
@@ -211,7 +242,7 @@ final class HashTrie {
         : new Branch(generation, branch.children.clone());
   }
 
-  /** Returns the child for a hash. At the last depth only four bits are left. */
+  /** Returns the child for a hash. */
   private static int indexOf(long hash, int depth) {
     return (int) ((hash << (BITS * depth)) >>> (Long.SIZE - BITS));
   }

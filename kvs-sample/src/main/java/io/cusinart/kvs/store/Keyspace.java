@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Keyspace {
 
-  /** Memory for an entry beside its key and its value, in bytes. */
+  /** Bytes that an entry counts beside its key and its value. Replicas must agree on it. */
   static final int ENTRY_BYTES = 150;
 
   private static final Comparator<StoredEntry> BY_DEADLINE =
@@ -19,6 +19,7 @@ final class Keyspace {
 
   private final HashTrie entries = new HashTrie();
   private final TreeSet<StoredEntry> expiring = new TreeSet<>(BY_DEADLINE);
+  private final ChangeHistory history = new ChangeHistory();
   private long bytes;
 
   /** Number of changes so far, from which entries get their versions. */
@@ -37,6 +38,10 @@ final class Keyspace {
     return expiring.size();
   }
 
+  ChangeHistory history() {
+    return history;
+  }
+
   long revision() {
     return revision;
   }
@@ -49,9 +54,11 @@ final class Keyspace {
   /** Sets a value and returns its version. */
   long put(Bytes key, Bytes value, long deadlineMillis) {
     revision++;
-    put(
+    var entry =
         new StoredEntry(
-            key.array(), value.array(), StoredEntry.hashOf(key.array()), revision, deadlineMillis));
+            key.array(), value.array(), StoredEntry.hashOf(key.array()), revision, deadlineMillis);
+    put(entry);
+    history.add(entry, false);
     return revision;
   }
 
@@ -74,6 +81,7 @@ final class Keyspace {
   void remove(StoredEntry entry) {
     revision++;
     entries.remove(entry);
+    history.add(entry, true);
     forget(entry);
   }
 
@@ -91,6 +99,7 @@ final class Keyspace {
   void clear() {
     revision++;
     entries.clear();
+    history.add(null, true);
     expiring.clear();
     bytes = 0;
   }

@@ -83,6 +83,16 @@ public sealed interface Operation {
    */
   record Export(long revision, long hash) implements Operation {}
 
+  /**
+   * Reads the changes of a key after a revision of its shard. Only for queries. The result has the
+   * present revision as its number, and as its value an encoded reply with the result of a {@link
+   * Get} after each change. If the replica does not know the changes, that reply has the present
+   * state only.
+   *
+   * @param after the revision; negative for the present state
+   */
+  record Changes(Bytes key, long after) implements OnKey {}
+
   /** Deletes all keys. */
   record Clear() implements Operation {}
 

@@ -36,6 +36,7 @@ final class OperationCodec {
   private static final int COUNT = 9;
   private static final int CLEAR = 10;
   private static final int EXPORT = 11;
+  private static final int CHANGES = 12;
 
   private int kind;
   private Bytes key = Bytes.EMPTY;
@@ -81,6 +82,8 @@ final class OperationCodec {
               .bytes(VALUE, scan.pattern().array());
       case Operation.Count count ->
           target.number(KIND, COUNT).flag(ONLY_EXPIRING, count.onlyExpiring());
+      case Operation.Changes changes ->
+          start(CHANGES, changes, target).fixed(DELTA, changes.after());
       case Operation.Clear _ -> target.number(KIND, CLEAR);
       case Operation.Export export ->
           target
@@ -149,6 +152,7 @@ final class OperationCodec {
       case EXPIRE -> new Operation.Expire(key, lifetime(), deadlineChange(), returnsValue);
       case SCAN -> scan();
       case COUNT -> new Operation.Count(onlyExpiring);
+      case CHANGES -> new Operation.Changes(key, delta);
       case CLEAR -> new Operation.Clear();
       case EXPORT -> new Operation.Export(conditionVersion, delta);
       default ->

@@ -43,7 +43,28 @@ public record StoreBatch(
 
   /** Returns whether no operation changes anything, so that a query can carry them out. */
   public boolean readOnly() {
-    return operations.stream().allMatch(StoreBatch::readOnly);
+    for (Operation each : operations) {
+      if (!readOnly(each)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the approximate encoded size of the operations in bytes. */
+  public int sizeBytes() {
+    int bytes = 0;
+    for (Operation each : operations) {
+      bytes += 16 + (each instanceof Operation.OnKey onKey ? onKey.key().length() : 0);
+      bytes +=
+          switch (each) {
+            case Operation.Put put -> put.value().length() + put.condition().value().length();
+            case Operation.Delete delete -> delete.condition().value().length();
+            case Operation.Append append -> append.suffix().length();
+            default -> 0;
+          };
+    }
+    return bytes;
   }
 
   private static boolean readOnly(Operation operation) {
@@ -51,6 +72,7 @@ public record StoreBatch(
       case Operation.Get _, Operation.Scan _, Operation.Count _, Operation.Export _ -> true;
       case Operation.Put _, Operation.Delete _, Operation.Increment _ -> false;
       case Operation.IncrementDecimal _, Operation.Append _, Operation.Expire _ -> false;
+      case Operation.Changes _ -> true;
       case Operation.Clear _ -> false;
     };
   }

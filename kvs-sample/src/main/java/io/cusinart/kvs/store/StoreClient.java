@@ -7,16 +7,20 @@ import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.ReplicatedShards;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Sends batches to the shards of a store. Thread-safe; never blocks.
  *
  * <p>While a shard has no leader, batches are sent again, for a limited time. A batch that may have
- * changed something is not.
+ * changed something is not. Concurrent batches for a shard share a request, unless they are atomic.
  */
 public final class StoreClient {
 
@@ -26,6 +30,14 @@ public final class StoreClient {
   private final StoreBatch.Limits limits;
   private final Scheduler scheduler;
   private final Duration patience;
+  private final Executor callbacks;
+  private final List<Queues> queues;
+  private final Map<Object, CompletableFuture<BatchReply>> underWay = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+
+  /** The queues of a shard. Reads do not wait for the disk, and watches never become commands. */
+  private record Queues(
+      BatchAccumulator writes, BatchAccumulator reads, BatchAccumulator watches) {}
 
   /**
    * Creates a client.
@@ -35,10 +47,29 @@ public final class StoreClient {
    */
   public StoreClient(
       ReplicatedShards shards, StoreBatch.Limits limits, Scheduler scheduler, Duration patience) {
+    this(shards, limits, scheduler, patience, Runnable::run);
+  }
+
+  /** Creates a client whose stages are completed by an executor, not by a thread of the shards. */
+  public StoreClient(
+      ReplicatedShards shards,
+      StoreBatch.Limits limits,
+      Scheduler scheduler,
+      Duration patience,
+      Executor callbacks) {
     this.shards = requireNonNull(shards, "shards");
     this.limits = requireNonNull(limits, "limits");
     this.scheduler = requireNonNull(scheduler, "scheduler");
     this.patience = requireNonNull(patience, "patience");
+    this.callbacks = callbacks;
+    this.queues =
+        IntStream.range(0, shards.count())
+            .mapToObj(shard -> new Queues(newQueue(shard), newQueue(shard), newQueue(shard)))
+            .toList();
+  }
+
+  private BatchAccumulator newQueue(int shard) {
+    return new BatchAccumulator(batch -> sendNow(shard, batch));
   }
 
   /** Returns the limits for what this client adds to the store. */
@@ -81,6 +112,53 @@ public final class StoreClient {
    * the {@link RuntimeFailure} of {@link ReplicatedShards}.
    */
   public CompletionStage<BatchReply> send(int shard, StoreBatch batch) {
+    if (batch.atomic()
+        || !batch.watched().isEmpty()
+        || batch.operations().isEmpty()
+        || !batch.limits().equals(limits)) {
+      return sendNow(shard, batch);
+    }
+    Queues own = queues.get(shard);
+    if (!batch.readOnly()) {
+      return own.writes.send(batch);
+    }
+    return switch (batch.operations().getFirst()) {
+      case Operation.Get _ -> own.reads.send(batch);
+      case Operation.Changes _ -> own.watches.send(batch);
+      default -> sendNow(shard, batch);
+    };
+  }
+
+  private CompletionStage<BatchReply> sendNow(int shard, StoreBatch batch) {
+    var reply = new CompletableFuture<BatchReply>();
+    var token = new Object();
+    underWay.put(token, reply);
+    try {
+      if (closed) {
+        throw new RuntimeFailure.Invalid("the client of the store is closed");
+      }
+      request(shard, batch)
+          .whenComplete((result, failure) -> {
+            if (failure == null) {
+              reply.complete(result);
+            } else {
+              reply.completeExceptionally(failure);
+            }
+          });
+    } catch (RuntimeException refused) {
+      reply.completeExceptionally(refused);
+    }
+    return reply.whenCompleteAsync((_, _) -> underWay.remove(token), callbacks);
+  }
+
+  /** Ends the calls that are under way and refuses further ones. The shards stay open. */
+  public void close() {
+    closed = true;
+    var failure = new RuntimeFailure.Indeterminate("the client was closed before the reply came");
+    underWay.values().forEach(each -> each.completeExceptionally(failure));
+  }
+
+  private CompletionStage<BatchReply> request(int shard, StoreBatch batch) {
     byte[] bytes = BatchCodec.encode(batch);
     long start = scheduler.nanoTime();
     if (!batch.readOnly() || !batch.watched().isEmpty()) {
@@ -103,7 +181,7 @@ public final class StoreClient {
               failure instanceof RuntimeFailure.Unavailable
                   || (readOnly && failure instanceof RuntimeFailure.Indeterminate);
           long left = patience.toNanos() - (scheduler.nanoTime() - start);
-          if (!harmless || left <= pause.toNanos()) {
+          if (!harmless || closed || left <= pause.toNanos()) {
             return CompletableFuture.failedStage(failure);
           }
           Duration next =

@@ -25,16 +25,35 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
    * down, the time goes on from the last command, so keys then end at most this much later, and the
    * time without a leader.
    */
-  private static final long MAX_SILENCE_MILLIS = 60_000;
+  private static final long MAX_SILENCE_MILLIS = 2_000;
 
   private long lastCommandMillis;
+  private volatile int size;
+  private volatile long bytes;
   private Keyspace keys = new Keyspace();
   private BatchProcessor processor = new BatchProcessor(keys);
 
   @Override
   public byte[] apply(byte[] command, long timeMillis) {
     lastCommandMillis = timeMillis;
-    return BatchCodec.encode(processor.apply(BatchCodec.decode(command), timeMillis));
+    BatchReply reply = processor.apply(BatchCodec.decode(command), timeMillis);
+    publishSize();
+    return BatchCodec.encode(reply);
+  }
+
+  private void publishSize() {
+    size = keys.size();
+    bytes = keys.bytes();
+  }
+
+  /** Returns the number of stored keys. Any thread may call it. */
+  public int size() {
+    return size;
+  }
+
+  /** Returns the bytes that count towards the limit of the shard. Any thread may call it. */
+  public long bytes() {
+    return bytes;
   }
 
   @Override
@@ -65,6 +84,7 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     keys = SnapshotCodec.read(snapshot);
+    publishSize();
     processor = new BatchProcessor(keys);
   }
 }

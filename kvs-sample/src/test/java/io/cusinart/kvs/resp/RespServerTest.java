@@ -175,6 +175,7 @@ final class RespServerTest {
     for (int i = 0; i < 50; i++) {
       RawClient client = connect();
       client.send("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$536870912\r\nabc");
+      assertThat(client.readReply()).startsWith("-ERR argument of 536870912 bytes exceeds");
       clients.add(client);
     }
 
@@ -193,13 +194,17 @@ final class RespServerTest {
     long needed = Runtime.getRuntime().maxMemory() / 4 / unfinished.length() + 1;
     for (long i = 0; i < needed; i++) {
       RawClient client = connect();
-      client.send(unfinished);
       clients.add(client);
+      try {
+        client.send(unfinished);
+      } catch (IOException _) {
+        break; // The server has closed the connection.
+      }
     }
 
     Awaitility.await("a client is disconnected")
         .atMost(Duration.ofSeconds(30))
-        .until(() -> server.connections() < needed);
+        .until(() -> server.connections() < clients.size());
     try (var client = connect()) {
       assertThat(client.call("SET", "other", "v")).isEqualTo("+OK|");
     }
@@ -287,6 +292,63 @@ final class RespServerTest {
           .contains("redis_version:", "redis_mode:standalone|", "role:master|", "loading:0|")
           .contains("tcp_port:" + server.address().getPort(), "connected_clients:1|")
           .contains("db0:keys=1,expires=1,avg_ttl=0|", "# Cusinart|node:node-1|");
+    }
+  }
+
+  @Test
+  void infoIsAnsweredWithoutALeader() throws IOException {
+    shards.setFault(Fault.UNAVAILABLE);
+    try (var client = connect()) {
+      assertThat(client.call("INFO")).contains("loading:0").doesNotContain("db0:");
+    }
+  }
+
+  @Test
+  void keyAboveTheLimitIsRefusedInATransactionToo() throws IOException {
+    try (var client = connect()) {
+      assertThat(client.call("WATCH", "k".repeat(1_025))).startsWith("-ERR key of 1025 bytes");
+      client.call("MULTI");
+      client.call("SET", "k".repeat(1_025), "v");
+      assertThat(client.call("EXEC")).startsWith("*1|-ERR key of 1025 bytes");
+      assertThat(client.call("DBSIZE")).isEqualTo(":0|");
+    }
+  }
+
+  @Test
+  void replyAboveTheMemoryLimitIsRefusedAndTheConnectionGoesOn() throws IOException {
+    try (var client = connect()) {
+      client.call("SET", "k", "x".repeat(MAX_VALUE));
+      assertThat(client.call(("MGET" + " k".repeat(100)).split(" ", -1)))
+          .startsWith("-ERR the replies exceed");
+      assertThat(client.call("MGET", "k", "k")).hasSizeGreaterThan(2 * MAX_VALUE);
+    }
+  }
+
+  @Test
+  void pipelineMayBeSentWholeBeforeAnyReplyIsRead() throws IOException {
+    String text = "x".repeat(10_000);
+    try (var client = connect()) {
+      client.send(RawClient.encode("ECHO", text).repeat(2_500));
+      for (int i = 0; i < 2_500; i++) {
+        assertThat(client.readReply()).isEqualTo("$10000|" + text + "|");
+      }
+    }
+  }
+
+  @Test
+  void httpRequestEndsTheConnection() throws IOException {
+    try (var client = connect()) {
+      client.send("POST / HTTP/1.1\r\n\r\nPING\r\n");
+      assertThat(client.readReply()).contains("not for HTTP");
+      assertThat(client.isAtEnd()).isTrue();
+    }
+  }
+
+  @Test
+  void lineWithoutAnEndGetsAnErrorAtItsLimit() throws IOException {
+    try (var client = connect()) {
+      client.send("x".repeat(64 * 1_024 + 1));
+      assertThat(client.readReply()).isEqualTo("-ERR Protocol error: too big inline request|");
     }
   }
 }

@@ -171,8 +171,8 @@ final class StoreStateMachineTest {
   void shardWithExpiringKeysKeepsItsTimeByCommands() {
     apply(put(KEY, "value", Lifetime.ofMillis(100_000)));
 
-    assertThat(machine.dueCommand(time + 59_999)).isEmpty();
-    assertThat(machine.dueCommand(time + 60_000)).isPresent();
+    assertThat(machine.dueCommand(time + 1_999)).isEmpty();
+    assertThat(machine.dueCommand(time + 2_000)).isPresent();
 
     apply(new Operation.Delete(KEY, Condition.NONE, false));
     assertThat(machine.dueCommand(time + 60_000)).isEmpty();
