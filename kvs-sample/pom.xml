@@ -12,7 +12,10 @@
   <description>A replicated key-value store that any Redis client can use.</description>
 
   <properties>
+    <module.name>io.cusinart.kvs</module.name>
     <test.forks>2</test.forks>
+    <jedis.version>6.0.0</jedis.version>
+    <lettuce.version>6.5.5.RELEASE</lettuce.version>
   </properties>
 
   <dependencies>
@@ -42,6 +45,25 @@
       <artifactId>runtime-core</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>sharding</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <version>${jedis.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
+      <version>${lettuce.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -11,6 +11,7 @@ import io.cusinart.kvs.store.Operation.Lifetime;
 import io.cusinart.kvs.store.OperationResult;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -128,16 +129,31 @@ final class KvsBackup {
     }
     var stored = new ArrayList<CompletableFuture<?>>();
     for (BackupEntry each : entries) {
-      stored.add(client.run(toOperation(each)).toCompletableFuture());
+      stored.add(
+          (each.continued() ? append(each) : client.run(toOperation(each))).toCompletableFuture());
     }
     return CompletableFuture.allOf(stored.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> stored.size());
   }
 
+  /** Adds a part of a value, unless the key has expired or was deleted since the part before. */
+  private CompletionStage<?> append(BackupEntry part) {
+    return client
+        .get(part.key())
+        .thenCompose(found -> {
+          if (found.isEmpty()) {
+            return CompletableFuture.completedStage(false);
+          }
+          byte[] head = found.get().bytes().array();
+          byte[] joined = Arrays.copyOf(head, head.length + part.value().length());
+          System.arraycopy(part.value().array(), 0, joined, head.length, part.value().length());
+          return client
+              .compareAndSet(part.key(), found.get().version(), Bytes.of(joined))
+              .thenApply(KvsUpdate::done);
+        });
+  }
+
   private static Operation.OnKey toOperation(BackupEntry entry) {
-    if (entry.continued()) {
-      return new Operation.Append(entry.key(), entry.value());
-    }
     Lifetime lifetime =
         entry.remainingMillis() < 0
             ? Lifetime.UNLIMITED

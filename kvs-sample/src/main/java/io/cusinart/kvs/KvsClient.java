@@ -1,6 +1,9 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.KeyScan;
 import io.cusinart.kvs.store.Operation;
@@ -10,31 +13,116 @@ import io.cusinart.kvs.store.Operation.Lifetime;
 import io.cusinart.kvs.store.OperationResult;
 import io.cusinart.kvs.store.ScanCursor;
 import io.cusinart.kvs.store.StoreClient;
+import io.cusinart.kvs.store.StoreStateMachine;
+import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.replication.RaftShards;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
- * Reads and changes the keys of a store. Thread-safe; never blocks.
+ * Reads and changes the keys of a store. Thread-safe; only connecting and closing block.
  *
  * <p>Reads include all changes that ended before. Calls wait a limited time for a shard without a
  * leader ({@code cusinart.kvs.patience}), and no change is made twice. Stages fail with {@link
  * RuntimeFailure.Unavailable} if nothing was changed, with {@link RuntimeFailure.Indeterminate} if
  * the change may have been made, and with {@link RuntimeFailure.Invalid} if it can never succeed.
- * {@link #asMap()} is a simpler view, which blocks.
+ * They complete on virtual threads, several on one, so a callback that blocks delays others. {@link
+ * #blocking()} and {@link #asMap()} are views whose methods wait.
  */
-public final class KvsClient {
+public final class KvsClient implements AutoCloseable {
 
-  private static final Duration WATCH_INTERVAL = Duration.ofMillis(100);
   private static final Duration FULL_RETRY = Duration.ofSeconds(1);
 
   private final StoreClient store;
   private final int maxKeyBytes;
 
+  private final Runnable release;
+
   KvsClient(StoreClient store, int maxKeyBytes) {
+    this(store, maxKeyBytes, () -> {});
+  }
+
+  private KvsClient(StoreClient store, int maxKeyBytes, Runnable release) {
     this.store = store;
     this.maxKeyBytes = maxKeyBytes;
+    this.release = release;
+  }
+
+  /**
+   * Connects to a store. Blocks for about two seconds; a program needs only one client.
+   *
+   * @param servers {@code HOST:PORT} of the node port of some servers, such as {@code
+   *     127.0.0.1:16379}; the others are found
+   * @throws RuntimeFailure.Unavailable if no server is reached
+   */
+  public static KvsClient connect(String... servers) {
+    String name = "kvs-client-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    return connect(NodeSettings.defaults().withName(name).withPort(0).withSeeds(List.of(servers)));
+  }
+
+  /** Connects by a client node with these settings, such as seeds and TLS. Blocks. */
+  public static KvsClient connect(NodeSettings settings) {
+    if (settings.seeds().isEmpty()) {
+      throw new IllegalArgumentException(
+          "a client needs the node port of a server, such as 127.0.0.1:16379");
+    }
+    Cusinart node = Cusinart.start(settings.asClient());
+    try {
+      return open(node.services(), node::close);
+    } catch (RuntimeException failure) {
+      node.close();
+      throw failure;
+    }
+  }
+
+  /** Connects by a client node that the program has already, and that stays open. Blocks. */
+  public static KvsClient connect(KernelServices clientNode) {
+    return open(clientNode, () -> {});
+  }
+
+  private static KvsClient open(KernelServices node, Runnable closeNode) {
+    Duration patience = KvsSettings.defaults().patience();
+    var described = StoreDescription.fetch(node, patience);
+    var settings =
+        ShardSettings.DEFAULT
+            .withSpace(new HashSpace(described.shards(), described.replicas()))
+            .withTimeout(patience);
+    var shards = RaftShards.open(node, KvsServer.NAME, settings, StoreStateMachine::new);
+    var store =
+        new StoreClient(
+            shards, described.limits(), node.scheduler(), patience, Thread::startVirtualThread);
+    var closed = new AtomicBoolean();
+    return new KvsClient(
+        store,
+        described.keyBytes(),
+        () -> {
+          if (!closed.getAndSet(true)) {
+            store.close();
+            shards.close();
+            closeNode.run();
+          }
+        });
+  }
+
+  /**
+   * Disconnects and ends all calls and watches. Does nothing to the client of a {@link KvsServer}.
+   */
+  @Override
+  public void close() {
+    release.run();
+  }
+
+  /** Returns a view whose methods wait for their results. */
+  public BlockingKvsClient blocking() {
+    return new BlockingKvsClient(this);
   }
 
   /** Returns a view as a map of texts. Its methods block and throw the failures of this client. */
@@ -44,16 +132,7 @@ public final class KvsClient {
 
   /** Reads a key. */
   public CompletionStage<Optional<KvsValue>> get(Bytes key) {
-    return run(new Operation.Get(key, true))
-        .thenApply(result ->
-            Optional.ofNullable(result.value())
-                .map(value ->
-                    new KvsValue(
-                        value,
-                        result.version(),
-                        result.remainingMillis() < 0
-                            ? Optional.empty()
-                            : Optional.of(Duration.ofMillis(result.remainingMillis())))));
+    return run(new Operation.Get(key, true)).thenApply(KvsValue::of);
   }
 
   /** Sets a key, which then does not expire. */
@@ -154,10 +233,17 @@ public final class KvsClient {
           if (value.map(KvsValue::version).orElse(0L) != version || waited >= timeout.toNanos()) {
             return CompletableFuture.completedStage(value);
           }
-          var passed = new CompletableFuture<Void>();
-          var _ = store.scheduler().after(WATCH_INTERVAL, () -> passed.complete(null));
-          return passed.thenCompose(_ -> awaitChange(key, version, timeout, startNanos));
+          return KvsWatch.nextRound()
+              .thenCompose(_ -> awaitChange(key, version, timeout, startNanos));
         });
+  }
+
+  /**
+   * Passes the value of a key to a listener, and then the value after each change, in order: empty
+   * while the key is absent. The watch outlasts changes of the leader. The listener may block.
+   */
+  public KvsWatch watch(Bytes key, Consumer<Optional<KvsValue>> listener) {
+    return KvsWatch.start(this, key, listener);
   }
 
   /** Reads the text of a cursor. */
@@ -183,6 +269,13 @@ public final class KvsClient {
           new RuntimeFailure.Invalid(
               "key of %d bytes exceeds the limit of %d (cusinart.kvs.max-key)"
                   .formatted(length, maxKeyBytes)));
+    }
+    if (operation instanceof Operation.Put put
+        && put.value().length() > store.limits().valueBytes()) {
+      return CompletableFuture.failedStage(
+          new RuntimeFailure.Invalid(
+              "value of %d bytes exceeds the limit of %d bytes (cusinart.kvs.max-value)"
+                  .formatted(put.value().length(), store.limits().valueBytes())));
     }
     return store
         .send(store.shardOf(operation.key()), operation)

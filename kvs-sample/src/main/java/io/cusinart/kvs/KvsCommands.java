@@ -30,6 +30,9 @@ final class KvsCommands implements Admin.Handler {
   private static final Set<String> CHANGES = Set.of("put", "cas", "delete", "restore");
   private static final Duration MAX_WATCH = Duration.ofSeconds(30);
 
+  /** Rounds of a watch after which the tool gets a reply without changes: 5 s. */
+  private static final int WATCH_ROUNDS = 100;
+
   private final KvsClient client;
   private final KvsBackup backup;
 
@@ -50,6 +53,11 @@ final class KvsCommands implements Admin.Handler {
         switch (command.verb()) {
           case "get" -> client.get(bytes(parameters, "key")).thenApply(KvsCommands::describe);
           case "watch" -> watch(parameters);
+          case "changes" ->
+              awaitChanges(
+                  bytes(parameters, "key"),
+                  parameters.path("revision").asLong(KvsWatch.START),
+                  WATCH_ROUNDS);
           case "put" -> put(parameters);
           case "cas" -> compareAndSet(parameters);
           case "delete" ->
@@ -70,7 +78,7 @@ final class KvsCommands implements Admin.Handler {
                   .thenApply(keys -> JSON.createObjectNode().put("keys", keys));
           default ->
               throw new RuntimeFailure.Invalid(
-                  "the key-value store does not know [%s]; it knows get, put, cas, delete, scan, watch, backup, restore"
+                  "the key-value store does not know [%s]; it knows get, put, cas, delete, scan, watch, changes, backup, restore"
                       .formatted(command.verb()));
         };
     return reply.thenApply(ObjectNode::toString);
@@ -115,6 +123,20 @@ final class KvsCommands implements Admin.Handler {
             parameters.path("version").asLong(),
             timeout.compareTo(MAX_WATCH) < 0 ? timeout : MAX_WATCH)
         .thenApply(KvsCommands::describe);
+  }
+
+  private CompletionStage<ObjectNode> awaitChanges(Bytes key, long revision, int rounds) {
+    return KvsWatch.read(client, key, revision)
+        .thenCompose(changes -> {
+          if (changes.values().isEmpty() && rounds > 0) {
+            return KvsWatch.nextRound()
+                .thenCompose(_ -> awaitChanges(key, changes.revision(), rounds - 1));
+          }
+          ObjectNode reply = JSON.createObjectNode().put("revision", changes.revision());
+          var values = reply.putArray("values");
+          changes.values().forEach(each -> values.add(describe(each)));
+          return CompletableFuture.completedStage(reply);
+        });
   }
 
   private CompletionStage<ObjectNode> put(JsonNode parameters) {

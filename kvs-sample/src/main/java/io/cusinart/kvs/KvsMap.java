@@ -1,12 +1,14 @@
 package io.cusinart.kvs;
 
+import static io.cusinart.kvs.BlockingKvsClient.await;
+
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.KeyScan;
+import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.Operation.Condition;
 import io.cusinart.kvs.store.Operation.Lifetime;
 import io.cusinart.kvs.store.ScanCursor;
-import io.cusinart.kvs.store.StoreClient;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
@@ -15,8 +17,6 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
@@ -33,17 +33,6 @@ public final class KvsMap extends AbstractMap<String, String>
 
   KvsMap(KvsClient client) {
     this.client = client;
-  }
-
-  private static <T> T await(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException failed) {
-      if (StoreClient.causeOf(failed) instanceof RuntimeFailure failure) {
-        throw failure;
-      }
-      throw failed;
-    }
   }
 
   private Optional<KvsValue> find(@Nullable Object key) {
@@ -63,13 +52,17 @@ public final class KvsMap extends AbstractMap<String, String>
   /** Sets a key, and returns the value that it had. */
   @Override
   public @Nullable String put(String key, String value) {
-    while (true) {
-      Optional<KvsValue> old = find(key);
-      long version = old.map(KvsValue::version).orElse(0L);
-      if (update(key, value, Condition.versionIs(version), Lifetime.UNLIMITED)) {
-        return old.map(KvsValue::text).orElse(null);
-      }
-    }
+    return putIf(Condition.NONE, key, value, Lifetime.UNLIMITED);
+  }
+
+  private @Nullable String putIf(Condition condition, String key, String value, Lifetime lifetime) {
+    return valueBefore(
+        new Operation.Put(Bytes.of(key), Bytes.of(value), condition, lifetime, true));
+  }
+
+  private @Nullable String valueBefore(Operation.OnKey change) {
+    Bytes before = await(client.run(change)).value();
+    return before == null ? null : before.toString();
   }
 
   private boolean update(String key, String value, Condition condition, Lifetime lifetime) {
@@ -78,24 +71,14 @@ public final class KvsMap extends AbstractMap<String, String>
 
   @Override
   public @Nullable String putIfAbsent(String key, String value) {
-    while (!update(key, value, Condition.ABSENT, Lifetime.UNLIMITED)) {
-      String old = get(key);
-      if (old != null) {
-        return old;
-      }
-    }
-    return null;
+    return putIf(Condition.ABSENT, key, value, Lifetime.UNLIMITED);
   }
 
   @Override
   public @Nullable String remove(@Nullable Object key) {
-    while (key instanceof String text) {
-      Optional<KvsValue> old = find(key);
-      if (old.isEmpty() || delete(text, Condition.versionIs(old.get().version()))) {
-        return old.map(KvsValue::text).orElse(null);
-      }
-    }
-    return null;
+    return key instanceof String text
+        ? valueBefore(new Operation.Delete(Bytes.of(text), Condition.NONE, true))
+        : null;
   }
 
   private boolean delete(String key, Condition condition) {
@@ -117,11 +100,7 @@ public final class KvsMap extends AbstractMap<String, String>
 
   @Override
   public @Nullable String replace(String key, String value) {
-    String old = get(key);
-    while (old != null && !replace(key, old, value)) {
-      old = get(key);
-    }
-    return old;
+    return putIf(Condition.PRESENT, key, value, Lifetime.KEPT);
   }
 
   @Override
@@ -167,8 +146,8 @@ public final class KvsMap extends AbstractMap<String, String>
       while (read.isEmpty() && !ended) {
         KeyScan.Page page = await(client.scan("", cursor));
         for (Bytes each : page.keys()) {
-          String key = each.toString();
-          find(key).ifPresent(value -> read.add(Map.entry(key, value.text())));
+          await(client.get(each))
+              .ifPresent(value -> read.add(Map.entry(each.toString(), value.text())));
         }
         cursor = page.next();
         ended = cursor.isStart();

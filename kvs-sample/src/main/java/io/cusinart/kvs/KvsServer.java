@@ -7,9 +7,8 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
 import io.cusinart.kvs.resp.RespServer;
 import io.cusinart.kvs.resp.RespSettings;
-import io.cusinart.kvs.store.StoreBatch;
+import io.cusinart.kvs.resp.ServerFigures;
 import io.cusinart.kvs.store.StoreClient;
-import io.cusinart.kvs.store.StoreStateMachine;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ShardSettings;
@@ -17,10 +16,12 @@ import io.cusinart.sharding.replication.RaftShards;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -32,32 +33,48 @@ import javax.net.ssl.SSLEngine;
 public final class KvsServer implements AutoCloseable {
 
   /** Name of the shards, and of their files. */
-  private static final String NAME = "kvs";
+  static final String NAME = "kvs";
+
+  /** The size of the logs of all shards together, which are in the heap until a snapshot. */
+  private static final long LOG_BYTES = Math.min(192L << 20, Runtime.getRuntime().maxMemory() / 10);
 
   private final ReplicatedShards shards;
   private final KvsClient client;
   private final RespServer server;
-  private final List<Registration> registrations = new ArrayList<>();
+  private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private KvsServer(KernelServices node, ReplicatedShards shards, KvsSettings settings) {
     this.shards = requireNonNull(shards, "shards");
-    KvsSettings.Limits limits = settings.limits();
-    long memory =
-        limits.memoryBytes() == 0 ? Runtime.getRuntime().maxMemory() / 2 : limits.memoryBytes();
-    var store =
-        new StoreClient(
-            shards,
-            new StoreBatch.Limits(limits.valueBytes(), memory / shards.count()),
-            node.scheduler(),
-            settings.patience());
-    this.client = new KvsClient(store, limits.keyBytes());
+    boolean durable = node.storage(NAME).isPresent();
+    var described = StoreDescription.of(settings, shards.count(), durable);
+    Duration patience = settings.patience();
     this.server =
         RespServer.start(
-            store,
+            new StoreClient(shards, described.limits(), node.scheduler(), patience),
             respSettings(settings),
             tlsOf(node, settings.access()),
-            Map.of("node", node.membership().now().self().toString()));
+            new TreeMap<>(
+                Map.of(
+                    "node",
+                    node.membership().now().self().toString(),
+                    "shards",
+                    Integer.toString(shards.count()),
+                    ServerFigures.DURABLE,
+                    Boolean.toString(durable))),
+            node.metrics());
+    var store =
+        new StoreClient(
+            shards, described.limits(), node.scheduler(), patience, Thread::startVirtualThread);
+    this.client = new KvsClient(store, described.keyBytes());
+    registrations.add(store::close);
+    registrations.add(described.publish(node));
+    registrations.add(
+        node.metrics()
+            .gauge(
+                "cusinart_kvs_connections",
+                "Open connections of Redis clients.",
+                server::connections));
     registrations.add(node.admin().register(KvsCommands.SERVICE, new KvsCommands(client)));
     registrations.add(node.beforeLeaving(this::close));
   }
@@ -76,8 +93,13 @@ public final class KvsServer implements AutoCloseable {
     var shards =
         ShardSettings.DEFAULT
             .withSpace(new HashSpace(placement.shards(), placement.replicas()))
+            .withSnapshotBytes(Math.clamp(LOG_BYTES / placement.shards(), 64 << 10, 64 << 20))
             .withTimeout(settings.patience());
-    return start(node, RaftShards.open(node, NAME, shards, StoreStateMachine::new), settings);
+    var replicas = new ReplicaGauges();
+    KvsServer server =
+        start(node, RaftShards.open(node, NAME, shards, replicas::newStateMachine), settings);
+    server.registrations.addAll(replicas.register(node.metrics()));
+    return server;
   }
 
   /**

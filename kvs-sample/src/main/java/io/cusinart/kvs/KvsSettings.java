@@ -66,7 +66,7 @@ public record KvsSettings(
    *
    * @param keyBytes length of a key
    * @param valueBytes length of a value
-   * @param memoryBytes memory for all of them; 0 is half of the heap
+   * @param memoryBytes memory for all of them; 0 is a share of the heap
    */
   public record Limits(int keyBytes, int valueBytes, long memoryBytes) {
 

@@ -11,7 +11,10 @@ import io.cusinart.kvs.store.InProcessShards.Fault;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.TestScheduler;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,5 +128,46 @@ final class KvsClientTest {
     map.clear();
 
     assertThat(map).isEmpty();
+  }
+
+  @Test
+  void watchReportsEveryChangeInOrderAcrossAnOutage() throws InterruptedException {
+    var heard = new LinkedBlockingQueue<String>();
+    try (var _ =
+        client.watch(KEY, value -> heard.add(value.map(KvsValue::text).orElse("absent")))) {
+      assertThat(heard.poll(1, TimeUnit.MINUTES)).isEqualTo("absent");
+      join(client.increment(KEY, 1));
+      shards.setFault(Fault.REPLIES_LOST);
+      assertThatThrownBy(() -> client.blocking().increment(KEY, 1))
+          .isInstanceOf(RuntimeFailure.Indeterminate.class);
+      assertThatThrownBy(() -> client.blocking().get(KEY)).isInstanceOf(RuntimeFailure.class);
+      shards.setFault(Fault.NONE);
+      join(client.delete(KEY));
+      join(client.increment(KEY, 7));
+      join(client.clear());
+      for (String each : List.of("1", "2", "absent", "7", "absent")) {
+        assertThat(heard.poll(1, TimeUnit.MINUTES)).isEqualTo(each);
+      }
+    }
+  }
+
+  @Test
+  void watchThatIsTooFarBehindGetsThePresentValue() {
+    IntStream.range(0, 5_000)
+        .mapToObj(_ -> client.increment(KEY, 1))
+        .toList()
+        .forEach(KvsClientTest::join);
+    assertThat(join(KvsWatch.read(client, KEY, 4_000)).values()).hasSize(1_000);
+    assertThat(join(KvsWatch.read(client, KEY, 1)).values())
+        .map(each -> each.orElseThrow().text())
+        .containsExactly("5000");
+  }
+
+  @Test
+  void blockingScanReturnsEachMatchingKeyOnce() {
+    List<Bytes> keys = IntStream.range(0, 7_000).mapToObj(i -> Bytes.of("k" + i)).toList();
+    keys.stream().map(key -> client.put(key, KEY)).toList().forEach(KvsClientTest::join);
+    assertThat(client.blocking().scan("k*").sorted().toList())
+        .isEqualTo(keys.stream().sorted().toList());
   }
 }

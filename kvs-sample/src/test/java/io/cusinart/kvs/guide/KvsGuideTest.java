@@ -4,13 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.kvs.BlockingKvsClient;
 import io.cusinart.kvs.KvsClient;
 import io.cusinart.kvs.KvsServer;
 import io.cusinart.kvs.KvsSettings;
 import io.cusinart.kvs.KvsUpdate;
+import io.cusinart.kvs.KvsValue;
+import io.cusinart.kvs.KvsWatch;
 import io.cusinart.kvs.store.Bytes;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +50,29 @@ final class KvsGuideTest {
       // end::versions
 
       assertThat(changed.toCompletableFuture().join().done()).isTrue();
+      useFromAnotherProgram(cluster.nodes().getFirst().self().address());
+      assertThat(map).containsEntry("visits", "1");
+    }
+  }
+
+  private static void useFromAnotherProgram(String address) {
+    var heard = new CopyOnWriteArrayList<Optional<KvsValue>>();
+    // tag::connect
+    try (KvsClient client = KvsClient.connect(address); // such as "127.0.0.1:16379"
+        KvsWatch _ = client.watch(Bytes.of("session"), heard::add)) {
+      BlockingKvsClient store = client.blocking();
+      boolean isNew = store.put(Bytes.of("session"), Bytes.of("ada")).created();
+      long visits = store.increment(Bytes.of("visits"), 1);
+      // end::connect
+      assertThat(isNew).isTrue();
+      assertThat(visits).isOne();
+      Awaitility.await("the value")
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> heard.stream().anyMatch(Optional::isPresent));
+      assertThat(store.expire(Bytes.of("session"), Duration.ofMillis(50))).isTrue();
+      Awaitility.await("the expiry")
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> heard.getLast().isEmpty());
     }
   }
 }

@@ -1,0 +1,97 @@
+package io.cusinart.kvs;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.kvs.store.Bytes;
+import io.cusinart.kvs.store.KeyScan;
+import io.cusinart.kvs.store.Operation;
+import io.cusinart.kvs.store.ScanCursor;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** The calls of a {@link KvsClient} as methods that wait and throw its failures. Thread-safe. */
+public final class BlockingKvsClient {
+  private final KvsClient client;
+
+  BlockingKvsClient(KvsClient client) {
+    this.client = client;
+  }
+
+  /** Waits for a stage that has a deadline, and unwraps its failure. */
+  static <T> T await(CompletionStage<T> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeFailure failure ? failure : failed;
+    }
+  }
+
+  /** Reads a key. */
+  public Optional<KvsValue> get(Bytes key) {
+    return await(client.get(key));
+  }
+
+  /** Sets a key, which then does not expire. */
+  public KvsUpdate put(Bytes key, Bytes value) {
+    return await(client.put(key, value));
+  }
+
+  /** Sets a key that expires after this time. */
+  public KvsUpdate put(Bytes key, Bytes value, Duration timeToLive) {
+    return await(client.put(key, value, timeToLive));
+  }
+
+  /** Sets a key if the condition holds. */
+  public KvsUpdate put(
+      Bytes key, Bytes value, Operation.Condition condition, Operation.Lifetime lifetime) {
+    return await(client.put(key, value, condition, lifetime));
+  }
+
+  /** Sets a key if it has this version; 0 if it must be absent. */
+  public KvsUpdate compareAndSet(Bytes key, long version, Bytes value) {
+    return await(client.compareAndSet(key, version, value));
+  }
+
+  /** Deletes a key. Returns whether it was there. */
+  public boolean delete(Bytes key) {
+    return await(client.delete(key));
+  }
+
+  /** Deletes a key if the condition holds. Returns whether it was deleted. */
+  public boolean delete(Bytes key, Operation.Condition condition) {
+    return await(client.delete(key, condition));
+  }
+
+  /** Adds to an integer in decimal digits and returns the sum. An absent key counts as 0. */
+  public long increment(Bytes key, long delta) {
+    return await(client.increment(key, delta));
+  }
+
+  /** Lets a key expire after this time. Returns whether it is there. */
+  public boolean expire(Bytes key, Duration timeToLive) {
+    return await(client.expire(key, timeToLive));
+  }
+
+  /** Returns the number of keys. */
+  public long count() {
+    return await(client.count());
+  }
+
+  /** Returns the keys that match a glob pattern. The stream reads them in parts. */
+  public Stream<Bytes> scan(String pattern) {
+    return Stream.iterate(
+            Optional.of(page(pattern, ScanCursor.START)),
+            Optional::isPresent,
+            last ->
+                last.map(KeyScan.Page::next)
+                    .filter(next -> !next.isStart())
+                    .map(next -> page(pattern, next)))
+        .flatMap(page -> page.orElseThrow().keys().stream());
+  }
+
+  private KeyScan.Page page(String pattern, ScanCursor cursor) {
+    return await(client.scan(pattern, cursor));
+  }
+}

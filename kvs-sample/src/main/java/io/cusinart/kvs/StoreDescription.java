@@ -1,0 +1,79 @@
+package io.cusinart.kvs;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.core.services.Registration;
+import io.cusinart.kvs.store.StoreBatch;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The settings of a store that its clients follow. A client asks any server for them. Immutable.
+ *
+ * @param shardBytes memory for the entries of one shard
+ */
+record StoreDescription(int shards, int replicas, int keyBytes, int valueBytes, long shardBytes) {
+  /** The default share of the heap for all entries; without a disk, the snapshots are there too. */
+  private static final double HEAP_SHARE = 0.55;
+
+  private static final double HEAP_SHARE_WITHOUT_DISK = 0.3;
+
+  /** The request for the description. */
+  record Request() {}
+
+  private static final PeerProtocol<Request, StoreDescription> PROTOCOL =
+      PeerProtocol.of(
+          "kvs-description", RecordCodec.of(Request.class), RecordCodec.of(StoreDescription.class));
+  private static final Duration RETRY_AFTER = Duration.ofMillis(200);
+
+  static StoreDescription of(KvsSettings settings, int shards, boolean durable) {
+    KvsSettings.Limits limits = settings.limits();
+    double share = durable ? HEAP_SHARE : HEAP_SHARE_WITHOUT_DISK;
+    long memory =
+        limits.memoryBytes() == 0
+            ? (long) (Runtime.getRuntime().maxMemory() * share)
+            : limits.memoryBytes();
+    return new StoreDescription(
+        shards,
+        settings.placement().replicas(),
+        limits.keyBytes(),
+        limits.valueBytes(),
+        memory / shards);
+  }
+
+  /** Asks the workers in turn until one replies. Blocks. */
+  static StoreDescription fetch(KernelServices node, Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    try (var servers =
+        node.peers().register(PROTOCOL, (_, _) -> KvsCommands.invalid("this node is a client"))) {
+      String problem = "no worker is known";
+      do {
+        for (PeerId each : node.membership().now().others()) {
+          try {
+            return BlockingKvsClient.await(servers.call(each, new Request()));
+          } catch (RuntimeFailure failure) {
+            problem = failure.getMessage();
+          }
+        }
+        LockSupport.parkNanos(RETRY_AFTER.toNanos());
+      } while (deadline - System.nanoTime() > 0);
+      throw new RuntimeFailure.Unavailable(
+          "no node of the cluster has a key-value store (%s); start them with `cusinart kvs-server`"
+              .formatted(problem),
+          RETRY_AFTER);
+    }
+  }
+
+  /** Answers the requests of clients until the registration is closed. */
+  Registration publish(KernelServices node) {
+    return node.peers().register(PROTOCOL, (_, _) -> CompletableFuture.completedStage(this));
+  }
+
+  StoreBatch.Limits limits() {
+    return new StoreBatch.Limits(valueBytes, shardBytes);
+  }
+}
