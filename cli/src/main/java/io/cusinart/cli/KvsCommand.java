@@ -15,12 +15,13 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +55,8 @@ final class KvsCommand implements Callable<Integer> {
   /** Node port of the first server on a machine: that for Redis clients and 10,000. */
   static final int DEFAULT_NODE_PORT = 16_379;
 
-  private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(20);
+  /** A hundred years. */
+  private static final long MAX_TTL_SECONDS = 3_153_600_000L;
 
   /** The actions, with the number of their arguments. */
   private enum Action {
@@ -103,6 +105,11 @@ final class KvsCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Prints JSON, one value a line.")
   private boolean json;
 
+  @Option(
+      names = "--binary",
+      description = "Reads - and @FILE, and prints a value, byte for byte instead of as text.")
+  private boolean binary;
+
   @Mixin private TlsOption tls = new TlsOption();
 
   @Spec private CommandSpec spec;
@@ -118,8 +125,8 @@ final class KvsCommand implements Callable<Integer> {
     if (arguments.size() < action.min || arguments.size() > action.max) {
       throw misuse("wrong number of arguments for " + action.name().toLowerCase(Locale.ROOT));
     }
-    if (ttlSeconds < 0) {
-      throw misuse("--ttl must be at least 0 but is %d".formatted(ttlSeconds));
+    if (ttlSeconds < 0 || ttlSeconds > MAX_TTL_SECONDS) {
+      throw misuse("--ttl must be 0 to %d but is %d".formatted(MAX_TTL_SECONDS, ttlSeconds));
     }
     try (var node = OperatorClient.of(at, tls.applyTo(NodeSettings.defaults()))) {
       run(new KvsStore(node));
@@ -175,21 +182,19 @@ final class KvsCommand implements Callable<Integer> {
 
   /** Prints the value and every change, forever. */
   private void watch(KvsStore store, String key) {
-    Optional<VersionedValue> seen = store.get(key);
-    seen.ifPresentOrElse(value -> print(key, value), () -> printAbsent(key));
-    while (true) {
-      long version = seen.map(VersionedValue::version).orElse(0L);
-      Optional<VersionedValue> now = store.awaitChange(key, version, WATCH_TIMEOUT);
-      if (now.map(VersionedValue::version).orElse(0L) != version) {
-        now.ifPresentOrElse(value -> print(key, value), () -> printAbsent(key));
-      }
-      seen = now;
-    }
+    store.watch(
+        key, now -> now.ifPresentOrElse(value -> print(key, value), () -> printAbsent(key)));
   }
 
   private void runShell(KvsStore store, String file) {
     var shell = new KvsShell(store, spec.commandLine().getOut());
-    shell.load(TextInput.ofArgument("@" + file));
+    String text = TextInput.decode(file, readFile(file));
+    if (text.indexOf(0) >= 0) {
+      throw new RuntimeFailure.Invalid(
+          "%s has NUL characters, as UTF-16 without a byte order mark does; save it as UTF-8"
+              .formatted(file));
+    }
+    shell.load(text);
     try {
       shell.run(new BufferedReader(TextInput.reader(System.in, Terminals.charset())));
     } catch (IOException unreadable) {
@@ -198,7 +203,21 @@ final class KvsCommand implements Callable<Integer> {
   }
 
   private byte[] value(int index) {
-    return TextInput.ofArgument(arguments.get(index)).getBytes(StandardCharsets.UTF_8);
+    String argument = arguments.get(index);
+    if (binary && (argument.equals("-") || argument.startsWith("@"))) {
+      return readFile(argument.equals("-") ? "/dev/stdin" : argument.substring(1));
+    }
+    return TextInput.ofArgument(argument).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static byte[] readFile(String file) {
+    try {
+      return Files.readAllBytes(Path.of(file));
+    } catch (IOException | InvalidPathException unreadable) {
+      throw new RuntimeFailure.Invalid(
+          "the file [%s] cannot be read (%s)"
+              .formatted(file, unreadable.getClass().getSimpleName()));
+    }
   }
 
   private static RuntimeFailure noSuchKey(String key) {
@@ -211,6 +230,11 @@ final class KvsCommand implements Callable<Integer> {
   }
 
   private void print(String key, VersionedValue value) {
+    if (binary && !json) {
+      System.out.writeBytes(value.bytes());
+      System.out.flush();
+      return;
+    }
     println(
         json
             ? object(key).put("value", value.text()).put("version", value.version()).toString()

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Runs a node with a key-value store in this process until SIGTERM. */
@@ -70,6 +71,12 @@ final class KvsServerCommand implements Callable<Integer> {
       description = "Keeps the data in memory only: it is lost when most servers are.")
   private boolean memory;
 
+  @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      description = "Port for /live, /ready and /metrics. Default: the configured one, or none.")
+  private @Nullable Integer httpPort;
+
   @Mixin private ConfigOption config = new ConfigOption();
 
   @Mixin private TlsOption tls = new TlsOption();
@@ -79,6 +86,11 @@ final class KvsServerCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ParentWatch.exitWithParent();
+    if (memory && data != null) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--memory keeps nothing in --data [%s]; leave out one of them".formatted(data));
+    }
     KvsSettings settings = kvsSettings();
     NodeSettings node = nodeSettings(settings);
     String directory = node.kernel().data().directory();
@@ -114,6 +126,9 @@ final class KvsServerCommand implements Callable<Integer> {
     String node = name == null ? DefaultNodeName.of("kvs", port) : name;
     NodeSettings settings = config.settings().withName(node);
     settings = settings.withPort(nodePort == null ? nodePort(settings.port(), port) : nodePort);
+    if (httpPort != null) {
+      settings = settings.withHttpPort(httpPort);
+    }
     if (!seeds.isEmpty()) {
       settings = settings.withSeeds(seeds);
     }

@@ -2,52 +2,72 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.core.operator.OperatorService;
-import io.cusinart.core.services.Registration;
-import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.core.transport.StreamManager;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.kvs.KvsMap;
+import io.cusinart.kvs.KvsServer;
+import io.cusinart.kvs.KvsSettings;
+import io.cusinart.kvs.KvsValue;
+import io.cusinart.kvs.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
-/** {@code cusinart kvs} against a store in memory behind a real port. */
+/** {@code cusinart kvs} against a store of one node in this JVM. */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class KvsCommandTest extends CommandFixture {
 
-  private final StreamManager streams =
-      StreamManager.start(NodeSettings.defaults().kernel().transport(), "127.0.0.1");
-  private final Registration registration =
-      OperatorService.create(streams).admin().register("kvs", new MemoryStore());
+  private static LocalCluster cluster;
+  private static KvsServer server;
 
   @TempDir private Path directory;
   private Path file = Path.of("");
 
+  @BeforeAll
+  static void startStore() {
+    cluster = Cusinart.local(1);
+    server =
+        KvsServer.start(cluster.nodes().getFirst().services(), KvsSettings.defaults().withPort(0));
+  }
+
   @BeforeEach
-  void nameTheFile() {
+  void emptyTheStore() {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .ignoreExceptions()
+        .untilAsserted(() -> server.client().asMap().clear());
     file = directory.resolve("copy");
   }
 
-  @AfterEach
-  void close() {
-    registration.close();
-    streams.close();
+  @AfterAll
+  static void close() {
+    cluster.close();
+  }
+
+  private static String address() {
+    return cluster.nodes().getFirst().self().address();
   }
 
   private int kvs(String... words) {
-    var args = new ArrayList<>(List.of("kvs", "--at", "127.0.0.1:" + streams.address().getPort()));
+    var args = new ArrayList<>(List.of("kvs", "--at", address()));
     args.addAll(Arrays.asList(words));
     return run(args.toArray(String[]::new));
   }
@@ -68,8 +88,9 @@ final class KvsCommandTest extends CommandFixture {
     expectOutput("updated", "put", "greeting", "grüß dich");
     expectOutput("grüß dich", "get", "greeting");
     expectOutput("created", "put", "offset", "-5");
-    expectOutput("greeting\noffset", "scan");
-    expectOutput("\"greeting\"\n\"offset\"", "scan", "*", "--json");
+    assertThat(kvs("scan")).isZero();
+    assertThat(out.lines()).containsExactlyInAnyOrder("greeting", "offset");
+    expectOutput("\"offset\"", "scan", "o*", "--json");
     expectOutput("deleted", "delete", "greeting");
     expectError("there is no key [greeting]", "get", "greeting");
     expectError("there is no key [greeting]", "delete", "greeting");
@@ -77,11 +98,55 @@ final class KvsCommandTest extends CommandFixture {
 
   @Test
   void valueIsReplacedOnlyIfItHasTheGivenVersion() {
-    expectOutput("version 1", "cas", "lock", "0", "ada");
-    expectOutput("{\"key\":\"lock\",\"value\":\"ada\",\"version\":1}", "get", "lock", "--json");
-    expectError("[lock] has version 1, so nothing was changed", "cas", "lock", "0", "bob");
+    assertThat(kvs("cas", "lock", "0", "ada")).isZero();
+    long version = Long.parseLong(out.strip().substring("version ".length()));
+    expectOutput(
+        "{\"key\":\"lock\",\"value\":\"ada\",\"version\":" + version + "}",
+        "get",
+        "lock",
+        "--json");
+    expectError(
+        "[lock] has version " + version + ", so nothing was changed", "cas", "lock", "0", "bob");
     expectError("there is no key [other], so nothing was changed", "cas", "other", "7", "bob");
-    expectOutput("version 2", "cas", "lock", "1", "bob");
+    expectOutput("version " + (version + 1), "cas", "lock", "" + version, "bob");
+  }
+
+  @Test
+  void binaryFileIsStoredByteForByte() throws IOException {
+    byte[] bytes = {(byte) 0xFF, (byte) 0xFE, 0, (byte) 0x80, 1};
+    Files.write(file, bytes);
+    expectOutput("created", "put", "--binary", "image", "@" + file);
+    assertThat(server.client().blocking().get(Bytes.of("image")))
+        .map(KvsValue::bytes)
+        .contains(Bytes.of(bytes));
+  }
+
+  @Test
+  void watchPrintsEveryChange() throws InterruptedException {
+    var printed = new StringWriter();
+    String[] words = {"kvs", "--at", address(), "watch", "door"};
+    Thread watch =
+        Thread.startVirtualThread(
+            () -> Main.run(words, new PrintWriter(printed), new PrintWriter(new StringWriter())));
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !printed.toString().isEmpty());
+    KvsMap map = server.client().asMap();
+    map.put("door", "open");
+    map.put("door", "shut");
+    map.remove("door");
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() ->
+            assertThat(printed.toString().lines())
+                .containsExactly("(no such key)", "open", "shut", "(no such key)"));
+    watch.interrupt();
+    map.put("door", "gone");
+    watch.join();
+  }
+
+  @Test
+  void shellRefusesUtf16WithoutAByteOrderMark() throws IOException {
+    Files.writeString(file, "module Database", StandardCharsets.UTF_16LE);
+    expectError("save it as UTF-8", "shell", file.toString());
   }
 
   @Test
@@ -116,7 +181,7 @@ final class KvsCommandTest extends CommandFixture {
 
   @Test
   void shellLooksUpTheWordAfterAnother() throws IOException {
-    Files.writeString(file, "module Database where\nimport x  x \"y\n");
+    Files.writeString(file, "module\u00a0Database where\nimport x  x \"y\n");
     InputStream stdin = System.in;
     System.setIn(new ByteArrayInputStream("x\n\nnobody\n".getBytes(StandardCharsets.UTF_8)));
     try {

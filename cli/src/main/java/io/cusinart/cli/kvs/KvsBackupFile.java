@@ -8,6 +8,7 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,9 @@ public final class KvsBackupFile {
       Path unfinished = Files.createTempFile(directoryOf(file), file.getFileName() + ".", ".tmp");
       try {
         write(store, new BufferedOutputStream(Files.newOutputStream(unfinished)));
-        Files.move(unfinished, file, StandardCopyOption.REPLACE_EXISTING);
+        force(unfinished);
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        force(directoryOf(file));
         return Files.size(file);
       } finally {
         Files.deleteIfExists(unfinished);
@@ -51,6 +54,12 @@ public final class KvsBackupFile {
       throw new UncheckedIOException(
           "the backup [%s] cannot be written (%s); choose another file".formatted(file, failed),
           failed);
+    }
+  }
+
+  private static void force(Path path) throws IOException {
+    try (var channel = FileChannel.open(path)) {
+      channel.force(true);
     }
   }
 

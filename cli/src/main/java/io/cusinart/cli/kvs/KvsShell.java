@@ -4,8 +4,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvsShell {
 
-  private static final Pattern SPACE = Pattern.compile("\\s+");
+  private static final Pattern SPACE = Pattern.compile("[\\p{IsWhite_Space}\\uFEFF]+");
 
   private final KvsStore store;
   private final PrintWriter out;
@@ -31,14 +29,12 @@ public final class KvsShell {
 
   /** Stores for each word of a text the word that follows its last occurrence. */
   public void load(String text) {
-    List<String> words = SPACE.splitAsStream(text.strip()).toList();
+    List<String> words = SPACE.splitAsStream(text).filter(word -> !word.isEmpty()).toList();
     Map<String, String> followers = new LinkedHashMap<>();
     for (int i = 0; i + 1 < words.size(); i++) {
       followers.put(words.get(i), words.get(i + 1));
     }
-    followers.forEach((word, next) -> {
-      var _ = store.put(word, next.getBytes(StandardCharsets.UTF_8), Duration.ZERO);
-    });
+    store.putAll(followers);
   }
 
   /** Prints two look-ups, then answers the keys that are typed until the end of input. Blocks. */

@@ -6,11 +6,17 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.kvs.store.BackupCodec;
+import io.cusinart.kvs.store.Bytes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -24,6 +30,8 @@ public final class KvsStore {
 
   private static final String SERVICE = "kvs";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+  private static final int PIECE_BYTES = 64 * 1_024;
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final OperatorClient node;
@@ -61,15 +69,34 @@ public final class KvsStore {
   }
 
   /**
-   * Waits until a key has another version than this one, but at most for the timeout, and returns
-   * its value; empty if there is none.
-   *
-   * @param version the version seen last; 0 if there was no such key
+   * Passes on the value of a key and the value after each change, until the thread is interrupted.
+   * Waits while the store is unavailable, unless it is from the start.
    */
-  public Optional<VersionedValue> awaitChange(String key, long version, Duration timeout) {
-    ObjectNode parameters = parameters(key);
-    parameters.put("version", version).put("timeoutMillis", timeout.toMillis());
-    return value(query("watch", parameters, timeout));
+  public void watch(String key, Consumer<Optional<VersionedValue>> listener) {
+    long revision = -1;
+    long version = -1;
+    while (!Thread.currentThread().isInterrupted()) {
+      JsonNode changes = changesAfter(key, revision);
+      revision = changes.path("revision").asLong(revision);
+      for (JsonNode each : changes.path("values")) {
+        if (each.path("version").asLong() != version) {
+          listener.accept(value(each));
+        }
+        version = each.path("version").asLong();
+      }
+    }
+  }
+
+  private JsonNode changesAfter(String key, long revision) {
+    try {
+      return query("changes", parameters(key).put("revision", revision), TIMEOUT);
+    } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failure) {
+      if (revision < 0) {
+        throw failure;
+      }
+      LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      return JSON.createObjectNode();
+    }
   }
 
   private static Optional<VersionedValue> value(JsonNode reply) {
@@ -128,6 +155,20 @@ public final class KvsStore {
       pieces.accept(bytes(page.path("data")));
       cursor = page.path("cursor").asText();
     } while (!cursor.isEmpty());
+  }
+
+  /** Sets many keys with few requests. */
+  void putAll(Map<String, String> values) {
+    var piece = new ByteArrayOutputStream();
+    values.forEach((key, value) -> {
+      var entry = new BackupCodec.BackupEntry(Bytes.of(key), Bytes.of(value), -1, false);
+      piece.writeBytes(BackupCodec.join(List.of(BackupCodec.encode(entry))).array());
+      if (piece.size() >= PIECE_BYTES) {
+        restore(piece.toByteArray());
+        piece.reset();
+      }
+    });
+    restore(piece.toByteArray());
   }
 
   /** Sets the keys of a piece of a copy. */
