@@ -167,6 +167,12 @@ public final class ProcessClusterExtension extends ClusterExtension {
     network(a, b).cut(a, b);
   }
 
+  /** Like {@link #cut}, for the data from one node to another only. */
+  public void cutOneWay(String from, String to) {
+    fault("cut the way from %s to %s".formatted(from, to), from, to);
+    network(from, to).cutOneWay(from, to);
+  }
+
   /** Cuts a node from all others at once, like a pulled network cable. */
   public void isolate(String node) {
     fault("isolate " + node, node);

@@ -15,9 +15,12 @@ final class ForwardingListener {
 
   private final InetSocketAddress target;
   private final InetSocketAddress address;
-  private final IntFunction<NetworkLink> links;
+  private final IntFunction<Links> links;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private volatile Listening listening;
+
+  /** The links of a connection in its two directions. */
+  record Links(NetworkLink toServer, NetworkLink toClient) {}
 
   private record Listening(ServerSocket socket, Thread acceptor) {}
 
@@ -27,7 +30,7 @@ final class ForwardingListener {
    * @param port the port to listen at; 0 for a free one
    * @param links returns the link of a connection, given the port of its client
    */
-  ForwardingListener(InetSocketAddress target, int port, IntFunction<NetworkLink> links) {
+  ForwardingListener(InetSocketAddress target, int port, IntFunction<Links> links) {
     this.target = target;
     this.links = links;
     try {
@@ -92,13 +95,13 @@ final class ForwardingListener {
       while (true) {
         Socket client = socket.accept();
         sockets.add(client);
-        NetworkLink link = links.apply(client.getPort());
+        Links both = links.apply(client.getPort());
         var server = new Socket();
         sockets.add(server);
         try {
           server.connect(target, 5_000);
-          startForwarding(client, server, link);
-          startForwarding(server, client, link);
+          startForwarding(client, server, both.toServer());
+          startForwarding(server, client, both.toClient());
         } catch (IOException unreachable) {
           drop(client);
           drop(server);

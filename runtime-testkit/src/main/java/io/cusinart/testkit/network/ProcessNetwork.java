@@ -24,17 +24,14 @@ public final class ProcessNetwork implements AutoCloseable {
   private final Map<String, Long> processes = new ConcurrentHashMap<>();
   private final Map<NodePair, NetworkLink> links = new ConcurrentHashMap<>();
 
-  /**
-   * An unordered pair of nodes, stored in alphabetical order, because a link works in both
-   * directions.
-   */
-  private record NodePair(String one, String other) {
+  /** The sender and the receiver of a link. */
+  private record NodePair(String from, String to) {
 
     static NodePair of(String a, String b) {
       if (a.equals(b)) {
         throw new IllegalArgumentException("[%s] cannot be cut from itself".formatted(a));
       }
-      return a.compareTo(b) < 0 ? new NodePair(a, b) : new NodePair(b, a);
+      return new NodePair(a, b);
     }
   }
 
@@ -50,7 +47,7 @@ public final class ProcessNetwork implements AutoCloseable {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), target);
     relays
         .computeIfAbsent(place, _ -> new CopyOnWriteArrayList<>())
-        .add(new ForwardingListener(address, port, from -> linkOf(from, place)));
+        .add(new ForwardingListener(address, port, from -> linksOf(from, place)));
   }
 
   /** Sets the process that currently runs the node of this name. */
@@ -58,15 +55,16 @@ public final class ProcessNetwork implements AutoCloseable {
     processes.put(place, process);
   }
 
-  private NetworkLink linkOf(int port, String place) {
+  private ForwardingListener.Links linksOf(int port, String place) {
     OptionalLong owner = SocketOwners.ownerOf(port, processes.values());
     return processes.entrySet().stream()
         .filter(each -> owner.isPresent() && each.getValue() == owner.getAsLong())
         .map(Map.Entry::getKey)
         .filter(from -> !from.equals(place))
         .findFirst()
-        .map(from -> linkBetween(from, place))
-        .orElseGet(NetworkLink::new);
+        .map(from ->
+            new ForwardingListener.Links(linkBetween(from, place), linkBetween(place, from)))
+        .orElseGet(() -> new ForwardingListener.Links(new NetworkLink(), new NetworkLink()));
   }
 
   private NetworkLink linkBetween(String a, String b) {
@@ -78,12 +76,19 @@ public final class ProcessNetwork implements AutoCloseable {
    * Data that is sent meanwhile is held back.
    */
   public void cut(String a, String b) {
-    linkBetween(a, b).close();
+    cutOneWay(a, b);
+    cutOneWay(b, a);
+  }
+
+  /** Holds back the data from one node to another; that in the other direction passes. */
+  public void cutOneWay(String from, String to) {
+    linkBetween(from, to).close();
   }
 
   /** Delays data between two nodes in both directions; the delay is at least zero. */
   public void slow(String a, String b, Duration delay) {
     linkBetween(a, b).slow(delay);
+    linkBetween(b, a).slow(delay);
   }
 
   /** Removes all cuts and delays. */

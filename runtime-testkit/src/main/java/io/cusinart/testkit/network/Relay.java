@@ -13,7 +13,8 @@ public final class Relay implements AutoCloseable {
   private final ForwardingListener listener;
 
   private Relay(InetSocketAddress target) {
-    this.listener = new ForwardingListener(target, 0, _ -> link);
+    this.listener =
+        new ForwardingListener(target, 0, _ -> new ForwardingListener.Links(link, link));
   }
 
   /**
