@@ -98,7 +98,7 @@ public enum BenchmarkedSystem {
   }
 
   /** Returns all arguments of its JVMs. */
-  List<String> jvmArgs() {
+  public List<String> jvmArgs() {
     return Stream.concat(JVM_ARGS.stream(), moreJvmArgs().stream()).toList();
   }
 
@@ -120,7 +120,7 @@ public enum BenchmarkedSystem {
   }
 
   /** Returns its class path; for this project, that of this JVM. */
-  String classPath(Path home) {
+  public String classPath(Path home) {
     if (!isPeer()) {
       return System.getProperty("java.class.path", "");
     }
