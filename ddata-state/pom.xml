@@ -12,6 +12,7 @@
   <description>State replicated without consensus: CRDTs, versioned values, conflict resolvers.</description>
 
   <properties>
+    <module.name>io.cusinart.state</module.name>
     <test.forks>2</test.forks>
   </properties>
 

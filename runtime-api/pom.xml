@@ -11,6 +11,10 @@
   <artifactId>runtime-api</artifactId>
   <description>What a user compiles against: computations, costs, outcomes, failures. No Pekko, no I/O.</description>
 
+  <properties>
+    <module.name>io.cusinart.api</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -12,6 +12,7 @@
   <description>Processes and clusters for tests and tools, faults included.</description>
 
   <properties>
+    <module.name>io.cusinart.testkit</module.name>
     <integration.tests.required>true</integration.tests.required>
   </properties>
 
