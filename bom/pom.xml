@@ -24,8 +24,8 @@
     <kryo.version>5.6.2</kryo.version>
     <lz4.version>1.13.0</lz4.version>
     <zstd.version>1.5.7-6</zstd.version>
-    <!-- From 2.0 on with a relocated ANTLR, which cannot displace that of a program. -->
-    <tomlj.version>2.2.0</tomlj.version>
+    <!-- 2.2.0 takes many seconds for a syntax error that is followed by many empty lines. -->
+    <tomlj.version>1.1.1</tomlj.version>
   </properties>
 
   <dependencyManagement>
@@ -116,6 +116,7 @@
         <groupId>org.tomlj</groupId>
         <artifactId>tomlj</artifactId>
         <version>${tomlj.version}</version>
+        <classifier>all</classifier>
       </dependency>
     </dependencies>
   </dependencyManagement>
