@@ -52,7 +52,8 @@ final class NodeConfig {
                 NodeConfig.class.getClassLoader(),
                 "cusinart-node.conf",
                 ConfigParseOptions.defaults().setAllowMissing(false)))
-        .withFallback(ConfigFactory.defaultReference())
+        .withFallback(
+            ClassPathCheck.requireReference(Thread.currentThread().getContextClassLoader()))
         .resolve();
   }
 

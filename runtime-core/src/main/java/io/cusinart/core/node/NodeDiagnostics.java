@@ -19,6 +19,8 @@ import io.cusinart.core.operator.EventsRequestHandler;
 import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.probes.HealthServer;
 import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.HttpSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.net.InetSocketAddress;
@@ -85,6 +87,19 @@ final class NodeDiagnostics implements AutoCloseable {
       runner.close();
       throw failed;
     }
+    var _ =
+        metrics()
+            .gauge(
+                "cusinart_ready", "1 if the node is ready, else 0", this::readiness, "name", node);
+  }
+
+  private double readiness() {
+    return runner.reasons().stream().anyMatch(HealthIssue::blocking) ? 0 : 1;
+  }
+
+  /** Returns the node's metrics, which are discarded if it has no server for probes. */
+  Metrics metrics() {
+    return probeServer.map(HealthServer::metrics).orElse(Metrics.NONE);
   }
 
   private Optional<HealthServer> startProbeServer(HttpSettings settings) {

@@ -272,7 +272,7 @@ final class NodeGuardian {
     var surroundings =
         new WorkerPools.NodeContext(
             self.id(), self.incarnation(), dependencies.codec(), this::engine);
-    var pools = new WorkerPools(surroundings, kernel.execution());
+    var pools = new WorkerPools(surroundings, kernel.execution(), diagnostics.metrics());
     cleanups.add(
         dependencies
             .live()
@@ -315,7 +315,8 @@ final class NodeGuardian {
             outstanding,
             views,
             dependencies.budget(),
-            dependencies.stateMachines()));
+            dependencies.stateMachines()),
+        diagnostics.metrics());
   }
 
   private void startHealthMonitor(

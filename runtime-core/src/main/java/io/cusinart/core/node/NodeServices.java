@@ -14,6 +14,7 @@ import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
@@ -50,8 +51,9 @@ public final class NodeServices implements KernelServices, ActorAccess {
     this.shutdown = shutdown;
     this.incarnations = incarnations;
     this.peers = new NodePeers(rejoinState.streams(), rejoinState.membership(), scheduler);
-    this.storages = new ServiceStorages(rejoinState.data());
+    this.storages = new ServiceStorages(rejoinState.data(), metrics());
     var _ = addHealthCheck(ServiceStorages.HEALTH_CHECK, storages::findIssue);
+    MembershipMetrics.register(metrics(), membership());
     rejoinState.identity().ifPresent(this::reloadLater);
   }
 
@@ -92,6 +94,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
   @Override
   public Admin admin() {
     return rejoinState.admin();
+  }
+
+  @Override
+  public Metrics metrics() {
+    return rejoinState.diagnostics().metrics();
   }
 
   @Override

@@ -144,8 +144,20 @@ final class RejoinState {
    * node is not a member, are answered before they reach {@code next}.
    */
   private void installHandler(OperatorService.RequestHandler next) {
-    operators.setHandler(
-        diagnostics.withEventRequests(new OutsideStatusHandler(this::statusWhileOutside, next)));
+    OperatorService.RequestHandler handler =
+        diagnostics.withEventRequests(new OutsideStatusHandler(this::statusWhileOutside, next));
+    operators.setHandler(request ->
+        request instanceof OperatorRequest.GetStatus
+            ? handler.handle(request).thenApply(this::withExpectedWorkers)
+            : handler.handle(request));
+  }
+
+  private OperatorReply withExpectedWorkers(OperatorReply reply) {
+    int expected = membership.now().expectedWorkers();
+    return reply instanceof OperatorReply.Status status
+        ? new OperatorReply.Status(
+            status.cluster(), status.self(), status.leader(), status.nodes(), expected)
+        : reply;
   }
 
   private Optional<OperatorReply.Status> statusWhileOutside() {

@@ -120,6 +120,7 @@ public final class RunningNode implements AutoCloseable {
       Extensions extensions,
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
+    ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
     LiveSettings live = LiveSettings.open(requested, extensions);
     NodeSettings settings = live.now();
     var rejoinState =

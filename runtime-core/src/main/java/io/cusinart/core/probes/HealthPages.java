@@ -2,6 +2,7 @@ package io.cusinart.core.probes;
 
 import io.cusinart.core.services.HealthIssue;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Renders the pages for health probes. Pure. */
@@ -13,24 +14,32 @@ final class HealthPages {
   private static final int UNAVAILABLE = 503;
 
   /** An HTTP response with its status code and plain text body. */
-  record Page(int status, String text) {}
+  record Page(int status, String contentType, String text) {
+    Page(int status, String text) {
+      this(status, "text/plain; charset=utf-8", text);
+    }
+  }
 
   private HealthPages() {}
 
   /**
-   * Returns the response to a request.
+   * Returns the response to a request; empty if it is the {@link MetricsPage}.
    *
    * @param reasons current health issues, ignored by {@code /live}
    */
-  static Page of(String method, String uri, List<HealthIssue> reasons) {
+  static Optional<Page> of(String method, String uri, List<HealthIssue> reasons) {
     String path = uri.replaceAll("\\?.*", "");
-    if (!path.equals("/live") && !path.equals("/ready")) {
-      return new Page(NOT_FOUND, "not found; use /live or /ready\n");
+    if (!List.of("/live", "/ready", "/metrics").contains(path)) {
+      return Optional.of(new Page(NOT_FOUND, "not found; use /live, /ready or /metrics\n"));
     }
     if (!method.equals("GET") && !method.equals("HEAD")) {
-      return new Page(WRONG_METHOD, "use GET\n");
+      return Optional.of(new Page(WRONG_METHOD, "use GET\n"));
     }
-    return path.equals("/live") ? new Page(OK, "live\n") : ready(reasons);
+    return switch (path) {
+      case "/live" -> Optional.of(new Page(OK, "live\n"));
+      case "/ready" -> Optional.of(ready(reasons));
+      default -> Optional.empty();
+    };
   }
 
   private static Page ready(List<HealthIssue> reasons) {

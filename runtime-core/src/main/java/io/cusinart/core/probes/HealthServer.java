@@ -1,7 +1,9 @@
 package io.cusinart.core.probes;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.probes.HealthPages.Page;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.HttpSettings;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -10,10 +12,12 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -34,10 +38,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * An HTTP server for health probes, with one request per connection. Thread-safe.
+ * An HTTP server for health probes and metrics, with one request per connection. Thread-safe.
  *
  * <p>It has a single thread that never blocks. A connection is closed after {@link #TIMEOUT}, and
  * when there are {@link #MAX_CONNECTIONS}, the oldest is closed to admit the next.
@@ -51,6 +56,7 @@ public final class HealthServer implements AutoCloseable {
   private static final int MAX_HEADER_BYTES = 8_192;
 
   private final Supplier<List<HealthIssue>> reasons;
+  private final MetricsPage metricsPage = new MetricsPage();
   private final Duration timeout;
   private final EventLoopGroup group;
   private final Channel serverChannel;
@@ -93,6 +99,8 @@ public final class HealthServer implements AutoCloseable {
         new ServerBootstrap()
             .group(group)
             .channel(NioServerSocketChannel.class)
+            // A client that shuts down its output after the request still gets the metrics.
+            .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childHandler(
                 new ChannelInitializer<>() {
                   @Override
@@ -143,6 +151,11 @@ public final class HealthServer implements AutoCloseable {
     return (InetSocketAddress) serverChannel.localAddress();
   }
 
+  /** Returns the registry of the metrics that this server serves. */
+  public Metrics metrics() {
+    return metricsPage.metrics();
+  }
+
   /** Handles the request of one connection. */
   private final class ProbeHandler extends SimpleChannelInboundHandler<HttpObject> {
 
@@ -156,35 +169,44 @@ public final class HealthServer implements AutoCloseable {
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
       if (!answered && part instanceof HttpRequest request) {
         answered = true;
-        FullHttpResponse response = response(request);
-        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        answer(
+            request,
+            page -> context.writeAndFlush(response(page)).addListener(ChannelFutureListener.CLOSE));
       }
     }
 
-    private FullHttpResponse response(HttpRequest request) {
+    private void answer(HttpRequest request, Consumer<Page> reply) {
       if (request.decoderResult().isFailure()) {
-        return response(HttpResponseStatus.BAD_REQUEST, new byte[0]);
+        reply.accept(new Page(HttpResponseStatus.BAD_REQUEST.code(), ""));
+      } else {
+        HealthPages.of(request.method().name(), request.uri(), reasons.get())
+            .ifPresentOrElse(reply, () -> metricsPage.request(reply));
       }
-      var page = HealthPages.of(request.method().name(), request.uri(), reasons.get());
-      byte[] body = page.text().getBytes(StandardCharsets.UTF_8);
-      FullHttpResponse response = response(HttpResponseStatus.valueOf(page.status()), body);
-      if (page.status() == HttpResponseStatus.METHOD_NOT_ALLOWED.code()) {
-        response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
-      }
-      // The codec omits the body of responses to HEAD.
-      return response;
     }
 
-    private FullHttpResponse response(HttpResponseStatus status, byte[] body) {
+    /** Returns the response with its body, which the codec omits after HEAD. */
+    private FullHttpResponse response(Page page) {
+      byte[] body = page.text().getBytes(StandardCharsets.UTF_8);
+      var status = HttpResponseStatus.valueOf(page.status());
       var response =
           new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(body));
+      if (status.equals(HttpResponseStatus.METHOD_NOT_ALLOWED)) {
+        response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
+      }
       response
           .headers()
-          .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
+          .set(HttpHeaderNames.CONTENT_TYPE, page.contentType())
           .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
           .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
           .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
       return response;
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (!answered && event instanceof ChannelInputShutdownEvent) {
+        var _ = context.close();
+      }
     }
 
     /** Closes the connection. Errors of probes are not logged. */
@@ -198,5 +220,6 @@ public final class HealthServer implements AutoCloseable {
   @Override
   public void close() {
     var _ = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    metricsPage.close();
   }
 }

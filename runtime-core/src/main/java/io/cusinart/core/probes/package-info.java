@@ -1,6 +1,6 @@
 /**
  * The HTTP endpoints {@code /live} and {@code /ready} for probes of orchestrators and load
- * balancers.
+ * balancers, and {@code /metrics} for Prometheus.
  */
 @NullMarked
 package io.cusinart.core.probes;

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -75,8 +76,8 @@ final class HealthServerTest {
 
   @Test
   void unknownPathsAndMethodsAreRejected() throws Exception {
-    assertResponse("GET", "/", 404, "not found; use /live or /ready\n");
-    assertResponse("GET", "/live/x", 404, "not found; use /live or /ready\n");
+    assertResponse("GET", "/", 404, "not found; use /live, /ready or /metrics\n");
+    assertResponse("GET", "/live/x", 404, "not found; use /live, /ready or /metrics\n");
     assertResponse("POST", "/ready", 405, "use GET\n");
     assertThat(send("DELETE", "/live").headers().firstValue("allow")).contains("GET, HEAD");
   }
@@ -154,5 +155,61 @@ final class HealthServerTest {
             "cusinart.health.http.port",
             "--http-port")
         .satisfies(refusal -> assertThat(refusal.getMessage()).hasLineCount(1));
+  }
+
+  @Test
+  void metricsKeepTheirNamesAndLabelValuesAreEscaped() throws Exception {
+    server.metrics().counter("orders_total", "Orders", "shop", "a\"ü\n").add(2);
+    server.metrics().counter("orders_total", "Orders", "shop", "a\"ü\n").increment();
+    server.metrics().timer("order_seconds", "Time").recordNanos(2_000_000);
+
+    HttpResponse<String> response = send("GET", "/metrics");
+
+    assertThat(response.headers().firstValue("content-type"))
+        .contains("text/plain; version=0.0.4; charset=utf-8");
+    assertThat(response.body().lines())
+        .contains(
+            "orders_total{shop=\"a\\\"ü\\n\"} 3.0",
+            "order_seconds_bucket{le=\"0.001\"} 0",
+            "order_seconds_bucket{le=\"0.003\"} 1")
+        .anyMatch(line -> line.startsWith("jvm_memory_used_bytes"));
+  }
+
+  @Test
+  void closingAReplacedGaugeKeepsItsSuccessor() throws Exception {
+    var first = server.metrics().gauge("stock", "Stock", () -> 1);
+    var second = server.metrics().gauge("stock", "Stock", () -> 2);
+
+    first.close();
+    assertThat(send("GET", "/metrics").body()).contains("\nstock 2.0\n");
+    second.close();
+    assertThat(send("GET", "/metrics").body()).doesNotContain("stock");
+  }
+
+  @Test
+  void probesAreAnsweredWhileAGaugeBlocksAScrape() throws Exception {
+    var entered = new CompletableFuture<Boolean>();
+    var value = new CompletableFuture<Double>();
+    var _ =
+        server
+            .metrics()
+            .gauge(
+                "slow",
+                "Slow",
+                () -> {
+                  entered.complete(true);
+                  return value.join();
+                });
+    try (var scraper = new Socket(server.address().getAddress(), server.address().getPort())) {
+      scraper
+          .getOutputStream()
+          .write("GET /metrics HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      scraper.shutdownOutput();
+      entered.get();
+
+      assertResponse("GET", "/live", 200, "live\n");
+      value.complete(7.0);
+      assertThat(scraper.getInputStream()).asString(StandardCharsets.UTF_8).contains("slow 7.0");
+    }
   }
 }

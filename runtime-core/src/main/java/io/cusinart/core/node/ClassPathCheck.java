@@ -1,0 +1,90 @@
+package io.cusinart.core.node;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import io.cusinart.api.RuntimeFailure;
+import io.netty.channel.Channel;
+import java.lang.module.ModuleDescriptor.Version;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks for the two faults that a program's build can bring into the class path: an old Netty, and
+ * a fat jar that has lost the defaults of libraries. Stateless.
+ */
+final class ClassPathCheck {
+
+  /** The oldest Netty without known vulnerabilities; the build enforces the same floor. */
+  private static final String NETTY_FLOOR = "4.2.20.Final";
+
+  private static final String NETTY_CURE =
+      "import io.cusinart:cusinart-bom, or with Spring Boot set the property netty.version to "
+          + NETTY_FLOOR;
+
+  /** Classes that came with Netty 4.2. Unlike manifests, they survive in a fat jar. */
+  private static final List<String> NETTY_CLASSES =
+      List.of("io/netty/channel/IoHandler.class", "io/netty/util/concurrent/Ticker.class");
+
+  /** Keys from the {@code reference.conf} of different jars. */
+  private static final List<String> REFERENCE_KEYS =
+      List.of("pekko.version", "pekko.remote.artery", "pekko.cluster.roles");
+
+  private ClassPathCheck() {}
+
+  /**
+   * Refuses a Netty on which a node cannot run, and warns of one below the floor.
+   *
+   * @throws RuntimeFailure.Invalid if Netty is older than 4.2
+   */
+  static void requireNetty(ClassLoader loader) {
+    Optional<String> old = nettyVersion().filter(ClassPathCheck::isBelowFloor);
+    if (NETTY_CLASSES.stream().anyMatch(each -> loader.getResource(each) == null)) {
+      throw new RuntimeFailure.Invalid(
+          "Netty must be 4.2 or newer but the class path has %s; %s"
+              .formatted(old.orElse("an older one"), NETTY_CURE));
+    }
+    old.ifPresent(version ->
+        LoggerFactory.getLogger(ClassPathCheck.class)
+            .warn("Netty [{}] is older than the supported version; {}", version, NETTY_CURE));
+  }
+
+  /** Returns the version in Netty's manifest; empty in a fat jar, which has the program's. */
+  private static Optional<String> nettyVersion() {
+    return Optional.of(Channel.class.getPackage())
+        .filter(netty -> String.valueOf(netty.getImplementationTitle()).startsWith("Netty"))
+        .map(Package::getImplementationVersion);
+  }
+
+  static boolean isBelowFloor(String version) {
+    return version.matches("\\d+(\\.\\w+)+")
+        && Version.parse(version).compareTo(Version.parse(NETTY_FLOOR)) < 0;
+  }
+
+  /**
+   * Returns the defaults of all libraries.
+   *
+   * @throws RuntimeFailure.Invalid if those of Pekko are missing
+   */
+  static Config requireReference(ClassLoader loader) {
+    try {
+      Config reference = ConfigFactory.defaultReference(loader);
+      for (String key : REFERENCE_KEYS) {
+        if (!reference.hasPath(key)) {
+          throw notMerged("the setting " + key + " is missing");
+        }
+      }
+      return reference;
+    } catch (ConfigException.UnresolvedSubstitution unresolved) {
+      throw notMerged(String.valueOf(unresolved.getMessage()));
+    }
+  }
+
+  private static RuntimeFailure notMerged(String fault) {
+    return new RuntimeFailure.Invalid(
+        fault
+            + "; a fat jar must merge the reference.conf of all jars:"
+            + " give maven-shade-plugin an AppendingTransformer for reference.conf");
+  }
+}
