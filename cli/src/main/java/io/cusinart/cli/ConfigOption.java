@@ -1,14 +1,17 @@
 package io.cusinart.cli;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.cusinart.chat.ChatSettings;
 import io.cusinart.core.configuration.SettingsFile;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.kvs.KvsSettings;
 import io.cusinart.state.replica.StateSettings;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /**
@@ -23,9 +26,20 @@ final class ConfigOption {
           "A TOML file with settings, such as cluster.toml; other options take precedence.")
   private @Nullable Path file;
 
-  /** Returns the settings of a node in this process. */
+  /** Returns the settings of a node in this process, and applies those of its log. */
   NodeSettings settings() {
-    return file == null ? NodeSettings.defaults() : SettingsFile.read(file).settings();
+    NodeSettings settings =
+        file == null ? NodeSettings.defaults() : SettingsFile.read(file).settings();
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
+      StandardLogging.apply(log(), logback);
+    }
+    return settings;
+  }
+
+  private LogSettings log() {
+    return file == null
+        ? LogSettings.from(ReferenceConf.load("cusinart"))
+        : SettingsFile.read(file).of(LogSettings::from);
   }
 
   /** Returns the settings of that node's replicated state. */
@@ -53,6 +67,7 @@ final class ConfigOption {
     ClusterToml toml = SettingsFile.read(file);
     Optional<SharedConfig> shared = Optional.of(SharedConfig.of(file, toml));
     StateSettings _ = toml.of(StateSettings::from);
+    LogSettings _ = toml.of(LogSettings::from);
     return shared;
   }
 }

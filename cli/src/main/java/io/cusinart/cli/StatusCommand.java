@@ -1,12 +1,15 @@
 package io.cusinart.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
 import io.cusinart.core.services.HealthIssue;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +48,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   static void print(Status status, PrintWriter out) {
-    out.printf("cluster %s, seen from %s%n", status.cluster(), status.self());
+    out.printf("cluster %s, seen from %s: %s%n", status.cluster(), status.self(), workers(status));
     out.printf(ROW, "NODE", "ADDRESS", "STATE", "CPU", "HEAP", "QUEUED", "RUNNING", "DONE", "");
     status.nodes().forEach(line -> print(line, status.leader(), out));
     if (status.nodes().isEmpty()) {
@@ -85,6 +88,15 @@ final class StatusCommand implements Callable<Integer> {
         load == null ? "-" : load.running(),
         load == null ? "-" : load.completed(),
         notes.strip());
+  }
+
+  /** Returns the number of workers that are up, of those that are known or configured. */
+  private static String workers(Status status) {
+    List<NodeInfo> workers =
+        status.nodes().stream().map(NodeLine::node).filter(NodeInfo::worker).toList();
+    long up = workers.stream().filter(each -> each.state() == NodeState.UP).count();
+    long known = workers.stream().map(NodeInfo::id).distinct().count();
+    return up + " of " + Math.max(known, status.expectedWorkers()) + " workers";
   }
 
   private static String heap(LoadReport load) {

@@ -50,4 +50,27 @@ final class StatusCommandTest {
         .matches("node-1 +h:1 +up +50% +10/100 MB +3 +2 +42 +leads membership gpu");
     assertThat(lastLine(3)).endsWith("leads membership stuck bodies: 3 gpu");
   }
+
+  private static String firstLine(int expectedWorkers) {
+    List<NodeLine> nodes =
+        List.of(
+            line("a", true, NodeState.UP),
+            line("b", true, NodeState.UP),
+            line("c", true, NodeState.SUSPECTED),
+            line("client", false, NodeState.UP));
+    var out = new StringWriter();
+    StatusCommand.print(new Status("c", "a", "", nodes, expectedWorkers), new PrintWriter(out));
+    return out.toString().lines().toList().getFirst();
+  }
+
+  private static NodeLine line(String name, boolean worker, NodeState state) {
+    return new NodeLine(
+        new NodeInfo(new NodeId(name), 1, "h:1", Set.of(), worker, state), null, List.of());
+  }
+
+  @Test
+  void statusCountsWorkersThatAreUpAgainstTheKnownOrConfiguredOnes() {
+    assertThat(firstLine(0)).isEqualTo("cluster c, seen from a: 2 of 3 workers");
+    assertThat(firstLine(5)).endsWith(": 2 of 5 workers");
+  }
 }
