@@ -65,7 +65,7 @@ final class SettingsPage {
   private static final Pattern LIMIT = Pattern.compile(" must (not )?be (.*) but (one )?is ");
 
   /** Modules with their own part of the page, in order. */
-  private static final List<String> MODULES = List.of("state", "chat", "kvs");
+  private static final List<String> MODULES = List.of("state", "chat", "kvs", "healing");
 
   private static final SettingsSchema SCHEMA = SettingsSchema.ofReference();
   private static final Map<String, String> LIVE = LiveNames.byKey();

@@ -1,0 +1,90 @@
+package io.cusinart.healing;
+
+import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.node.NodeControl;
+import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.healing.plan.WorkerReport;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The part of self-healing on every worker: reports to the reconciler and carries out the steps
+ * that concern this process. Thread-safe.
+ */
+final class HealingAgent {
+
+  private final Membership membership;
+  private final NodeControl node;
+
+  private Optional<PeerId> redirected = Optional.empty();
+  private HealingRequest.Replicate round = new HealingRequest.Replicate(0, false);
+  private CompletableFuture<Void> replicated = CompletableFuture.completedFuture(null);
+
+  HealingAgent(Membership membership, NodeControl node) {
+    this.membership = membership;
+    this.node = node;
+  }
+
+  /** Carries out a request and returns the state after it. May block while a setting is stored. */
+  synchronized WorkerReport handleRequest(PeerId from, HealingRequest request) {
+    switch (request) {
+      case HealingRequest.Report _, HealingRequest.Explain _ -> {}
+      case HealingRequest.Announce(EventDetails event) -> node.recordEvent(event);
+      case HealingRequest.Redirect _ -> redirectTraffic();
+      case HealingRequest.Replicate replicate -> startReplication(replicate);
+      case HealingRequest.Resize resize -> resize(resize, from);
+      case HealingRequest.Exit _ -> node.startClosing();
+    }
+    MembershipView view = membership.now();
+    return new WorkerReport(
+        view.self().incarnation(),
+        node.poolUsage().orElseThrow(),
+        view.expectedWorkers(),
+        isRedirected(),
+        round.round(),
+        pollReplication());
+  }
+
+  private boolean isRedirected() {
+    return redirected.equals(Optional.of(membership.now().self()));
+  }
+
+  private void redirectTraffic() {
+    if (node.poolUsage().orElseThrow().stuck()) {
+      redirected = Optional.of(membership.now().self());
+      node.rejectTasks();
+    }
+  }
+
+  private void resize(HealingRequest.Resize resize, PeerId from) {
+    if (membership.now().expectedWorkers() == resize.expected()) {
+      node.setClusterSize(resize.size(), "the reconciler on " + from);
+    }
+  }
+
+  private void startReplication(HealingRequest.Replicate request) {
+    if (!request.equals(round)) {
+      round = request;
+      passBarriers();
+    }
+  }
+
+  /** Asks the services; an exception that one throws fails the future like one that it returns. */
+  private void passBarriers() {
+    replicated =
+        CompletableFuture.completedFuture(round.shrinking()).thenCompose(node::whenReplicated);
+  }
+
+  /** Returns why the round is not complete, or an empty text. Repeats a round that has failed. */
+  private String pollReplication() {
+    if (!replicated.isCompletedExceptionally()) {
+      return replicated.isDone() ? "" : "state is being copied";
+    }
+    String why =
+        replicated.isCancelled() ? "cancelled" : HealingEvents.messageOf(replicated.exceptionNow());
+    passBarriers();
+    return why;
+  }
+}

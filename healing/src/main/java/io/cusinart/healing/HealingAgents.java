@@ -1,0 +1,155 @@
+package io.cusinart.healing;
+
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.healing.plan.ClusterSnapshot;
+import io.cusinart.healing.plan.ProvisionedNodes;
+import io.cusinart.healing.plan.WorkerReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The agents of all workers, this node's included, as the reconciler reaches them. Thread-safe. */
+final class HealingAgents {
+
+  /**
+   * The order of leadership: node-2 precedes node-10, so that the leader is the last to be removed
+   * and no new node displaces it.
+   */
+  private static final Comparator<PeerId> BY_RANK =
+      Comparator.comparing(
+          peer -> peer.id().value(),
+          Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+
+  private static final Duration EXPLAIN_TIMEOUT = Duration.ofSeconds(15);
+
+  private final KernelServices services;
+  private final HealingAgent local;
+  private final PeerClient<HealingRequest, Record> peers;
+
+  HealingAgents(
+      KernelServices services, HealingAgent local, PeerClient<HealingRequest, Record> peers) {
+    this.services = services;
+    this.local = local;
+    this.peers = peers;
+  }
+
+  PeerId self() {
+    return services.membership().now().self();
+  }
+
+  private static List<PeerId> workersUp(MembershipView view) {
+    return view.nodes().stream()
+        .filter(each -> each.worker() && each.state() == NodeState.UP)
+        .map(PeerId::of)
+        .sorted(BY_RANK)
+        .toList();
+  }
+
+  /**
+   * Returns the first worker that replies and is not about to be restarted, or else this one.
+   * Blocks.
+   */
+  PeerId findLeader() {
+    for (PeerId each : workersUp(services.membership().now())) {
+      if (replyOf(call(each, new HealingRequest.Report()))
+          .filter(report -> !report.redirected())
+          .isPresent()) {
+        return each;
+      }
+    }
+    return self();
+  }
+
+  /**
+   * Asks all provisioned workers that are up for their reports. Blocks until each has replied or
+   * timed out.
+   */
+  ClusterSnapshot observe(ProvisionedNodes provisioned) {
+    MembershipView view = services.membership().now();
+    var calls = new TreeMap<String, CompletableFuture<Record>>();
+    workersUp(view).stream()
+        .filter(each -> provisioned.find(each.id().value()).isPresent())
+        .forEach(each -> calls.put(each.id().value(), call(each, new HealingRequest.Report())));
+    var reports = new HashMap<String, WorkerReport>();
+    calls.forEach((name, call) -> replyOf(call).ifPresent(report -> reports.put(name, report)));
+    return new ClusterSnapshot(
+        services.scheduler().nanoTime(), provisioned, statesOf(view), reports);
+  }
+
+  /** Of two incarnations of one name, the one that is not up counts: the node has not settled. */
+  private static Map<String, NodeState> statesOf(MembershipView view) {
+    return view.nodes().stream()
+        .filter(each -> each.worker() && each.state() != NodeState.DOWN)
+        .collect(
+            Collectors.toMap(
+                each -> each.id().value(),
+                NodeInfo::state,
+                (one, other) -> one == NodeState.UP ? other : one));
+  }
+
+  /** Sends a request to the incarnation of a node that the snapshot has seen. Blocks. */
+  WorkerReport ask(ClusterSnapshot seen, String node, HealingRequest request) {
+    return (WorkerReport) call(seen.reportOf(node).orElseThrow().peer(node), request).join();
+  }
+
+  /** Sends a request to every incarnation that the snapshot has seen. Blocks. */
+  List<WorkerReport> askAll(ClusterSnapshot seen, Function<WorkerReport, HealingRequest> request) {
+    var calls = new ArrayList<CompletableFuture<Record>>();
+    new TreeMap<>(seen.reports())
+        .forEach((name, report) -> calls.add(call(report.peer(name), request.apply(report))));
+    return calls.stream().map(each -> (WorkerReport) each.join()).toList();
+  }
+
+  /** Asks another node for its status. Blocks. */
+  HealingStatus askStatus(PeerId leader) {
+    try {
+      return (HealingStatus)
+          peers
+              .call(leader, new HealingRequest.Explain(), EXPLAIN_TIMEOUT)
+              .toCompletableFuture()
+              .join();
+    } catch (CompletionException failed) {
+      throw new RuntimeFailure.Unavailable(
+          "the reconciler on %s did not reply (%s); try again"
+              .formatted(leader, HealingEvents.messageOf(failed)),
+          Duration.ofSeconds(1));
+    }
+  }
+
+  /** Adds an event to the logs of all workers that can be reached. */
+  void announce(EventDetails event) {
+    var message = new HealingRequest.Announce(event);
+    local.handleRequest(self(), message);
+    services.membership().now().trustedOthers().forEach(each -> peers.send(each, message));
+  }
+
+  private CompletableFuture<Record> call(PeerId peer, HealingRequest request) {
+    return peer.equals(self())
+        ? CompletableFuture.completedFuture(local.handleRequest(peer, request))
+        : peers.call(peer, request).toCompletableFuture();
+  }
+
+  private static Optional<WorkerReport> replyOf(CompletableFuture<Record> call) {
+    try {
+      return Optional.of((WorkerReport) call.join());
+    } catch (CompletionException _) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.cusinart.healing;
+
+import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.healing.plan.WorkerReport;
+
+/** A request in the protocol {@code healing}. The reply is a {@link WorkerReport} unless stated. */
+sealed interface HealingRequest {
+
+  PeerProtocol<HealingRequest, Record> PROTOCOL =
+      PeerProtocol.of(
+          "healing",
+          RecordCodec.of(
+              Report.class,
+              Explain.class,
+              Announce.class,
+              Redirect.class,
+              Replicate.class,
+              Resize.class,
+              Exit.class),
+          RecordCodec.of(WorkerReport.class, HealingStatus.class));
+
+  /** Changes nothing. */
+  record Report() implements HealingRequest {}
+
+  /** Asks the leader for its {@link HealingStatus}. */
+  record Explain() implements HealingRequest {}
+
+  /** Adds an event to the worker's log. Sent as a message without a reply. */
+  record Announce(EventDetails event) implements HealingRequest {}
+
+  /** Makes the worker reject tasks, if it is still sick. */
+  record Redirect() implements HealingRequest {}
+
+  /** Makes the worker start a round of replication. */
+  record Replicate(long round, boolean shrinking) implements HealingRequest {}
+
+  /** Sets the worker's cluster size, if it is still the expected one. */
+  record Resize(int expected, int size) implements HealingRequest {}
+
+  /** Makes the worker leave and end, so that its platform restarts it. */
+  record Exit() implements HealingRequest {}
+}

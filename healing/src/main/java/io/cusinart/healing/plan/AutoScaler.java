@@ -1,0 +1,102 @@
+package io.cusinart.healing.plan;
+
+import io.cusinart.api.NodeState;
+import io.cusinart.core.execution.PoolUsage;
+import io.cusinart.core.services.PeerId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The scaling cycle: derives the load from successive snapshots and has {@link CapacityPlanner}
+ * decide once in each interval. Not thread-safe.
+ *
+ * <p>Like the horizontal pod autoscaler of Kubernetes, it shrinks only below the highest
+ * recommendation of a stabilization window. A new or absent node counts as a recommendation of the
+ * present size, so nothing shrinks soon after growth, during a rolling restart, or under a new
+ * leader.
+ */
+final class AutoScaler {
+
+  private record Recommendation(long nanos, int nodes) {}
+
+  private final ScalingPolicy policy;
+  private final CapacityPlanner planner;
+
+  /** A monotonic queue for the sliding maximum: the oldest entry is the highest. */
+  private final Deque<Recommendation> window = new ArrayDeque<>();
+
+  private Map<PeerId, PoolUsage> readings = Map.of();
+  private long readNanos;
+  private CapacityPlan plan = new CapacityPlan.Maintain("the load is not measured yet");
+
+  AutoScaler(ScalingPolicy policy) {
+    this.policy = policy;
+    this.planner = new CapacityPlanner(policy);
+  }
+
+  CapacityPlan plan() {
+    return plan;
+  }
+
+  /** Decides anew if an interval has passed. If a reading is missing, the next snapshot is used. */
+  void runScalingCycle(ClusterSnapshot seen) {
+    if (isChanging(seen)) {
+      recommend(seen.nanos(), seen.provisioned().count());
+      if (plan instanceof CapacityPlan.ScaleDown) {
+        plan = new CapacityPlan.Maintain("a node is new or not up");
+      }
+    }
+    if (!readings.isEmpty() && seen.nanos() - readNanos < policy.interval().toNanos()) {
+      return;
+    }
+    List<String> silent = seen.silentMembers();
+    if (!silent.isEmpty()) {
+      plan = new CapacityPlan.Maintain("metrics are missing of " + String.join(", ", silent));
+      return;
+    }
+    Map<PeerId, PoolUsage> now = new HashMap<>();
+    seen.reports().forEach((name, report) -> now.put(report.peer(name), report.usage()));
+    plan = decide(seen, now);
+    readings = now;
+    readNanos = seen.nanos();
+  }
+
+  private boolean isChanging(ClusterSnapshot seen) {
+    return seen.provisioned().expected().stream()
+        .filter(node -> node.phase() != ProvisionedNode.Phase.STOPPING)
+        .map(ProvisionedNode::name)
+        .anyMatch(name ->
+            seen.reportOf(name)
+                .map(report -> !readings.containsKey(report.peer(name)))
+                .orElse(seen.members().get(name) != NodeState.UP));
+  }
+
+  private CapacityPlan decide(ClusterSnapshot seen, Map<PeerId, PoolUsage> now) {
+
+    ClusterLoad load = loadSinceLastCycle(now, seen.nanos() - readNanos);
+    if (readings.isEmpty() || !load.isValid()) {
+      return new CapacityPlan.Maintain("the load is not measured yet");
+    }
+    recommend(seen.nanos(), planner.wantedNodes(load));
+    return planner.analyzeCapacity(load, seen.provisioned(), window.getFirst().nodes());
+  }
+
+  /** Measures a node that has joined meanwhile from its start. */
+  private ClusterLoad loadSinceLastCycle(Map<PeerId, PoolUsage> now, long cycleNanos) {
+    var atStart = new PoolUsage(0, 0, 0, 0, false);
+    return now.entrySet().stream()
+        .map(each ->
+            ClusterLoad.between(
+                readings.getOrDefault(each.getKey(), atStart), each.getValue(), cycleNanos))
+        .reduce(ClusterLoad.NONE, ClusterLoad::plus);
+  }
+
+  private void recommend(long nanos, int nodes) {
+    window.removeIf(
+        each -> each.nodes() <= nodes || nanos - each.nanos() > policy.stabilization().toNanos());
+    window.addLast(new Recommendation(nanos, nodes));
+  }
+}

@@ -1,0 +1,101 @@
+package io.cusinart.healing.plan;
+
+import io.cusinart.healing.plan.RecoveryStep.ReplicateState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The facts that only successive snapshots show: the load, and how long nodes have been silent.
+ * Losing them delays steps but causes none. Not thread-safe.
+ */
+public final class ClusterHistory {
+
+  private static final Duration GROWTH_BACKOFF = Duration.ofMinutes(2);
+
+  private final HealingSettings settings;
+  private final AutoScaler scaler;
+
+  /** Keyed by the whole node, so that the time starts anew with each process and phase. */
+  private final Map<ProvisionedNode, Long> unseenSince = new HashMap<>();
+
+  private final Map<String, Long> incarnations = new HashMap<>();
+  private boolean nodeReturned;
+  private Optional<String> growthFailure = Optional.empty();
+  private long growthFailedNanos;
+
+  /** Creates an empty history. */
+  public ClusterHistory(HealingSettings settings) {
+    this.settings = settings;
+    this.scaler = new AutoScaler(settings.scaling());
+  }
+
+  /** Adds a snapshot, which must be later than the previous one. */
+  public void add(ClusterSnapshot seen) {
+    List<ProvisionedNode> unseen =
+        seen.provisioned().nodes().stream()
+            .filter(each -> seen.seesMajority() && seen.reportOf(each.name()).isEmpty())
+            .toList();
+    unseenSince.keySet().retainAll(unseen);
+    unseen.forEach(each -> unseenSince.putIfAbsent(each, seen.nanos()));
+    trackIncarnations(seen);
+    scaler.runScalingCycle(seen);
+    growthFailure =
+        growthFailure.filter(_ -> seen.nanos() - growthFailedNanos < GROWTH_BACKOFF.toNanos());
+  }
+
+  /**
+   * Suspends scaling for a while after a failed {@code AddNode}, so that the cluster's size goes
+   * back and majorities do not count on a node that never comes.
+   */
+  public void addGrowthFailure(ClusterSnapshot seen, String why) {
+    growthFailure = Optional.of(why);
+    growthFailedNanos = seen.nanos();
+  }
+
+  private void trackIncarnations(ClusterSnapshot seen) {
+    incarnations.keySet().removeIf(name -> seen.provisioned().find(name).isEmpty());
+    seen.reports()
+        .forEach((name, report) -> {
+          Long before = incarnations.put(name, report.incarnation());
+          nodeReturned |= before != null && before != report.incarnation();
+        });
+    nodeReturned =
+        nodeReturned
+            && !new ReplicateState(seen.replicationRound(false), false).isComplete(seen, seen);
+  }
+
+  /** Returns the problems of nodes. A node that has never replied has time to start. */
+  public List<HealthEvent> problems(ClusterSnapshot seen) {
+    return seen.provisioned().nodes().stream()
+        .filter(node ->
+            incarnations.containsKey(node.name())
+                || node.failures() > 0
+                || node.isOut()
+                || isOverdue(node, seen))
+        .flatMap(node ->
+            RecoveryStrategy.select(node, seen)
+                .map(cause -> new HealthEvent(node.name(), cause))
+                .stream())
+        .toList();
+  }
+
+  boolean isOverdue(ProvisionedNode node, ClusterSnapshot seen) {
+    return seen.nanos() - unseenSince.getOrDefault(node, seen.nanos())
+        >= settings.restartAfter().toNanos();
+  }
+
+  /** Tests if a node has come back as a new incarnation since the copies were last complete. */
+  boolean hasNodeReturned() {
+    return nodeReturned;
+  }
+
+  CapacityPlan capacityPlan() {
+    return growthFailure
+        .<CapacityPlan>map(
+            why -> new CapacityPlan.Maintain("scaling pauses because AddNode has failed: " + why))
+        .orElse(scaler.plan());
+  }
+}

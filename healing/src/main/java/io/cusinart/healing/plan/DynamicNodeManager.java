@@ -1,0 +1,104 @@
+package io.cusinart.healing.plan;
+
+import io.cusinart.healing.plan.RecoveryStep.AddNode;
+import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
+import io.cusinart.healing.plan.RecoveryStep.ReplicateState;
+import io.cusinart.healing.plan.RecoveryStep.SetClusterSize;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The steps by which nodes are added and removed while majorities stay right. Immutable.
+ *
+ * <p>Majorities of sizes that differ by one overlap, as in the single-server changes of Raft
+ * (Ongaro, "Consensus: Bridging Theory and Practice", 4.1). So {@code cusinart.cluster.size}
+ * changes by one, up before a node starts and down after one has left, and before each change all
+ * workers copy what majorities have confirmed.
+ *
+ * @param reason the reason for the change, for operators
+ * @param advising whether copies and changes of the size are left out
+ */
+record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising) {
+
+  DynamicNodeManager(ClusterSnapshot seen, String reason) {
+    this(seen, reason, false);
+  }
+
+  /** Returns the next step towards one more node. */
+  RecoveryPlan addNode() {
+    int size = seen.provisioned().clusterSize() + 1;
+    // Two is the only size whose majority needs the new node.
+    if (size > 2 && 2 * seen.workersUp() <= size) {
+      return waitFor("more nodes must be up first, to be a majority of " + size);
+    }
+    if (!seen.silentMembers().isEmpty()) {
+      return waitForNodes(seen.silentMembers());
+    }
+    return resizeTo(size)
+        .filter(_ -> !advising)
+        .orElseGet(() -> RecoveryPlan.of(new AddNode(), reason));
+  }
+
+  /** Returns the next step towards one node less: one without a process, or else the last. */
+  RecoveryPlan removeNode() {
+    if (!seen.unsettled().isEmpty()) {
+      return waitForNodes(seen.unsettled());
+    }
+    List<ProvisionedNode> nodes = seen.provisioned().nodes();
+    ProvisionedNode leaving =
+        nodes.reversed().stream()
+            .filter(ProvisionedNode::isOut)
+            .findFirst()
+            .orElse(nodes.getLast());
+    return followNodes()
+        .or(() -> replicateState(!leaving.isOut()))
+        .filter(_ -> !advising)
+        .orElseGet(() -> RecoveryPlan.of(new RemoveNode(leaving.name()), reason));
+  }
+
+  /** Returns the next step towards the size of the provisioned nodes; empty if it is reached. */
+  Optional<RecoveryPlan> followNodes() {
+    return resizeTo(seen.provisioned().clusterSize());
+  }
+
+  private Optional<RecoveryPlan> resizeTo(int target) {
+    int size = seen.clusterSize();
+    if (!seen.allHaveSize(size)) {
+      return Optional.of(
+          RecoveryPlan.of(new SetClusterSize(size), "the workers differ in cluster.size"));
+    }
+    if (size == 0 || (size >= target && size <= Math.max(target, seen.members().size()))) {
+      return Optional.empty();
+    }
+    List<String> awaited = size < target ? seen.silentMembers() : seen.unsettled();
+    if (!awaited.isEmpty()) {
+      return Optional.of(waitForNodes(awaited));
+    }
+    var resize = new SetClusterSize(size < target ? size + 1 : size - 1);
+    return replicateState(false).or(() -> Optional.of(RecoveryPlan.of(resize, reason)));
+  }
+
+  /** Returns the next step towards complete copies; empty if all workers have them. */
+  Optional<RecoveryPlan> replicateState(boolean shrinking) {
+    long round = seen.replicationRound(shrinking);
+    if (seen.reports().values().stream().anyMatch(each -> each.replicationRound() != round)) {
+      return Optional.of(RecoveryPlan.of(new ReplicateState(round, shrinking), reason));
+    }
+    return seen.reports().entrySet().stream()
+        .filter(each -> !each.getValue().replicationPending().isEmpty())
+        .min(Map.Entry.comparingByKey())
+        .map(each ->
+            waitFor(
+                "waiting for copies on %s: %s"
+                    .formatted(each.getKey(), each.getValue().replicationPending())));
+  }
+
+  private RecoveryPlan waitForNodes(List<String> nodes) {
+    return waitFor("waiting for " + String.join(", ", nodes));
+  }
+
+  private RecoveryPlan waitFor(String why) {
+    return RecoveryPlan.none(reason + "; " + why);
+  }
+}

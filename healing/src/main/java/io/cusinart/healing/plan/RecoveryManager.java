@@ -1,0 +1,123 @@
+package io.cusinart.healing.plan;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The choice of the next step, by comparing the wanted cluster with the observed one as a
+ * controller of Kubernetes does. Recovery comes first, then an operator's request, then scaling.
+ * Stateless.
+ */
+public final class RecoveryManager {
+
+  private RecoveryManager() {}
+
+  /** Returns the next step of a reconciler that acts by itself. */
+  public static RecoveryPlan next(ClusterSnapshot seen, ClusterHistory recent) {
+    return firstStep(
+        seen,
+        recent,
+        followRequest(seen)
+            .or(() -> scale(seen, recent.capacityPlan(), false))
+            .or(() -> followNodes(seen))
+            .or(() -> restoreCopies(seen, recent)));
+  }
+
+  /**
+   * Returns the step to advise an operator of: that of {@link #next}, without the preparations that
+   * follow from it.
+   */
+  public static RecoveryPlan advise(ClusterSnapshot seen, ClusterHistory recent) {
+    return firstStep(seen, recent, scale(seen, recent.capacityPlan(), true));
+  }
+
+  private static RecoveryPlan firstStep(
+      ClusterSnapshot seen, ClusterHistory recent, Optional<RecoveryPlan> afterRecovery) {
+    if (!seen.seesMajority()) {
+      return withoutMajority(seen);
+    }
+    var plans = new ArrayList<>(recover(seen, recent));
+    afterRecovery.ifPresent(plans::add);
+    return plans.stream()
+        .filter(each -> each.step().isPresent())
+        .findFirst()
+        .orElseGet(() ->
+            RecoveryPlan.none(
+                plans.isEmpty()
+                    ? describeIdle(seen, recent)
+                    : plans.stream().map(RecoveryPlan::reason).collect(Collectors.joining(". "))));
+  }
+
+  /**
+   * Returns the next step that an operator's change of the nodes takes in every mode; empty if no
+   * such change is under way.
+   */
+  public static Optional<RecoveryPlan> nextRequested(ClusterSnapshot seen) {
+    return seen.seesMajority()
+        ? followRequest(seen).or(() -> followNodes(seen))
+        : Optional.of(withoutMajority(seen));
+  }
+
+  private static RecoveryPlan withoutMajority(ClusterSnapshot seen) {
+    return RecoveryPlan.none(
+        "half of the nodes or more do not reply: " + String.join(", ", seen.unseen()));
+  }
+
+  private static String describeIdle(ClusterSnapshot seen, ClusterHistory recent) {
+    return String.format(
+        Locale.ROOT,
+        "%d of %d nodes are up; %s",
+        seen.reports().size(),
+        seen.provisioned().count(),
+        recent.capacityPlan().reason());
+  }
+
+  private static List<RecoveryPlan> recover(ClusterSnapshot seen, ClusterHistory recent) {
+    var plans = new ArrayList<RecoveryPlan>();
+    for (HealthEvent problem : recent.problems(seen)) {
+      ProvisionedNode node = seen.provisioned().find(problem.node()).orElseThrow();
+      plans.add(problem.cause().createPlan(node, seen, recent.isOverdue(node, seen)));
+    }
+    return plans;
+  }
+
+  private static Optional<RecoveryPlan> followRequest(ClusterSnapshot seen) {
+    int requested = seen.provisioned().requested();
+    if (requested == 0 || requested == seen.provisioned().count()) {
+      return Optional.empty();
+    }
+    var nodes =
+        new DynamicNodeManager(seen, "an operator has set the number of nodes to " + requested);
+    return Optional.of(
+        requested > seen.provisioned().count() ? nodes.addNode() : nodes.removeNode());
+  }
+
+  private static Optional<RecoveryPlan> scale(
+      ClusterSnapshot seen, CapacityPlan capacity, boolean advising) {
+    int count = seen.provisioned().count();
+    var nodes = new DynamicNodeManager(seen, capacity.reason(), advising);
+    return switch (capacity) {
+      case CapacityPlan.ScaleUp up when up.nodes() > count -> Optional.of(nodes.addNode());
+      case CapacityPlan.ScaleDown down when down.nodes() == count - 1 ->
+          Optional.of(
+              seen.provisioned().expected().size() == count
+                  ? nodes.removeNode()
+                  : RecoveryPlan.none(
+                      "the cluster does not shrink while a node is drained or given up"));
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<RecoveryPlan> followNodes(ClusterSnapshot seen) {
+    return new DynamicNodeManager(seen, "cluster.size follows the number of nodes").followNodes();
+  }
+
+  private static Optional<RecoveryPlan> restoreCopies(ClusterSnapshot seen, ClusterHistory recent) {
+    return recent.hasNodeReturned() && seen.unsettled().isEmpty()
+        ? new DynamicNodeManager(seen, "a node has come back").replicateState(false)
+        : Optional.empty();
+  }
+}

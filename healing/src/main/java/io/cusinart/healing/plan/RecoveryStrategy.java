@@ -1,0 +1,120 @@
+package io.cusinart.healing.plan;
+
+import io.cusinart.api.NodeState;
+import io.cusinart.healing.plan.ProvisionedNode.Phase;
+import io.cusinart.healing.plan.RecoveryStep.RedirectTraffic;
+import io.cusinart.healing.plan.RecoveryStep.RestartNode;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The causes for which a node needs recovery, each with its remedy. The first that applies counts.
+ */
+public enum RecoveryStrategy {
+
+  /** The node fails again and again. Further restarts are left to the provisioner's back-off. */
+  FLAPS("flaps: it fails again and again") {
+    @Override
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
+      return node.phase() == Phase.FAILED
+          || (node.phase() == Phase.STARTING && node.failures() >= FLAPPING_FAILURES);
+    }
+
+    @Override
+    RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, boolean overdue) {
+      return waitFor(
+          node,
+          node.phase() == Phase.FAILED
+              ? "it was given up: read its log, remove the cause and start it again"
+              : "it is restarted with growing delays");
+    }
+  },
+
+  /** The node replies, but only a restart frees the threads and the memory of its stuck bodies. */
+  SICK("is sick: execution.max-stuck bodies ignore their cancellation") {
+    @Override
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
+      return seen.reportOf(node.name()).filter(WorkerReport::needsRestart).isPresent();
+    }
+
+    @Override
+    RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, boolean overdue) {
+      if (!seen.unsettled().isEmpty()) {
+        return waitFor(node, "waiting for " + String.join(", ", seen.unsettled()));
+      }
+      return seen.reportOf(node.name()).orElseThrow().redirected()
+          ? restart(node)
+          : RecoveryPlan.of(new RedirectTraffic(node.name()), describe(node));
+    }
+  },
+
+  /** The node is a member but does not reply. */
+  HANGS("hangs: it is a member but does not reply") {
+    @Override
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
+      NodeState state = seen.members().get(node.name());
+      return node.phase() == Phase.RUNNING
+          && state != null
+          && state != NodeState.DRAINING
+          && seen.reportOf(node.name()).isEmpty();
+    }
+  },
+
+  /** The node has died, or runs outside the cluster. */
+  GONE("is gone: it is not a member") {
+    @Override
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
+      return node.phase() == Phase.STARTING
+          ? node.failures() > 0 && seen.reportOf(node.name()).isEmpty()
+          : node.phase() == Phase.RUNNING && !seen.members().containsKey(node.name());
+    }
+  };
+
+  private static final int FLAPPING_FAILURES = 3;
+
+  private final String symptom;
+
+  RecoveryStrategy(String symptom) {
+    this.symptom = symptom;
+  }
+
+  static Optional<RecoveryStrategy> select(ProvisionedNode node, ClusterSnapshot seen) {
+    return Stream.of(values()).filter(each -> each.appliesTo(node, seen)).findFirst();
+  }
+
+  abstract boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen);
+
+  /**
+   * Returns the next step for the node. Unless overridden, restarts a silent node that the platform
+   * has not restarted by itself.
+   *
+   * @param overdue whether the node's process has been silent for too long
+   */
+  RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, boolean overdue) {
+    if (node.phase() == Phase.STARTING || seen.provisioned().restartsByExit()) {
+      return waitFor(node, "its supervisor restarts it");
+    }
+    if (!overdue) {
+      return waitFor(node, "it is restarted if that lasts beyond healing.silence");
+    }
+    boolean anotherStops =
+        seen.provisioned().nodes().stream().anyMatch(each -> each.phase() == Phase.STOPPING);
+    return anotherStops ? waitFor(node, "another node stops first") : restart(node);
+  }
+
+  String symptom() {
+    return symptom;
+  }
+
+  String describe(ProvisionedNode node) {
+    return new HealthEvent(node.name(), this).describe();
+  }
+
+  RecoveryPlan restart(ProvisionedNode node) {
+    return RecoveryPlan.of(new RestartNode(node.name(), node.process()), describe(node));
+  }
+
+  RecoveryPlan waitFor(ProvisionedNode node, String why) {
+    return RecoveryPlan.none(describe(node) + "; " + why);
+  }
+}

@@ -1,0 +1,236 @@
+package io.cusinart.healing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.execution.PoolUsage;
+import io.cusinart.core.node.NodeControl;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.Registration;
+import io.cusinart.core.settings.ClusterToml;
+import io.cusinart.healing.plan.HealingSettings;
+import io.cusinart.healing.plan.ProvisionedNode;
+import io.cusinart.healing.plan.ProvisionedNode.Phase;
+import io.cusinart.healing.plan.ProvisionedNodes;
+import io.cusinart.healing.plan.RecoveryStep;
+import io.cusinart.healing.plan.RecoveryStep.AddNode;
+import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
+import io.cusinart.testkit.services.SimulatedCluster;
+import io.cusinart.testkit.services.SimulatedNode;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * A platform for real reconcilers on a simulated cluster, whose workers have a load that tests set.
+ */
+final class SimulatedPlatform implements NodeProvisioner {
+
+  final SimulatedCluster cluster;
+  final List<Worker> workers = new ArrayList<>();
+  final List<String> applied = new ArrayList<>();
+  double busyProcessors;
+  int requested;
+  boolean restartsByExit;
+  String missingCopies = "";
+
+  /**
+   * Called on the reconciler's node with each event about it, which for a step is just before it is
+   * applied.
+   */
+  Consumer<String> onEvent = _ -> {};
+
+  Consumer<RecoveryStep> beforeApply = _ -> {};
+
+  private final HealingSettings settings;
+  private long version;
+
+  SimulatedPlatform(int nodes, String toml) {
+    this.cluster = new SimulatedCluster(nodes, 1);
+    this.settings = ClusterToml.parse("test", toml).of(HealingSettings::from);
+    cluster.nodes().forEach(node -> workers.add(new Worker(node, nodes)));
+    advance(20);
+  }
+
+  void advance(int seconds) {
+    cluster.advance(Duration.ofSeconds(seconds));
+  }
+
+  Worker worker(int number) {
+    return workers.get(number - 1);
+  }
+
+  @Override
+  public ProvisionedNodes observeNodes() {
+    List<ProvisionedNode> nodes =
+        workers.stream()
+            .map(each -> new ProvisionedNode(each.name(), each.phase, each.restarts, each.restarts))
+            .toList();
+    return new ProvisionedNodes(Long.toString(version), nodes, 0, requested, restartsByExit);
+  }
+
+  @Override
+  public boolean applyStep(String planned, RecoveryStep step) {
+    beforeApply.accept(step);
+    if (!planned.equals(Long.toString(version))) {
+      return false;
+    }
+    version++;
+    applied.add(step.describe());
+    if (step instanceof AddNode) {
+      assertThat(workers)
+          .as("the size goes up first")
+          .allMatch(each -> !each.node.isRunning() || each.size == workers.size() + 1);
+      return workers.add(new Worker(cluster.addWorker(), workers.size() + 1));
+    }
+    Worker target =
+        workers.stream().filter(each -> each.name().equals(step.node())).findFirst().orElseThrow();
+    if (step instanceof RemoveNode) {
+      target.kill();
+      workers.remove(target);
+    } else {
+      target.restart();
+    }
+    return true;
+  }
+
+  /** A node with the state that the kernel keeps in a real one. */
+  final class Worker implements NodeControl, Membership {
+    final SimulatedNode node;
+    final List<String> events = new ArrayList<>();
+    Phase phase = Phase.RUNNING;
+    SelfHealingCluster healing;
+    boolean stuck;
+    int size;
+    int restarts;
+    private int replicatedAtSize;
+    private long readNanos = cluster.now().toNanos();
+    private long busyNanos;
+
+    Worker(SimulatedNode node, int size) {
+      this.node = node;
+      this.size = size;
+      this.healing = startHealing();
+    }
+
+    private SelfHealingCluster startHealing() {
+      return new SelfHealingCluster(services(), this, SimulatedPlatform.this, () -> settings);
+    }
+
+    Reconciler startSecondReconciler() {
+      var second =
+          new Reconciler(services(), healing.agents(), SimulatedPlatform.this, () -> settings);
+      second.scheduleCycle(Duration.ZERO);
+      return second;
+    }
+
+    /** Replaces the membership of the simulation, whose size is fixed. */
+    private KernelServices services() {
+      KernelServices simulated = node.services();
+      return (KernelServices)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {KernelServices.class},
+              (_, method, arguments) -> {
+                try {
+                  return method.getName().equals("membership")
+                      ? this
+                      : method.invoke(simulated, arguments);
+                } catch (InvocationTargetException thrown) {
+                  throw Objects.requireNonNull(thrown.getCause());
+                }
+              });
+    }
+
+    String name() {
+      return node.id().value();
+    }
+
+    List<String> eventsOf(String kind) {
+      return events.stream()
+          .filter(each -> each.startsWith(kind + " "))
+          .map(each -> each.substring(kind.length() + 1).replaceAll("(:| is done).*", ""))
+          .toList();
+    }
+
+    void kill() {
+      if (node.isRunning()) {
+        node.kill();
+      }
+    }
+
+    void restart() {
+      kill();
+      var _ = node.start();
+      stuck = false;
+      restarts++;
+      version++;
+      healing = startHealing();
+    }
+
+    @Override
+    public MembershipView now() {
+      MembershipView view = node.services().membership().now();
+      return new MembershipView(view.self(), view.joined(), view.nodes(), size);
+    }
+
+    @Override
+    public Registration onChange(Consumer<MembershipView> listener) {
+      return node.services().membership().onChange(listener);
+    }
+
+    @Override
+    public Optional<PoolUsage> poolUsage() {
+      long now = cluster.now().toNanos();
+      busyNanos += (long) ((now - readNanos) * Math.min(2, busyProcessors / workers.size()));
+      readNanos = now;
+      return Optional.of(new PoolUsage(2, now, busyNanos, 0, stuck));
+    }
+
+    @Override
+    public void recordEvent(EventDetails event) {
+      events.add(event.kind() + " " + event.text());
+      if (event.node().equals(name())) {
+        onEvent.accept(events.getLast());
+      }
+    }
+
+    @Override
+    public void setClusterSize(int newSize, String by) {
+      if (newSize != size) {
+        assertThat(newSize).isIn(size - 1, size + 1).isGreaterThanOrEqualTo(workers.size());
+        assertThat(replicatedAtSize).as("state is copied before each change").isEqualTo(size);
+      }
+      size = newSize;
+    }
+
+    @Override
+    public CompletionStage<Void> whenReplicated(boolean shrinking) {
+      if (shrinking && !missingCopies.isEmpty()) {
+        throw new IllegalStateException(missingCopies);
+      }
+      replicatedAtSize = size;
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void rejectTasks() {
+      applied.add("rejects " + name());
+    }
+
+    @Override
+    public void startClosing() {
+      applied.add("exits " + name());
+      var _ = node.services().scheduler().after(Duration.ofMillis(50), this::restart);
+    }
+  }
+}
