@@ -93,6 +93,7 @@ public final class KvsServer implements AutoCloseable {
     var shards =
         ShardSettings.DEFAULT
             .withSpace(new HashSpace(placement.shards(), placement.replicas()))
+            .withReplaceAfter(placement.replaceAfter())
             .withSnapshotBytes(Math.clamp(LOG_BYTES / placement.shards(), 64 << 10, 64 << 20))
             .withTimeout(settings.patience());
     var replicas = new ReplicaGauges();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.typesafe.config.Config;
 import io.cusinart.core.settings.HostName;
 import io.cusinart.core.settings.ReferenceConf;
+import io.cusinart.sharding.ShardSettings;
 import java.time.Duration;
 
 /**
@@ -51,13 +52,20 @@ public record KvsSettings(
    *
    * @param shards number of shards of a new store
    * @param replicas copies of each key
+   * @param replaceAfter time after which the replicas of a dead node are made anew on others
    */
-  public record Placement(int shards, int replicas) {
+  public record Placement(int shards, int replicas, Duration replaceAfter) {
 
     /** Checks all ranges. */
     public Placement {
       checkRange("shards", shards, 1, 1_024);
       checkRange("replicas", replicas, 1, 7);
+      checkRange("replace-after", replaceAfter, Duration.ofDays(1));
+    }
+
+    /** Creates a placement that replaces dead nodes after the usual time. */
+    public Placement(int shards, int replicas) {
+      this(shards, replicas, ShardSettings.DEFAULT.replaceAfter());
     }
   }
 
@@ -134,7 +142,12 @@ public record KvsSettings(
             kvs.getInt("port"),
             kvs.getBoolean("tls"),
             kvs.getString("password")),
-        new Placement(kvs.getInt("shards"), kvs.getInt("replicas")),
+        new Placement(
+            kvs.getInt("shards"),
+            kvs.getInt("replicas"),
+            kvs.hasPath("replace-after")
+                ? kvs.getDuration("replace-after")
+                : ShardSettings.DEFAULT.replaceAfter()),
         new Limits(
             (int) Math.min(Integer.MAX_VALUE, kvs.getBytes("max-key")),
             (int) Math.min(Integer.MAX_VALUE, kvs.getBytes("max-value")),
