@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowerProgress {
 
+  /** Rounds that are remembered for a member that never replies. */
+  private static final int MAX_UNANSWERED = 64;
+
   final long member;
 
   long nextIndex;
@@ -17,6 +20,9 @@ final class FollowerProgress {
 
   /** Time of the last reply. */
   long lastContact;
+
+  /** Time of the latest message that counts for the window. */
+  long lastSent;
 
   /** Latest round that was sent, and the latest one that was answered. */
   long sentRound;
@@ -70,16 +76,25 @@ final class FollowerProgress {
     return unanswered.size();
   }
 
-  void onSent(long round) {
+  void onSent(long round, long now) {
     sentRound = round;
+    lastSent = now;
     unanswered.add(round);
+    if (unanswered.size() > MAX_UNANSWERED) {
+      var _ = unanswered.remove();
+    }
   }
 
-  void onReply(long round, long now) {
+  /** Notes a reply. Returns whether its request counted for the window. */
+  boolean onReply(long round, long now) {
     lastContact = now;
     answeredRound = Math.max(answeredRound, round);
+    if (!unanswered.contains(round)) {
+      return false;
+    }
     while (!unanswered.isEmpty() && unanswered.element() <= round) {
       var _ = unanswered.remove();
     }
+    return true;
   }
 }

@@ -67,7 +67,30 @@ final class Leader {
   }
 
   boolean isSendingSnapshot() {
-    return followers.values().stream().anyMatch(each -> each.snapshot != null);
+    return followers.values().stream().anyMatch(each -> each.snapshot != null && isLive(each));
+  }
+
+  private boolean isLive(FollowerProgress follower) {
+    return follower.answeredRound > 0
+        && state.now - follower.lastContact <= state.settings.electionMillis();
+  }
+
+  /**
+   * Returns whether a member replies, and has the latest configuration and an entry of this term.
+   */
+  boolean isFollowedBy(long member) {
+    FollowerProgress follower = followers.get(member);
+    return follower != null
+        && isLive(follower)
+        && follower.matchIndex >= Math.max(firstIndex, log.configurationIndex());
+  }
+
+  long leastLiveMatchIndex() {
+    return followers.values().stream()
+        .filter(this::isLive)
+        .mapToLong(FollowerProgress::matchIndex)
+        .min()
+        .orElse(log.lastIndex());
   }
 
   // ---- proposals ----
@@ -172,11 +195,17 @@ final class Leader {
   }
 
   /**
-   * Sends a message without entries. The follower answers it without waiting for its disk, and it
-   * does not count for the window, so that a slow disk neither ends a leadership nor delays reads.
+   * Sends a message without entries, which the follower answers without waiting for its disk. While
+   * other messages are under way, it refers only to what the follower has confirmed, so that it may
+   * overtake them. Otherwise it refers to all that was sent, and so reveals a loss.
    */
   private void sendHeartbeat(FollowerProgress follower) {
-    if (follower.nextIndex <= log.baseIndex()) {
+    if (follower.inFlight() > 0
+        && state.now - follower.lastSent < state.settings.electionMillis()) {
+      follower.sentRound = ++round;
+      sendAfter(
+          follower.matchIndex < log.baseIndex() ? 0 : follower.matchIndex, List.of(), follower);
+    } else if (follower.nextIndex <= log.baseIndex()) {
       sendSnapshot(follower);
     } else {
       sendEntries(follower, List.of());
@@ -187,7 +216,7 @@ final class Leader {
   void resendTo(long member) {
     FollowerProgress follower = followers.get(member);
     if (follower != null) {
-      follower.restartFrom(follower.matchIndex + 1, round + 1);
+      follower.restartFrom(log.lastIndex() + 1, round + 1);
       sendHeartbeat(follower);
     }
   }
@@ -210,8 +239,13 @@ final class Leader {
   }
 
   private void sendEntries(FollowerProgress follower, List<LogEntry> entries) {
-    long previous = follower.nextIndex - 1;
     beginRound(follower);
+    sendAfter(follower.nextIndex - 1, entries, follower);
+    follower.nextIndex += entries.size();
+  }
+
+  private void sendAfter(long previous, List<LogEntry> entries, FollowerProgress follower) {
+    long previousTerm = previous == 0 ? 0 : log.termAt(previous);
     host.send(
         follower.member,
         new AppendEntries(
@@ -219,10 +253,9 @@ final class Leader {
             state.id,
             round,
             previous,
-            log.termAt(previous),
+            previousTerm,
             state.commitIndex,
             entries));
-    follower.nextIndex += entries.size();
   }
 
   private void sendSnapshot(FollowerProgress follower) {
@@ -246,7 +279,7 @@ final class Leader {
 
   private void beginRound(FollowerProgress follower) {
     round++;
-    follower.onSent(round);
+    follower.onSent(round, state.now);
   }
 
   void onAppendReply(AppendReply reply) {
@@ -254,11 +287,14 @@ final class Leader {
     if (follower == null) {
       return;
     }
-    follower.onReply(reply.round(), state.now);
+    boolean awaited = follower.onReply(reply.round(), state.now);
     if (reply.success()) {
+      follower.probing &= !awaited;
       onMatch(follower, reply);
     } else if (reply.round() >= follower.firstRound) {
-      long next = Math.max(follower.matchIndex + 1, Math.min(reply.index(), log.lastIndex() + 1));
+      long next = Math.clamp(reply.index(), 1, log.lastIndex() + 1);
+      follower.matchIndex = Math.min(follower.matchIndex, next - 1); // Its log may be deleted.
+
       follower.restartFrom(next, round + 1);
     }
     continueWith(follower);
@@ -270,9 +306,7 @@ final class Leader {
       follower.snapshot = null;
     }
     follower.nextIndex = Math.max(follower.nextIndex, follower.matchIndex + 1);
-    if (reply.round() >= follower.firstRound) {
-      follower.probing = false;
-    }
+
     advanceCommitIndex();
   }
 
@@ -281,7 +315,7 @@ final class Leader {
     if (follower == null) {
       return;
     }
-    follower.onReply(reply.round(), state.now);
+    var _ = follower.onReply(reply.round(), state.now);
     if (follower.snapshot != null && follower.snapshot.index() == reply.index()) {
       follower.snapshotOffset = reply.offset();
       follower.snapshotArrived = reply.offset() >= follower.snapshot.sizeBytes();

@@ -50,8 +50,13 @@ public final class RaftMember {
   private @Nullable Leader leader;
   private long leaderId = NOBODY;
 
-  /** True while the latest leader is known to be dead, so that nobody has to be waited for. */
-  private boolean leaderDied;
+  /** Time until which elections are retried quickly, because no leader has to be waited for. */
+  private long quickElectionsUntil = Long.MIN_VALUE;
+
+  private long elections;
+
+  /** The end of a log that this member has had and deleted. */
+  private LogPosition tombstone = LogPosition.ZERO;
 
   /** Time from which on the member waits for a leader, and how long. */
   private long waitingSince;
@@ -102,7 +107,46 @@ public final class RaftMember {
     }
   }
 
+  /**
+   * Notes the end of a log that this member has deleted or lost. It votes as if it still had that
+   * log, and is no candidate until it has one as up-to-date. So entries that were committed with
+   * its help stay committed.
+   */
+  public void setTombstone(LogPosition end) {
+    tombstone = end;
+  }
+
   // ---- what others may know ----
+
+  /** Returns whether the log is less up-to-date than one that this member has had before. */
+  public boolean isBehindTombstone() {
+    return lastPosition().isBefore(tombstone);
+  }
+
+  /** Returns the end of the log. */
+  public LogPosition lastPosition() {
+    return new LogPosition(state.log.lastTerm(), state.log.lastIndex());
+  }
+
+  /** Returns the index from which on {@link #configuration} holds. */
+  public long configurationIndex() {
+    return state.log.configurationIndex();
+  }
+
+  /** Returns the number of terms in which this object was a candidate. */
+  public long elections() {
+    return elections;
+  }
+
+  /** Returns whether a member replies to this leader and has its latest configuration. */
+  public boolean isFollowedBy(long member) {
+    return leader != null && leader.isFollowedBy(member);
+  }
+
+  /** Returns the last index that no member that replies needs from this one. */
+  public long leastLiveMatchIndex() {
+    return leader == null ? lastIndex() : leader.leastLiveMatchIndex();
+  }
 
   /** Returns whether the member leads, as far as it knows. */
   public boolean isLeader() {
@@ -171,8 +215,24 @@ public final class RaftMember {
     state.now = nowMillis;
     if (leader != null) {
       leader.tick();
-    } else if (nowMillis - waitingSince >= electionTimeout && state.isVoter()) {
-      startElection(Role.PRE_CANDIDATE);
+    } else if (nowMillis - waitingSince >= electionTimeout) {
+      leaderId = NOBODY;
+      if (mayCampaign()) {
+        startElection(Role.PRE_CANDIDATE);
+      }
+    }
+  }
+
+  private boolean mayCampaign() {
+    return state.isVoter() && !isBehindTombstone();
+  }
+
+  /**
+   * Starts an election without waiting for the timeout, unless a leader or an election is known.
+   */
+  public void campaign() {
+    if (role == Role.FOLLOWER && leaderId == NOBODY) {
+      electAfter(0);
     }
   }
 
@@ -186,9 +246,13 @@ public final class RaftMember {
       return;
     }
     leaderId = NOBODY;
-    leaderDied = true;
+    electAfter(first ? 0 : 2 * MAX_RETRY_MILLIS);
+  }
+
+  private void electAfter(long millis) {
+    quickElectionsUntil = state.now + state.settings.electionMillis();
     waitingSince = state.now;
-    electionTimeout = first ? 0 : MAX_RETRY_MILLIS;
+    electionTimeout = millis;
     tick(state.now);
   }
 
@@ -197,7 +261,7 @@ public final class RaftMember {
   private void waitForLeader() {
     waitingSince = state.now;
     long timeout = state.settings.electionMillis();
-    electionTimeout = timeout + random.nextLong(timeout);
+    electionTimeout = timeout + random.nextLong(timeout / 2);
   }
 
   private void becomeFollower(long term, long newLeader) {
@@ -208,7 +272,7 @@ public final class RaftMember {
     leader = null;
     role = Role.FOLLOWER;
     leaderId = newLeader;
-    leaderDied &= newLeader == NOBODY;
+
     waitForLeader();
     if (ended != null) {
       ended.onStepDown();
@@ -223,6 +287,7 @@ public final class RaftMember {
     waitForVotes();
     long term = state.currentTerm + 1;
     if (!preVote) {
+      elections++;
       state.saveTerm(term, state.id);
     }
     var request =
@@ -244,10 +309,12 @@ public final class RaftMember {
   private void waitForVotes() {
     waitingSince = state.now;
     int timeout = state.settings.electionMillis();
+    long patience = role == Role.CANDIDATE ? 3 : 1; // Votes wait for disks, pre-votes do not.
     electionTimeout =
-        leaderDied
-            ? random.nextInt(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS)
-            : timeout / 4 + random.nextInt(timeout / 2);
+        patience
+            * (state.now < quickElectionsUntil
+                ? random.nextInt(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS)
+                : timeout / 6 + random.nextInt(timeout / 3 + 1));
   }
 
   private void countVote(long voter) {
@@ -265,7 +332,7 @@ public final class RaftMember {
   private void becomeLeader() {
     role = Role.LEADER;
     leaderId = state.id;
-    leaderDied = false;
+
     leader = new Leader(state, () -> becomeFollower(state.currentTerm, NOBODY));
     leader.start();
   }
@@ -297,9 +364,8 @@ public final class RaftMember {
 
   /** Compares the logs as in section 5.4.1 of the paper. */
   private boolean isUpToDate(RequestVote request) {
-    long lastTerm = state.log.lastTerm();
-    return request.lastLogTerm() > lastTerm
-        || (request.lastLogTerm() == lastTerm && request.lastLogIndex() >= state.log.lastIndex());
+    var offered = new LogPosition(request.lastLogTerm(), request.lastLogIndex());
+    return !offered.isBefore(lastPosition().max(tombstone));
   }
 
   private boolean hearsFromLeader() {
@@ -350,7 +416,7 @@ public final class RaftMember {
       }
       case AppendReply reply when leader != null -> leader.onAppendReply(reply);
       case SnapshotReply reply when leader != null -> leader.onSnapshotReply(reply);
-      case TimeoutNow _ when role == Role.FOLLOWER && state.isVoter() ->
+      case TimeoutNow _ when role == Role.FOLLOWER && mayCampaign() ->
           startElection(Role.CANDIDATE);
       case AppendReply _, SnapshotReply _, TimeoutNow _ -> {} // late
     }
@@ -385,7 +451,28 @@ public final class RaftMember {
 
   /** Appends commands to the log. Returns the index of the entry, or {@link #REFUSED}. */
   public long propose(byte[] commands) {
-    return leader == null ? REFUSED : leader.append(Kind.COMMANDS, List.of(commands));
+    return propose(List.of(commands));
+  }
+
+  /** Appends several entries at once. Returns the index of the first, or {@link #REFUSED}. */
+  public long propose(List<byte[]> entries) {
+    return leader == null ? REFUSED : leader.append(Kind.COMMANDS, entries);
+  }
+
+  /**
+   * Makes this member the only voter, without the consent of the group. Committed entries that it
+   * lacks are lost, and the host must delete the logs of all other members before they follow it.
+   *
+   * @param term a term above all that the former group can reach
+   */
+  public void forceNewGroup(long term) {
+    byte[] alone = GroupConfiguration.ofVoters(List.of(state.id)).encode();
+    List<LogEntry> entry = List.of(new LogEntry(term, Kind.CONFIGURATION, alone));
+    becomeFollower(state.currentTerm, NOBODY);
+    host.append(lastIndex() + 1, entry);
+    state.log.append(entry);
+    state.saveTerm(term, NOBODY);
+    startElection(Role.CANDIDATE);
   }
 
   /**

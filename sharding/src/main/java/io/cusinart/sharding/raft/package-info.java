@@ -16,6 +16,7 @@
  *   <li>One voter is added or removed at a time (thesis 4.1), after an entry of the leader's own
  *       term is committed.
  *   <li>New members are learners first (thesis 4.2.1): they get the log but have no vote.
+ *   <li>A member whose log was deleted keeps the position of its end, and votes by that.
  * </ul>
  */
 @NullMarked

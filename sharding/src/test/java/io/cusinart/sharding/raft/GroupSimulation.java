@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * A group in one thread with a random schedule: messages are late, lost, doubled and overtaken;
- * members crash with a part of what they last wrote, halt, lose their disk, join and leave. The
- * {@link Invariants} are checked after each step. The same seed gives the same run. Not
+ * members crash with a part of what they last wrote, halt, lose their log or their disk, join and
+ * leave. The {@link Invariants} are checked after each step. The same seed gives the same run. Not
  * thread-safe.
  */
 public final class GroupSimulation {
@@ -284,8 +284,15 @@ public final class GroupSimulation {
             : new SimulatedMember(
                 member.id,
                 member.id <= members.length ? initial : GroupConfiguration.EMPTY,
-                member.disk.afterCrash(random),
+                diskAfterCrash(member),
                 this);
+  }
+
+  /** Damages the log of the first member now and then; the others remain a majority. */
+  private SimulatedDisk diskAfterCrash(SimulatedMember member) {
+    return !membershipChanges && member.id == 1 && random.nextInt(3) == 0
+        ? member.disk.afterDamage(member.raft.lastPosition())
+        : member.disk.afterCrash(random);
   }
 
   /** Adds a member as a learner, gives it a vote, takes it away, or removes a lost disk. */

@@ -70,7 +70,12 @@ final class MutationTest {
         Arguments.of(
             "a candidate with a shorter log gets a vote",
             "RaftMember",
-            "&& request.lastLogIndex() >= state.log.lastIndex()",
+            "request.lastLogTerm(), request.lastLogIndex()",
+            "request.lastLogTerm(), Long.MAX_VALUE"),
+        Arguments.of(
+            "a member votes as if it had never had its damaged log",
+            "RaftMember",
+            "tombstone = end;",
             ""),
         Arguments.of(
             "a leader counts itself before its disk has the entry",

@@ -26,6 +26,7 @@ final class SimulatedDisk {
 
   private final List<Write> writes;
   private int durable;
+  private LogPosition tombstone = LogPosition.ZERO;
   @Nullable SnapshotFile snapshot;
 
   SimulatedDisk() {
@@ -41,7 +42,17 @@ final class SimulatedDisk {
   /** Returns the disk after a crash, which keeps some of the writes that were not yet durable. */
   SimulatedDisk afterCrash(Random random) {
     int kept = durable + random.nextInt(writes.size() - durable + 1);
-    return new SimulatedDisk(writes.subList(0, kept), snapshot);
+    var next = new SimulatedDisk(writes.subList(0, kept), snapshot);
+    next.tombstone = tombstone;
+    return next;
+  }
+
+  /** Returns the disk after damage to a log with this end: only term and vote are kept. */
+  SimulatedDisk afterDamage(LogPosition end) {
+    var next =
+        new SimulatedDisk(writes.stream().filter(SavedTerm.class::isInstance).toList(), null);
+    next.tombstone = tombstone.max(end);
+    return next;
   }
 
   int size() {
@@ -93,6 +104,7 @@ final class SimulatedDisk {
         }
       }
     }
+    member.setTombstone(tombstone);
     member.recover(term, votedFor, snapshot == null ? null : snapshot.metadata, first, log);
   }
 }
