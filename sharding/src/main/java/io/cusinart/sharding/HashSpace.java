@@ -1,7 +1,9 @@
 package io.cusinart.sharding;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 
@@ -103,8 +105,8 @@ public record HashSpace(int shards, int replicas) {
   }
 
   /**
-   * Returns the owners of a shard, the preferred leader first. They have different labels as far as
-   * possible.
+   * Returns the owners of a shard, the one with the best score first. They have different labels as
+   * far as possible.
    */
   public List<Node> ownersOf(int shard, List<Node> nodes) {
     List<Node> ranked =
@@ -129,6 +131,30 @@ public record HashSpace(int shards, int replicas) {
       }
     }
     return List.copyOf(owners);
+  }
+
+  /**
+   * Returns the preferred leader of each shard; nothing without nodes. It is the first owner that
+   * does not lead its share of the shards yet (Mirrokni, Thorup and Zadimoghaddam, "Consistent
+   * Hashing with Bounded Loads", 2018): hashing alone spreads a few shards unevenly.
+   */
+  public List<Node> leadersOf(List<Node> nodes) {
+    double totalWeight = nodes.stream().mapToDouble(Node::weight).sorted().sum();
+    var counts = new HashMap<Node, Integer>();
+    Comparator<Node> byLoad =
+        Comparator.comparingDouble(each -> counts.getOrDefault(each, 0) / each.weight());
+    var leaders = new ArrayList<Node>();
+    for (int shard = 0; shard < shards && !nodes.isEmpty(); shard++) {
+      List<Node> owners = ownersOf(shard, nodes);
+      Node leader =
+          owners.stream()
+              .filter(each -> counts.getOrDefault(each, 0) * totalWeight < shards * each.weight())
+              .findFirst()
+              .orElseGet(() -> Collections.min(owners, byLoad));
+      counts.merge(leader, 1, Integer::sum);
+      leaders.add(leader);
+    }
+    return List.copyOf(leaders);
   }
 
   /** Draws the node's score for a shard; the larger the weight, the larger the scores. */

@@ -7,6 +7,7 @@ import io.cusinart.sharding.HashSpace.Node;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -101,5 +102,18 @@ final class HashSpaceTest {
   void numbersOutOfRangeAreRefusedWithTheLimit() {
     assertThatThrownBy(() -> new HashSpace(0, 3)).hasMessageContaining("1 to 16384 but is 0");
     assertThatThrownBy(() -> new HashSpace(12, 8)).hasMessageContaining("1 to 7 but is 8");
+  }
+
+  @Test
+  void threeNodesLeadFourOfTwelveShardsEach() {
+    for (long seed = 1; seed <= 100; seed++) {
+      List<HashSpace.Node> three =
+          new Random(seed).longs(3).mapToObj(id -> new HashSpace.Node(id, 1, "")).toList();
+      List<HashSpace.Node> leaders = new HashSpace(12, 3).leadersOf(three);
+
+      assertThat(three)
+          .as("seed %d", seed)
+          .allMatch(each -> Collections.frequency(leaders, each) == 4);
+    }
   }
 }
