@@ -5,12 +5,14 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A {@link ReplicatedStateMachine} for each shard of a key space. Any node accepts commands and
- * queries and passes them on to the leader of the shard. Thread-safe; never blocks.
+ * queries and passes them on to the leader of the shard. Thread-safe; only closing blocks.
  *
  * <p>A command is carried out at most once, also if it is sent again after a failure. It fails with
  * {@link RuntimeFailure.Unavailable} if it was certainly not carried out, and with {@link
  * RuntimeFailure.Indeterminate} if it may have been. A command or query has at most 8 MiB, a reply
  * at most 15 MiB; larger ones fail with {@link RuntimeFailure.Invalid}.
+ *
+ * <p>Stages complete on the threads of the replicas and of the network, which must not be blocked.
  */
 public interface ReplicatedShards extends AutoCloseable {
 
@@ -26,7 +28,7 @@ public interface ReplicatedShards extends AutoCloseable {
   /** Answers a query from a state that includes all commands that ended before the call. */
   CompletionStage<byte[]> query(int shard, byte[] query);
 
-  /** Stops the replicas of this node. */
+  /** Hands over the leadership of this node and stops its replicas. Blocks for at most 4 s. */
   @Override
   void close();
 }

@@ -25,7 +25,7 @@ public interface ReplicatedStateMachine {
   byte[] apply(byte[] command, long timeMillis);
 
   /**
-   * Answers a query without a change.
+   * Answers a query without a change. An exception fails this query only.
    *
    * @param timeMillis time of the group, at least that of the last command
    */

@@ -11,9 +11,10 @@ import java.time.Duration;
  * @param timeout time within which a command or query is carried out or fails
  * @param snapshotBytes size of a shard's log at which it is replaced by a snapshot
  * @param replaceAfter time after which a dead node's replicas are made anew on another node
+ * @param batching whether commands that wait share a log entry; otherwise each gets its own
  */
 public record ShardSettings(
-    HashSpace space, Duration timeout, int snapshotBytes, Duration replaceAfter) {
+    HashSpace space, Duration timeout, int snapshotBytes, Duration replaceAfter, boolean batching) {
 
   /** The settings that suit most services. */
   public static final ShardSettings DEFAULT =
@@ -40,23 +41,34 @@ public record ShardSettings(
     }
   }
 
+  /** Creates settings with batching. */
+  public ShardSettings(
+      HashSpace space, Duration timeout, int snapshotBytes, Duration replaceAfter) {
+    this(space, timeout, snapshotBytes, replaceAfter, true);
+  }
+
   /** Returns a copy with this number of shards and replicas. */
   public ShardSettings withSpace(HashSpace newSpace) {
-    return new ShardSettings(newSpace, timeout, snapshotBytes, replaceAfter);
+    return new ShardSettings(newSpace, timeout, snapshotBytes, replaceAfter, batching);
   }
 
   /** Returns a copy with this timeout. */
   public ShardSettings withTimeout(Duration newTimeout) {
-    return new ShardSettings(space, newTimeout, snapshotBytes, replaceAfter);
+    return new ShardSettings(space, newTimeout, snapshotBytes, replaceAfter, batching);
   }
 
   /** Returns a copy with this size of a log before a snapshot. */
   public ShardSettings withSnapshotBytes(int newSnapshotBytes) {
-    return new ShardSettings(space, timeout, newSnapshotBytes, replaceAfter);
+    return new ShardSettings(space, timeout, newSnapshotBytes, replaceAfter, batching);
   }
 
   /** Returns a copy with this time before a dead node is replaced. */
   public ShardSettings withReplaceAfter(Duration newReplaceAfter) {
-    return new ShardSettings(space, timeout, snapshotBytes, newReplaceAfter);
+    return new ShardSettings(space, timeout, snapshotBytes, newReplaceAfter, batching);
+  }
+
+  /** Returns a copy with or without batching. */
+  public ShardSettings withBatching(boolean newBatching) {
+    return new ShardSettings(space, timeout, snapshotBytes, replaceAfter, newBatching);
   }
 }

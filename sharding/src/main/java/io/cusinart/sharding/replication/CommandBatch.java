@@ -37,7 +37,10 @@ record CommandBatch(long timeMillis, List<Command> commands) {
   }
 
   byte[] encode() {
-    int size = commands.stream().mapToInt(Command::sizeBytes).sum();
+    int size = 0;
+    for (Command each : commands) {
+      size += each.sizeBytes();
+    }
     ByteBuffer target = ByteBuffer.allocate(Long.BYTES + size).putLong(timeMillis);
     for (Command each : commands) {
       target.putLong(each.session).putLong(each.number).putLong(each.lowestOpen);

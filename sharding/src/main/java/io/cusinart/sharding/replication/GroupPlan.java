@@ -1,10 +1,12 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.sharding.raft.GroupConfiguration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The rules by which a leader brings its group to the owners that the shard should have: one small
@@ -12,7 +14,7 @@ import java.util.Set;
  *
  * @param self the leader
  * @param configuration the current members
- * @param lags entries that each other member lacks
+ * @param lags entries that each other member lacks, if it replies and knows the configuration
  * @param owners members that should have the shard, the preferred leader first
  * @param reachable members whose node is there and not leaving
  * @param replicas number of replicas that the shard should have
@@ -26,7 +28,7 @@ record GroupPlan(
     int replicas) {
 
   /** A member that lacks fewer entries can get a vote, or take over. */
-  private static final long MAX_LAG = 100;
+  static final long MAX_LAG = 100;
 
   /** One step towards the plan. */
   sealed interface Step {}
@@ -40,8 +42,15 @@ record GroupPlan(
   /** Returns the next step; empty if the group is as it should be, or has to wait. */
   Optional<Step> next() {
     return reachable.contains(self)
-        ? addOwner().or(this::removeOther).or(this::transfer)
+        ? removeLearner().or(this::addOwner).or(this::removeOther).or(this::transfer)
         : transfer().or(this::addOwner); // Nobody waits for a node that leaves.
+  }
+
+  private Optional<Step> removeLearner() {
+    return configuration.learners().stream()
+        .filter(each -> !owners.contains(each))
+        .findFirst()
+        .map(each -> new ChangeMembers(configuration.without(each)));
   }
 
   private Optional<Step> addOwner() {
@@ -63,23 +72,24 @@ record GroupPlan(
             .filter(each -> configuration.isVoter(each) && reachable.contains(each))
             .filter(each -> each == self || lagOf(each) <= MAX_LAG)
             .count();
-    if (complete < replicas) {
+    // With fewer nodes than replicas, a voter goes only if it is beyond their number.
+    if (complete < (configuration.voters().size() > replicas ? owners.size() : replicas)) {
       return Optional.empty();
     }
     return configuration.members().stream()
         .filter(each -> each != self && !owners.contains(each))
-        .findFirst()
+        .min(Comparator.comparing(reachable::contains))
         .map(each -> new ChangeMembers(configuration.without(each)));
   }
 
   /** Moves the leadership to the preferred leader, or anywhere if this node leaves. */
   private Optional<Step> transfer() {
-    if (!owners.isEmpty() && owners.getFirst() == self) {
-      return Optional.empty();
-    }
-    List<Long> candidates =
-        reachable.contains(self) && owners.contains(self) ? owners.subList(0, 1) : owners;
-    return candidates.stream()
+    Stream<Long> candidates =
+        reachable.contains(self)
+            ? owners.stream().limit(owners.contains(self) ? 1 : replicas)
+            : Stream.concat(owners.stream(), configuration.voters().stream());
+    return candidates
+        .filter(each -> each != self)
         .filter(each -> configuration.isVoter(each) && reachable.contains(each))
         .filter(each -> lagOf(each) <= MAX_LAG)
         .findFirst()

@@ -4,6 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.Storage;
 import io.cusinart.sharding.raft.LogEntry;
+import io.cusinart.sharding.raft.LogPosition;
 import io.cusinart.sharding.raft.RaftMember;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * counts. Not thread-safe.
  *
  * <p>An entry is its term (8 bytes), the number of its kind (1 byte) and its data; a term is the
- * term and the vote (8 bytes each); all big-endian.
+ * term and the vote, and if the entries were ever deleted the term and index of the last one (8
+ * bytes each); all big-endian.
  */
 final class RaftJournal {
 
@@ -32,25 +34,61 @@ final class RaftJournal {
   private final AppendLog entries;
   private final AppendLog terms;
 
+  private boolean truncationRequested;
+  private long term;
+  private long votedFor = RaftMember.NOBODY;
+  private LogPosition tombstone = LogPosition.ZERO;
+
+  /** Opens the logs of a shard. Blocks. */
   RaftJournal(Storage storage, int shard) {
-    this.entries = storage.log("entries-" + shard);
-    this.terms = storage.log(nameOfTerms(shard));
-  }
-
-  /** Returns the name of the log that exists if a node has ever had a replica of a shard. */
-  static String nameOfTerms(int shard) {
-    return "terms-" + shard;
-  }
-
-  /** Gives a new member what is on the disk. Blocks. */
-  void recover(RaftMember member, @Nullable SnapshotMetadata snapshot) {
-    long term = 0;
-    long votedFor = RaftMember.NOBODY;
+    this.entries = storage.log(nameOfEntries(shard));
+    this.terms = storage.log("terms-" + shard);
     if (terms.next() > terms.first()) {
       ByteBuffer last = ByteBuffer.wrap(terms.read(terms.next() - 1, 1).getFirst());
       term = last.getLong();
       votedFor = last.getLong();
+      if (last.hasRemaining()) {
+        tombstone = new LogPosition(last.getLong(), last.getLong());
+      }
     }
+  }
+
+  /** Returns the name of the log that exists while a node has a replica of a shard. */
+  static String nameOfEntries(int shard) {
+    return "entries-" + shard;
+  }
+
+  /** Returns whether no entry is missing between a snapshot and the log. */
+  boolean continues(@Nullable SnapshotMetadata snapshot) {
+    return entries.first() <= (snapshot == null ? 0 : snapshot.index()) + 1;
+  }
+
+  /**
+   * Deletes the entries and closes the journal. Term and vote remain, with the end of the log as
+   * its {@linkplain RaftMember#setTombstone tombstone}. Blocks.
+   *
+   * @param minTerm logs and leaders of earlier terms are refused from now on
+   */
+  void deleteEntries(long minTerm) {
+    tombstone = tombstone.max(end()).max(new LogPosition(minTerm, 0));
+    saveTerm(Math.max(term, minTerm), term < minTerm ? RaftMember.NOBODY : votedFor);
+    entries.delete();
+    terms.close();
+  }
+
+  /** Returns the end of the log, with the latest possible term if only a snapshot knows it. */
+  private LogPosition end() {
+    long last = entries.next() - 1;
+    if (last == 0) {
+      return LogPosition.ZERO;
+    }
+    return new LogPosition(
+        last < entries.first() ? term : decode(entries.read(last, 1).getFirst()).term(), last);
+  }
+
+  /** Gives a new member what is on the disk. Blocks. */
+  void recover(RaftMember member, @Nullable SnapshotMetadata snapshot) {
+    member.setTombstone(tombstone);
     var log = new ArrayList<LogEntry>();
     for (long next = entries.first(); next < entries.next(); ) {
       List<byte[]> part = entries.read(next, READ_BYTES);
@@ -60,9 +98,16 @@ final class RaftJournal {
     member.recover(term, votedFor, snapshot, entries.first(), log);
   }
 
-  void saveTerm(long term, long votedFor) {
-    var _ =
-        terms.append(ByteBuffer.allocate(2 * Long.BYTES).putLong(term).putLong(votedFor).array());
+  void saveTerm(long newTerm, long newVote) {
+    term = newTerm;
+    votedFor = newVote;
+    boolean deleted = !tombstone.equals(LogPosition.ZERO);
+    ByteBuffer entry =
+        ByteBuffer.allocate((deleted ? 4 : 2) * Long.BYTES).putLong(term).putLong(votedFor);
+    if (deleted) {
+      entry.putLong(tombstone.term()).putLong(tombstone.index());
+    }
+    var _ = terms.append(entry.array());
     if (terms.next() - terms.first() > MAX_TERMS) {
       terms.truncateBefore(terms.next() - 1);
     }
@@ -96,9 +141,11 @@ final class RaftJournal {
     entries.sync(then);
   }
 
-  /** Returns whether a snapshot would free files that old entries occupy. */
-  boolean needsTruncation() {
-    return entries.needsTruncation();
+  /** Returns true once each time that a snapshot would free files that old entries occupy. */
+  boolean takeTruncationRequest() {
+    boolean before = truncationRequested;
+    truncationRequested = entries.needsTruncation();
+    return truncationRequested && !before;
   }
 
   void close() {

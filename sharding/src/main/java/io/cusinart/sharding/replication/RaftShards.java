@@ -18,20 +18,19 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
 
   private final HashSpace space;
   private final ShardNode node;
-  private final ShardClient client;
 
-  private RaftShards(HashSpace space, ShardNode node, ShardClient client) {
+  private RaftShards(HashSpace space, ShardNode node) {
     this.space = space;
     this.node = node;
-    this.client = client;
   }
 
   /**
-   * Opens the shards of a service on a node; all nodes of the cluster do the same. Blocks while
-   * what is on the disk is read. The shards accept commands once all configured workers have opened
-   * them for the first time, and later whenever a majority of their replicas is there.
+   * Opens the shards of a service on a node; all workers do the same, and clients that call them.
+   * Blocks while what is on the disk is read. The shards accept commands once all configured
+   * workers have opened them for the first time, and later whenever a majority of their replicas is
+   * there.
    *
-   * @param name name of the service: at most 20 lower-case letters, digits and hyphens, beginning
+   * @param name name of the service: at most 25 lower-case letters, digits and hyphens, beginning
    *     with a letter
    * @param machines creates the empty state machine of each replica on this node
    */
@@ -40,9 +39,14 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
       String name,
       ShardSettings settings,
       Supplier<ReplicatedStateMachine> machines) {
-    var shards = new ShardNode(node, name, settings, machines);
-    return new RaftShards(
-        settings.space(), shards, new ShardClient(shards, node.scheduler(), settings.timeout()));
+    if (!name.matches("[a-z][a-z0-9-]{0,24}")) {
+      throw new IllegalArgumentException(
+          "the name of shards must be 1 to 25 of a-z 0-9 - and begin with a letter but is [%s]"
+              .formatted(name));
+    }
+    var shards = new RaftShards(settings.space(), new ShardNode(node, name, settings, machines));
+    shards.node.start(shards);
+    return shards;
   }
 
   @Override
@@ -57,26 +61,26 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
 
   @Override
   public CompletionStage<byte[]> execute(int shard, byte[] command) {
-    return client.execute(Objects.checkIndex(shard, count()), command);
+    return node.clientOf(shard).execute(command);
   }
 
   @Override
   public CompletionStage<byte[]> query(int shard, byte[] query) {
-    return client.query(Objects.checkIndex(shard, count()), query);
+    return node.clientOf(shard).query(query);
   }
 
   /**
-   * Returns the node that leads the shard of a key, as far as this node knows. So the shards can be
-   * the {@link KeyOwners} of a node, which {@code Target.ownerOf} asks.
+   * Returns the node that leads the shard of a key, as far as this node knows. {@code
+   * Target.ownerOf} asks it.
    */
   @Override
   public Optional<NodeId> ownerOf(String key) {
-    return node.leaderNodeOf(shardOf(key.getBytes(StandardCharsets.UTF_8)));
+    return node.leaderOf(shardOf(key.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Returns the node that should lead a shard in a calm cluster, if it is known. */
   public Optional<NodeId> firstOwnerOf(int shard) {
-    return node.leaderNodeOf(shard);
+    return node.firstOwnerOf(Objects.checkIndex(shard, count()));
   }
 
   @Override

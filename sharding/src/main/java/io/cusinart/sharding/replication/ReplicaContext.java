@@ -1,28 +1,23 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Scheduler;
-import io.cusinart.core.services.Storage;
 import io.cusinart.sharding.ShardSettings;
-import io.cusinart.sharding.raft.RaftSettings;
-import java.util.concurrent.Executor;
 
 /**
- * The surroundings that all replicas of a node share. Immutable.
+ * The parts of a node that all its replicas of one service share. Immutable.
  *
- * @param member number of this node's disk, by which groups know it
- * @param logs storage of the logs
- * @param snapshots storage of the snapshots, whose writes must not delay those of the logs
- * @param threads runs tasks, each on a virtual thread
+ * @param name name of the service
+ * @param onLeaderChange called on the thread of a replica that has another leader, or none
  */
 record ReplicaContext(
-    long member,
-    Storage logs,
-    Storage snapshots,
-    Scheduler scheduler,
-    Executor threads,
+    String name,
     ShardSettings settings,
-    RaftSettings raft,
-    Network network) {
+    ReplicaDisk disk,
+    Scheduler scheduler,
+    Metrics metrics,
+    Network network,
+    Runnable onLeaderChange) {
 
   /** Sends messages to other members, or drops them. */
   @FunctionalInterface

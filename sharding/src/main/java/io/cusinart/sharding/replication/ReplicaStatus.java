@@ -1,44 +1,85 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.sharding.raft.GroupConfiguration;
+import io.cusinart.sharding.raft.LogPosition;
 import io.cusinart.sharding.raft.RaftMember;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The state of a replica at one moment. Immutable.
  *
  * @param leader member that leads, or {@link RaftMember#NOBODY}
  * @param leads whether this replica leads and accepts commands
+ * @param behindTombstone whether the replica has had a more up-to-date log before
  * @param lags for a leader, the entries that each other member lacks
+ * @param following for a leader, the members that reply and know the configuration
  */
 record ReplicaStatus(
     long term,
     long leader,
     boolean leads,
-    long lastIndex,
+    LogPosition last,
+    boolean behindTombstone,
     long commitIndex,
     GroupConfiguration configuration,
-    Map<Long, Long> lags) {
+    long configurationIndex,
+    Map<Long, Long> lags,
+    Set<Long> following) {
 
   /** The status of a replica that does not run. */
   static final ReplicaStatus NONE =
-      new ReplicaStatus(0, RaftMember.NOBODY, false, 0, 0, GroupConfiguration.EMPTY, Map.of());
+      new ReplicaStatus(
+          0,
+          RaftMember.NOBODY,
+          false,
+          LogPosition.ZERO,
+          false,
+          0,
+          GroupConfiguration.EMPTY,
+          0,
+          Map.of(),
+          Set.of());
 
   static ReplicaStatus of(RaftMember raft, boolean leads) {
-    var lags = new LinkedHashMap<Long, Long>();
-    if (leads) {
-      for (long each : raft.configuration().members()) {
-        raft.matchIndexOf(each).ifPresent(index -> lags.put(each, raft.lastIndex() - index));
+    var lags = new HashMap<Long, Long>();
+    var following = new HashSet<Long>();
+    for (long each : leads ? raft.configuration().members() : List.<Long>of()) {
+      raft.matchIndexOf(each).ifPresent(index -> lags.put(each, raft.lastIndex() - index));
+      if (raft.isFollowedBy(each)) {
+        following.add(each);
       }
     }
     return new ReplicaStatus(
         raft.term(),
         raft.leaderId(),
         leads,
-        raft.lastIndex(),
+        raft.lastPosition(),
+        raft.isBehindTombstone(),
         raft.commitIndex(),
         raft.configuration(),
-        lags);
+        raft.configurationIndex(),
+        lags,
+        following);
+  }
+
+  /** Returns the lags of the members that follow this leader. */
+  Map<Long, Long> lagsOfFollowing() {
+    var known = new HashMap<>(lags);
+    known.keySet().retainAll(following);
+    return known;
+  }
+
+  /**
+   * Returns the row of the partition table, if this replica leads and its members are committed.
+   */
+  Optional<PartitionTable.Row> committedRow() {
+    return leads && configurationIndex <= commitIndex
+        ? Optional.of(new PartitionTable.Row(term, configurationIndex, leader, configuration))
+        : Optional.empty();
   }
 }

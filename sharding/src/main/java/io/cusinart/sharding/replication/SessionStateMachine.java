@@ -1,5 +1,6 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.replication.CommandBatch.Command;
 import java.io.DataInputStream;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A user's state machine with the sessions of its clients: a command that arrives twice is applied
@@ -29,6 +32,9 @@ final class SessionStateMachine {
   /** Sessions that one entry can open: their numbers are that of the entry and a small one. */
   private static final long MAX_SESSIONS_PER_ENTRY = 1L << 20;
 
+  /** Keeps the sessions of a group that was formed anew apart from those in its lost entries. */
+  private static final long MAX_SESSIONS_PER_EPOCH = 1L << 56;
+
   private final ReplicatedStateMachine machine;
   private final Map<Long, ReplicatedSession> sessions = new TreeMap<>();
   private long timeMillis;
@@ -44,7 +50,8 @@ final class SessionStateMachine {
   }
 
   /** Applies the commands of an entry and returns their replies in order. */
-  List<ShardReply> apply(long index, CommandBatch batch) {
+  List<ShardReply> apply(long index, long term, CommandBatch batch) {
+    long first = Epochs.countOf(term) * MAX_SESSIONS_PER_EPOCH + index * MAX_SESSIONS_PER_ENTRY;
     timeMillis = Math.max(timeMillis, batch.timeMillis());
     if (timeMillis - searchedMillis >= SEARCH_INTERVAL_MILLIS) {
       searchedMillis = timeMillis;
@@ -52,7 +59,7 @@ final class SessionStateMachine {
     }
     var replies = new ArrayList<ShardReply>(batch.commands().size());
     for (Command each : batch.commands()) {
-      replies.add(apply(index * MAX_SESSIONS_PER_ENTRY + replies.size(), each));
+      replies.add(apply(first + replies.size(), each));
     }
     return replies;
   }
@@ -80,8 +87,16 @@ final class SessionStateMachine {
     return new ShardReply.Result(reply);
   }
 
-  byte[] query(byte[] query, long nowMillis) {
-    return machine.query(query, Math.max(timeMillis, nowMillis));
+  /** Answers a query. An exception of the user's state machine fails the stage. */
+  CompletionStage<byte[]> query(byte[] query, long nowMillis) {
+    long time = Math.max(timeMillis, nowMillis);
+    try {
+      return machine instanceof PassiveStateMachine passive
+          ? passive.queryAsync(query, time)
+          : CompletableFuture.completedStage(machine.query(query, time));
+    } catch (RuntimeException thrown) {
+      return CompletableFuture.failedStage(thrown);
+    }
   }
 
   Optional<byte[]> dueCommand(long nowMillis) {

@@ -1,111 +1,117 @@
 package io.cusinart.sharding.replication;
 
-import io.cusinart.api.NodeInfo;
-import io.cusinart.api.NodeState;
-import io.cusinart.core.services.MembershipView;
-import io.cusinart.core.services.PeerId;
 import io.cusinart.sharding.HashSpace;
-import io.cusinart.sharding.ShardSettings;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
+import io.cusinart.sharding.raft.RaftMember;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings the groups that this node leads to their owners by the {@link HashSpace}, as nodes join,
- * leave and die. Called by one thread at a time.
+ * Brings the replicas of this node, and the groups that it leads, to the {@link ShardAssignment}.
+ * Called by one thread at a time.
  */
 final class ShardKeeper {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardKeeper.class);
 
-  private final TableAgreement table;
-  private final ShardSettings settings;
+  private final MemberDirectory directory;
+  private final ShardAssignment assignment;
+  private final LocalReplicas replicas;
 
-  /** The time since which each known disk has been away; guarded by the single caller. */
-  private final Map<Long, Long> awaySince = new HashMap<>();
-
-  ShardKeeper(TableAgreement table, ShardSettings settings) {
-    this.table = table;
-    this.settings = settings;
+  ShardKeeper(MemberDirectory directory, ShardAssignment assignment, LocalReplicas replicas) {
+    this.directory = directory;
+    this.assignment = assignment;
+    this.replicas = replicas;
   }
 
   /** Takes at most one step in each group. */
-  void takeSteps(MembershipView view, Map<Integer, ShardReplica> replicas, long nowNanos) {
-    if (!view.joined()) {
-      return;
-    }
-    Set<Long> reachable = reachable(view);
-    reachable.forEach(awaySince::remove);
-    replicas.forEach((shard, replica) -> {
-      ReplicaStatus status = replica.status();
-      if (status.leads()) {
-        takeStep(shard, replica, owners(shard, status, reachable, nowNanos), reachable);
+  void takeSteps(HashSpace space) {
+    for (int shard = 0; shard < space.shards(); shard++) {
+      ShardReplica replica = replicas.get(shard);
+      PartitionTable.Row row = directory.table().rowOf(shard);
+      if (replica != null) {
+        takeStep(shard, replica, row, space);
+      } else if (row.includes(directory.self())) {
+        replicas.openLater(shard);
       }
-    });
+    }
   }
 
-  /** Returns the disks of the nodes that are there and stay. */
-  private Set<Long> reachable(MembershipView view) {
-    var members = new HashSet<Long>();
-    for (NodeInfo each : view.nodes()) {
-      if (each.state() == NodeState.UP && each.worker()) {
-        table.memberOf(PeerId.of(each)).ifPresent(members::add);
-      }
-      if (each.incarnation() == view.self().incarnation() && each.state() != NodeState.DRAINING) {
-        members.add(table.member());
-      }
+  private void takeStep(int shard, ShardReplica replica, PartitionTable.Row row, HashSpace space) {
+    ReplicaStatus status = replica.status();
+    List<Long> owners = assignment.ownersOf(shard);
+    if (Epochs.startOf(row.term()) > status.term() || hasMovedAway(row, owners)) {
+      replica.retire(row);
     }
-    return members;
+    if (status.leads()) {
+      new GroupPlan(
+              replica.member(),
+              status.configuration(),
+              status.lagsOfFollowing(),
+              owners,
+              assignment.serving(),
+              space.replicas())
+          .next()
+          .ifPresent(step -> carryOut(shard, step, replica, status));
+    } else if (status.leader() == RaftMember.NOBODY
+        && owners.indexOf(directory.self()) == 0
+        && assignment.serving().containsAll(owners)) {
+      replica.campaignOnce();
+    }
   }
 
   /**
-   * Returns the members that should have a shard. Those that are away keep their place for a while,
-   * so that a restart moves nothing, unless their node has come back with another disk.
+   * Returns whether a shard is complete on other nodes, so that not even a recovery needs this one.
    */
-  private List<Long> owners(int shard, ReplicaStatus status, Set<Long> reachable, long nowNanos) {
-    var candidates = new HashSet<>(reachable);
-    for (long each : status.configuration().members()) {
-      if (!reachable.contains(each)
-          && !table.isReplaced(each)
-          && nowNanos - awaySince.computeIfAbsent(each, _ -> nowNanos)
-              < settings.replaceAfter().toNanos()) {
-        candidates.add(each);
+  private boolean hasMovedAway(PartitionTable.Row row, List<Long> owners) {
+    return !row.includes(directory.self())
+        && !owners.contains(directory.self())
+        && assignment.serving().containsAll(row.members().voters());
+  }
+
+  private void carryOut(
+      int shard, GroupPlan.Step step, ShardReplica replica, ReplicaStatus plannedFor) {
+    LOG.debug("Shard [{}]: {}", shard, step);
+    switch (step) {
+      case GroupPlan.ChangeMembers(var next) ->
+          replica.withRaft(raft -> {
+            if (raft.configuration().equals(plannedFor.configuration())) {
+              var _ = raft.changeConfiguration(next);
+            }
+          });
+      case GroupPlan.TransferLeadership(long to) ->
+          replica.transferLeadership(to, !assignment.serving().contains(directory.self()));
+    }
+  }
+
+  /** Returns whether this node has handed over all that others can take from it. */
+  boolean isHandedOver(HashSpace space) {
+    return IntStream.range(0, space.shards()).noneMatch(shard -> isNeeded(shard, space));
+  }
+
+  private boolean isNeeded(int shard, HashSpace space) {
+    PartitionTable.Row row = directory.table().rowOf(shard);
+    List<Long> owners = assignment.ownersOf(shard);
+    List<Long> voters = row.members().voters();
+    long staying = voters.stream().filter(assignment.serving()::contains).count();
+    boolean moves = owners.size() == space.replicas() && assignment.serving().containsAll(owners);
+    boolean leads = row.leader() == directory.self() || replicas.statusOf(shard).leads();
+    return voters.contains(directory.self()) && (moves || (leads && staying * 2 > voters.size()));
+  }
+
+  /**
+   * Replaces the leaders on a node that is suspected or gone; a pre-vote guards against errors.
+   * Thread-safe.
+   */
+  void onMemberDied(long member) {
+    for (int shard = 0; shard < directory.table().rows().size(); shard++) {
+      ShardReplica replica = replicas.get(shard);
+      if (replica != null && replica.status().leader() == member) {
+        List<Long> others = replica.status().configuration().without(member).voters();
+        boolean first = !others.isEmpty() && others.get(shard % others.size()) == directory.self();
+        replica.withRaft(raft -> raft.onMemberDied(member, first));
       }
     }
-    return ownersOf(shard, candidates);
-  }
-
-  private List<Long> ownersOf(int shard, Collection<Long> members) {
-    List<HashSpace.Node> nodes =
-        members.stream().map(each -> new HashSpace.Node(each, 1, "")).toList();
-    return settings.space().ownersOf(shard, nodes).stream().map(HashSpace.Node::id).toList();
-  }
-
-  private void takeStep(int shard, ShardReplica replica, List<Long> owners, Set<Long> reachable) {
-    ReplicaStatus status = replica.status();
-    var plan =
-        new GroupPlan(
-            table.member(),
-            status.configuration(),
-            status.lags(),
-            owners,
-            reachable,
-            settings.space().replicas());
-    plan.next()
-        .ifPresent(step -> {
-          LOG.debug("shard [{}]: {}", shard, step);
-          replica.withRaft(raft -> {
-            var _ =
-                switch (step) {
-                  case GroupPlan.ChangeMembers(var next) -> raft.changeConfiguration(next) > 0;
-                  case GroupPlan.TransferLeadership(long to) -> raft.transferLeadership(to);
-                };
-          });
-        });
   }
 }

@@ -1,310 +1,306 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.api.KeyOwners;
 import io.cusinart.api.NodeId;
-import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
-import io.cusinart.core.services.PeerClient;
-import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
-import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Registration;
-import io.cusinart.core.services.Storage;
+import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardSettings;
-import io.cusinart.sharding.raft.GroupConfiguration;
-import io.cusinart.sharding.raft.RaftSettings;
+import io.cusinart.sharding.replication.MemberReport.Availability;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The replicas of one node, and the way to those on other nodes. Thread-safe. */
-final class ShardNode implements ShardRouter, AutoCloseable {
+/** The parts of one service's shards on this node, and the timer that drives them. Thread-safe. */
+final class ShardNode {
 
-  private static final Duration TICK = Duration.ofMillis(50);
+  private static final Logger LOG = LoggerFactory.getLogger(ShardNode.class);
+  private static final Duration TICK = Duration.ofMillis(100);
   private static final Duration STEP_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration DISK_RETRY = Duration.ofSeconds(3);
-  private static final PeerProtocol.Limits LIMITS =
-      new PeerProtocol.Limits(Duration.ofSeconds(5), 20_000, 16 << 20, 64L << 20);
+
+  /** Interval of ticks and steps for {@link #QUICK_PERIOD} after any change. */
+  private static final Duration QUICK_TICK = Duration.ofMillis(40);
+
+  private static final Duration QUICK_PERIOD = Duration.ofSeconds(1);
+  private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
 
   private final KernelServices node;
-  private final ShardSettings settings;
-  private final Supplier<ReplicatedStateMachine> machines;
-  private final Map<Integer, ShardReplica> replicas = new ConcurrentHashMap<>();
-  private final Map<Integer, Long> leaders = new ConcurrentHashMap<>();
-  private final String name;
-  private final Storage logs;
-  private final PeerClient<ShardRequest, ShardReply> peers;
-  private final Registration commands;
-  private final TableAgreement table;
   private final ReplicaContext context;
+  private final TableAgreement agreement;
+  private final MemberRegistry registry;
+  private final MemberDirectory directory;
+  private final ShardAssignment assignment;
+  private final LocalReplicas replicas;
+  private final ShardRouter router;
   private final ShardKeeper keeper;
-  private final Registration membership;
-  private volatile Registration timer = () -> {};
+  private final ShardInspector inspector;
+  private final ShardRecovery recovery;
+  private final List<ShardClient> clients;
+  private final List<Registration> registrations = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
+  private final AtomicBoolean closing = new AtomicBoolean();
+  private volatile long changedNanos;
+  private volatile boolean leaving;
   private volatile boolean closed;
 
-  /** The reason why this node cannot use the shards, if its settings differ from the others'. */
-  private volatile RuntimeFailure.@Nullable Invalid otherSpace;
+  // The following fields are used by the timer only, whose runs follow each other.
+  private long probedNanos;
+  private long stayedNanos;
+  private boolean newDiskReported;
 
-  /** Used by the timer only, whose runs follow each other. */
-  private long lastStepNanos;
-
-  /** Opens the replicas that are on the disk. Blocks. */
+  /** Reads what the node knows of the members. Blocks. */
   ShardNode(
       KernelServices node,
       String name,
       ShardSettings settings,
       Supplier<ReplicatedStateMachine> machines) {
     this.node = node;
-    this.settings = settings;
-    this.machines = machines;
-    this.name = name;
-    this.logs = storage(name);
-    this.table = new TableAgreement(node, name, settings.space(), logs, this::openReplicas);
-    Executor threads = node.scheduler()::execute;
+    var disk = new ReplicaDisk(node, name);
     this.context =
         new ReplicaContext(
-            table.member(),
-            logs,
-            storage(name + "-snapshots"),
-            node.scheduler(),
-            threads,
-            settings,
-            RaftSettings.DEFAULT,
-            this::sendRaft);
-    this.keeper = new ShardKeeper(table, settings);
-    this.peers =
-        node.peers()
-            .register(
-                new PeerProtocol<>(name, new ShardRequestCodec(), new ShardReplyCodec(), LIMITS),
-                new Handler());
-    this.commands = new ShardCommands(name, table, replicas).register(node.admin());
-    this.membership = node.membership().onChange(this::onMembership);
-    table.start();
-    RuntimeFailure.Invalid wrong = otherSpace;
-    if (wrong != null) {
-      close();
-      throw wrong;
+            name, settings, disk, node.scheduler(), node.metrics(), this::sendRaft, this::onChange);
+    this.agreement = new TableAgreement(node, settings.space(), disk.logs());
+    this.registry = new MemberRegistry(disk, node.scheduler().currentTimeMillis());
+    this.directory = new MemberDirectory(node, name, agreement, registry, this::onChange);
+    this.assignment = new ShardAssignment(directory, settings);
+    this.replicas = new LocalReplicas(context, agreement, machines);
+    this.keeper = new ShardKeeper(directory, assignment, replicas);
+    this.inspector = new ShardInspector(context, directory, assignment, replicas);
+    this.recovery = new ShardRecovery(context, directory, inspector, replicas);
+    this.router = new ShardRouter(context, agreement, registry, directory, replicas);
+    this.clients =
+        IntStream.range(0, settings.space().shards())
+            .mapToObj(shard -> new ShardClient(shard, router, node.scheduler(), settings.timeout()))
+            .toList();
+  }
+
+  /** Opens the replicas that are on the disk, and takes part in their groups. Blocks. */
+  void start(KeyOwners owners) {
+    Optional<RuntimeFailure> wrong = router.findWrongSetting();
+    if (wrong.isPresent()) {
+      var _ = stop();
+      throw wrong.get();
     }
+    replicas.openStored();
+    registrations.add(router.register(node.peers()));
+    registrations.add(
+        new ShardCommands(inspector, recovery).register(node.admin(), context.name()));
+    registrations.add(node.addHealthCheck(inspector.checkName(), inspector::findIssue));
+    registrations.add(node.addKeyOwners(owners));
+    registrations.add(node.membership().onChange(this::onMembership));
+    registrations.add(node.membership().beforeResize(inspector::consentToResize));
+    registrations.add(
+        node.beforeLeaving(() -> {
+          leaving = true;
+          close();
+        }));
+    probedNanos = node.scheduler().nanoTime();
     tick();
   }
 
-  private Storage storage(String service) {
-    return node.storage(service).orElseGet(VolatileStorage::new);
+  private void sendRaft(long to, ShardRequest.Raft message) {
+    router.sendRaft(to, message);
   }
 
-  /** Opens the replicas with which this node began, and those that it has got since. */
-  private void openReplicas(ShardTable agreed) {
-    if (agreed.shards() != settings.space().shards()) {
-      otherSpace =
-          new RuntimeFailure.Invalid(
-              "[%s] has %d shards for ever, but the settings say %d; set them back to %d"
-                  .formatted(name, agreed.shards(), settings.space().shards(), agreed.shards()));
-      return;
-    }
-    Set<String> existing = logs.logs();
-    for (int shard = 0; shard < agreed.shards(); shard++) {
-      GroupConfiguration initial = initialMembersOf(shard);
-      if (!initial.voters().isEmpty() || existing.contains(RaftJournal.nameOfTerms(shard))) {
-        var _ = openReplica(shard, initial);
-      }
-    }
-  }
-
-  private ShardReplica openReplica(int shard, GroupConfiguration initial) {
-    return replicas.computeIfAbsent(
-        shard, _ -> new ShardReplica(shard, context, initial, machines.get()));
-  }
-
-  private void tick() {
-    replicas.values().forEach(ShardReplica::tick);
-    long now = node.scheduler().nanoTime();
-    if (now - lastStepNanos >= STEP_INTERVAL.toNanos()) {
-      lastStepNanos = now;
-      keeper.takeSteps(node.membership().now(), replicas, now);
-      replicas.forEach(this::reopenIfDiskWasFull);
-    }
-    if (!closed) {
-      timer = node.scheduler().after(TICK, this::tick);
-    }
-  }
-
-  @Override
-  public void close() {
-    closed = true;
-    timer.close();
-    membership.close();
-    peers.close();
-    commands.close();
-    table.close();
-    replicas.values().forEach(ShardReplica::close);
-  }
-
-  /** Reopens a replica that a full disk has stopped; it stops again while there is no space. */
-  private void reopenIfDiskWasFull(int shard, ShardReplica stopped) {
-    if (stopped.failure().orElse(null) instanceof RuntimeFailure.Unavailable
-        && replicas.remove(shard, stopped)) {
-      var _ =
-          stopped
-              .close()
-              .thenRun(() ->
-                  node.scheduler()
-                      .after(DISK_RETRY, () -> openReplica(shard, initialMembersOf(shard))));
-    }
-  }
-
-  private GroupConfiguration initialMembersOf(int shard) {
-    return table
-        .agreed()
-        .map(each -> each.initialMembersOf(shard))
-        .filter(each -> each.isVoter(table.member()))
-        .orElse(GroupConfiguration.EMPTY);
-  }
-
-  // ---- the way to other nodes ----
-
-  @Override
-  public long leaderOf(int shard) {
-    ShardReplica replica = replicas.get(shard);
-    long own = replica == null ? 0 : replica.status().leader();
-    return own != 0 ? own : leaders.getOrDefault(shard, 0L);
+  ShardClient clientOf(int shard) {
+    return clients.get(shard);
   }
 
   /** Returns the node that leads a shard, if it is known and there. */
-  Optional<NodeId> leaderNodeOf(int shard) {
-    long leader = leaderOf(shard);
-    return leader == table.member()
-        ? Optional.of(node.membership().now().self().id())
-        : peerOf(leader).map(PeerId::id);
+  Optional<NodeId> leaderOf(int shard) {
+    return nodeOf(inspector.groupOf(shard).leader());
   }
 
-  @Override
-  public void onLeader(int shard, long member) {
-    leaders.put(shard, member);
+  Optional<NodeId> firstOwnerOf(int shard) {
+    return assignment.ownersOf(shard).stream().findFirst().flatMap(this::nodeOf);
   }
 
-  @Override
-  public List<Long> membersOf(int shard) {
-    ShardReplica replica = replicas.get(shard);
-    if (replica != null && !replica.status().configuration().voters().isEmpty()) {
-      return replica.status().configuration().voters();
-    }
-    return table.agreed().map(each -> each.initialMembersOf(shard).members()).orElse(List.of());
+  private Optional<NodeId> nodeOf(long member) {
+    return Optional.ofNullable(
+            member == directory.self() ? node.membership().now().self() : directory.peerOf(member))
+        .map(PeerId::id);
   }
 
-  @Override
-  public Optional<PeerId> peerOf(long member) {
-    return table.peerOf(member);
+  private void onChange() {
+    changedNanos = node.scheduler().nanoTime();
   }
 
-  @Override
-  public CompletionStage<ShardReply> send(long member, ShardRequest request, Duration timeout) {
-    RuntimeFailure.Invalid wrong = otherSpace;
-    if (wrong != null) {
-      return CompletableFuture.failedStage(wrong);
-    }
-    if (member == table.member()) {
-      return receive(request);
-    }
-    return peerOf(member)
-        .map(peer -> peers.call(peer, request, timeout))
-        .orElseGet(() ->
-            CompletableFuture.failedStage(
-                new RuntimeFailure.Unavailable("its node is away", Duration.ofSeconds(1))));
-  }
-
-  private void sendRaft(long to, ShardRequest.Raft message) {
-    peerOf(to).ifPresent(peer -> peers.send(peer, message));
-  }
-
-  private CompletionStage<ShardReply> receive(ShardRequest request) {
-    return switch (request) {
-      case ShardRequest.Execute(int shard, CommandBatch.Command command) ->
-          replicaOr(shard, replica -> replica.execute(command));
-      case ShardRequest.Query(int shard, byte[] query) ->
-          replicaOr(shard, replica -> replica.query(query));
-      case ShardRequest.Raft _ -> notLeader();
-    };
-  }
-
-  private CompletionStage<ShardReply> replicaOr(
-      int shard, Function<ShardReplica, CompletionStage<ShardReply>> action) {
-    ShardReplica replica = replicas.get(shard);
-    return replica == null ? notLeader() : action.apply(replica);
-  }
-
-  private static CompletionStage<ShardReply> notLeader() {
-    return CompletableFuture.completedStage(new ShardReply.NotLeader(0));
-  }
-
-  private final class Handler implements PeerHandler<ShardRequest, ShardReply> {
-
-    @Override
-    public CompletionStage<ShardReply> onRequest(PeerId from, ShardRequest request) {
-      return receive(request);
-    }
-
-    @Override
-    public void onMessages(PeerId from, List<ShardRequest> messages) {
-      for (ShardRequest each : messages) {
-        if (each instanceof ShardRequest.Raft message) {
-          int shard = message.shard();
-          ShardReplica replica = replicas.get(shard);
-          if (replica != null) {
-            replica.receive(message);
-          } else if (shard < settings.space().shards() && table.agreed().isPresent()) {
-            // This node joins the group: it learns the members from the log.
-            var _ =
-                node.scheduler()
-                    .after(Duration.ZERO, () -> openReplica(shard, GroupConfiguration.EMPTY));
-          }
-        }
-      }
-    }
-
-    @Override
-    public void onConnected(PeerId to) {
-      table
-          .memberOf(to)
-          .ifPresent(member -> replicas.values().forEach(each -> each.onReconnected(member)));
-    }
-  }
-
-  // ---- deaths ----
-
-  /** Replaces leaders on suspected and removed nodes at once; a pre-vote guards against errors. */
   private void onMembership(MembershipView view) {
-    for (NodeInfo each : view.nodes()) {
-      if (each.state() == NodeState.SUSPECTED || each.state() == NodeState.DOWN) {
-        table.memberOf(PeerId.of(each)).ifPresent(this::onMemberDied);
+    onChange();
+    assignment.noteDraining(view);
+    if (view.nodes().stream()
+        .anyMatch(
+            each -> each.state() == NodeState.DRAINING && PeerId.of(each).equals(view.self()))) {
+      leaving = true;
+    }
+    List<PeerId> trusted = view.trustedOthers();
+    for (long member : directory.members()) {
+      PeerId peer = directory.peerOf(member);
+      if (peer != null && !trusted.contains(peer)) {
+        keeper.onMemberDied(member);
       }
     }
   }
 
-  private void onMemberDied(long member) {
-    replicas
-        .values()
-        .forEach(replica -> {
-          ReplicaStatus status = replica.status();
-          if (status.leader() == member) {
-            long first =
-                status.configuration().voters().stream()
-                    .filter(voter -> voter != member)
-                    .findFirst()
-                    .orElse(0L);
-            replica.onMemberDied(member, first == table.member());
-          }
-        });
+  private void tick() {
+    if (closed) {
+      return;
+    }
+    long now = node.scheduler().nanoTime();
+    boolean quick = closing.get() || now - changedNanos < QUICK_PERIOD.toNanos();
+    try {
+      replicas.all().forEach(ShardReplica::tick);
+      clients.forEach(each -> each.tick(now));
+      if (probeDiskIfDue(now) || quick) {
+        takeStep(now);
+      }
+    } catch (RuntimeException failed) {
+      if (!closed) {
+        LOG.warn(
+            "A step of the shards of [{}] failed and will be repeated", context.name(), failed);
+      }
+    } finally {
+      var _ = node.scheduler().after(quick ? QUICK_TICK : TICK, this::tick);
+    }
+  }
+
+  private boolean probeDiskIfDue(long now) {
+    if (now - probedNanos < STEP_INTERVAL.toNanos()) {
+      return false;
+    }
+    probedNanos = now;
+    if (context.disk().probe() && !context.disk().isVolatile()) {
+      registry.advanceGeneration(node.scheduler().currentTimeMillis());
+    }
+    return true;
+  }
+
+  private void takeStep(long now) {
+    MembershipView view = node.membership().now();
+    PartitionTable before = registry.table();
+    registry.merge(
+        shard -> replicas.statusOf(shard).committedRow().orElse(PartitionTable.Row.UNKNOWN));
+    if (!before.equals(registry.table())) {
+      onChange();
+    }
+    directory.setAvailability(availability());
+    directory.exchange(view);
+    Optional<ShardTable> first = agreement.agreed();
+    if (first.isPresent() && view.joined() && router.findWrongSetting().isEmpty()) {
+      keepShards(view, first.get().space(), now);
+    } else if (closing.get()) {
+      handedOver.complete(null);
+    }
+    if (context.disk().failure().isEmpty()) {
+      registry.save();
+    }
+  }
+
+  private Availability availability() {
+    if (leaving) {
+      return Availability.LEAVING;
+    }
+    boolean impaired =
+        closing.get()
+            || context.disk().failure().isPresent()
+            || context.disk().isSlow()
+            || router.findWrongSetting().isPresent();
+    return impaired ? Availability.IMPAIRED : Availability.SERVING;
+  }
+
+  private void keepShards(MembershipView view, HashSpace space, long now) {
+    assignment.update(view, space, now);
+    reportNewDisk();
+    replicas.reconcile();
+    keeper.takeSteps(space);
+    if (context.disk().isVolatile() && directory.isWorker()) {
+      recovery.recoverVolatile(now);
+    }
+    if (!leaving && !closing.get()) {
+      stayedNanos = now;
+    } else if (!assignment.serving().contains(directory.self())
+        && (keeper.isHandedOver(space) || now - stayedNanos > HANDOVER_TIMEOUT.toNanos())) {
+      handedOver.complete(null);
+    }
+  }
+
+  private void reportNewDisk() {
+    if (newDiskReported || !agreement.isNewDisk() || context.disk().isVolatile()) {
+      return;
+    }
+    newDiskReported = true;
+    String name = directory.nodeOf(directory.self());
+    if (registry.table().rows().stream()
+        .flatMap(row -> row.members().voters().stream())
+        .anyMatch(each -> each != directory.self() && directory.nodeOf(each).equals(name))) {
+      LOG.warn(
+          "The other nodes know this one with data of [{}], but [{}] has none; is the right disk mounted? It joins as a new member, and votes when it has copied all",
+          context.name(),
+          context.disk().directory().map(Path::toString).orElse("its data directory"));
+    }
+  }
+
+  /** Hands over what others can take, and stops. Blocks. */
+  void close() {
+    if (closing.getAndSet(true)) {
+      return;
+    }
+    directory.setAvailability(availability());
+    Optional<PeerId> other =
+        assignment.serving().stream()
+            .flatMap(each -> Stream.ofNullable(directory.peerOf(each)))
+            .findFirst();
+    if (other.isPresent() && directory.isWorker() && node.membership().now().joined()) {
+      // Derived from a call, so that a simulated node waits in simulated time.
+      awaitStop(
+          directory
+              .call(other.get())
+              .exceptionally(_ -> null)
+              .thenCompose(_ -> handedOver)
+              .thenCompose(_ -> stop()));
+    }
+    var _ = stop();
+  }
+
+  private void awaitStop(CompletionStage<Void> stopped) {
+    try {
+      stopped.toCompletableFuture().get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException failed) {
+      LOG.warn(
+          "The shards of [{}] stop without a hand-over: {}", context.name(), failed.toString());
+    }
+  }
+
+  private CompletionStage<Void> stop() {
+    if (closed) {
+      return CompletableFuture.completedStage(null);
+    }
+    closed = true;
+    registrations.forEach(Registration::close);
+    clients.forEach(ShardClient::close);
+    directory.close();
+    context.disk().close();
+    return replicas.close();
   }
 }

@@ -1,5 +1,7 @@
 package io.cusinart.sharding.replication;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.ReplicatedStateMachine;
@@ -9,6 +11,8 @@ import io.cusinart.sharding.raft.RaftHost;
 import io.cusinart.sharding.raft.RaftMember;
 import io.cusinart.sharding.raft.RaftMessage;
 import io.cusinart.sharding.raft.RaftMessage.InstallSnapshot;
+import io.cusinart.sharding.raft.RaftMessage.SnapshotReply;
+import io.cusinart.sharding.raft.RaftSettings;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import io.cusinart.sharding.replication.CommandBatch.Command;
 import java.io.IOException;
@@ -16,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,82 +32,113 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's replica of one shard: a Raft member with its log, its snapshots and the state
- * machine. All of it runs in one {@link ReplicaExecutor}, which never waits for the disk.
+ * machine. All of it runs in one {@link ReplicaExecutor}, which never waits for a write.
  * Thread-safe.
  */
 final class ShardReplica implements RaftHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardReplica.class);
-  private static final Duration DISK_RETRY = Duration.ofSeconds(1);
-  private static final long DUE_INTERVAL_MILLIS = 100;
-
-  /** A follower that lacks more entries than these gets the snapshot instead. */
-  private static final long MAX_RETAINED_ENTRIES = 64;
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   private final int shard;
+  private final long member;
   private final ReplicaContext context;
   private final ReplicaExecutor executor;
   private final RaftJournal journal;
   private final SnapshotStore snapshots;
   private final SnapshotTransfer transfer;
+  private final CompactionPolicy compaction;
   private final SessionStateMachine machine;
-  private final ProposalQueue proposals = new ProposalQueue();
   private final @Nullable PassiveStateMachine passive;
   private final GroupClock clock;
   private final RaftMember raft;
+  private final LeaderRequests requests;
+  private final ReplicaMetrics metrics;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
   private long appliedIndex;
   private long appliedTerm;
-  private long nextDueMillis;
-
-  /** True from the moment at which an entry of this leader's term is applied. */
-  private boolean leads;
+  private boolean hadLeader;
 
   private volatile ReplicaStatus status = ReplicaStatus.NONE;
   private volatile @Nullable Throwable failure;
+  private volatile OptionalLong obsolete = OptionalLong.empty();
 
   /**
    * Opens the replica with what is on the disk. Blocks.
    *
-   * @param initial the members with which the group began; empty if this node joins later
+   * @param member number of this node's disk, by which the group knows it
+   * @param initial the members with which the group began
    */
   ShardReplica(
       int shard,
+      long member,
       ReplicaContext context,
       GroupConfiguration initial,
-      ReplicatedStateMachine machine) {
+      ReplicatedStateMachine user) {
     this.shard = shard;
+    this.member = member;
     this.context = context;
-    this.executor = new ReplicaExecutor(context.threads(), () -> guard(this::finishBatch));
-    this.journal = new RaftJournal(context.logs(), shard);
-    this.snapshots = new SnapshotStore(context.snapshots(), shard);
-    this.transfer = new SnapshotTransfer(snapshots, context.threads());
-    this.machine = new SessionStateMachine(machine);
-    this.passive = machine instanceof PassiveStateMachine primary ? primary : null;
+    this.executor =
+        new ReplicaExecutor(context.scheduler()::execute, () -> guard(this::finishBatch));
+    this.snapshots = new SnapshotStore(context.disk().snapshots(), shard);
+    this.journal = openJournal(context, shard, snapshots.latest());
+    this.transfer =
+        new SnapshotTransfer(
+            snapshots, context.scheduler()::execute, failed -> submit(() -> fail(failed)));
+    this.compaction = new CompactionPolicy(context.settings(), Runtime.getRuntime().maxMemory());
+    this.machine = new SessionStateMachine(user);
+    this.passive = user instanceof PassiveStateMachine primary ? primary : null;
     this.clock = new GroupClock(context.scheduler());
     this.raft =
         new RaftMember(
-            context.member(),
-            initial,
-            this,
-            context.raft(),
-            new Random(context.member() + shard),
-            nowMillis());
-    journal.recover(raft, snapshots.latest());
+            member, initial, this, RaftSettings.DEFAULT, new Random(member + shard), nowMillis());
+    this.requests = new LeaderRequests(raft, machine, clock, context.settings().batching());
+    this.metrics = new ReplicaMetrics(context, shard, this::status);
+    guard(() -> {
+      journal.recover(raft, snapshots.latest());
+      updateStatus();
+    });
+  }
+
+  private static RaftJournal openJournal(
+      ReplicaContext context, int shard, @Nullable SnapshotMetadata snapshot) {
+    var found = new RaftJournal(context.disk().logs(), shard);
+    if (found.continues(snapshot)) {
+      return found;
+    }
+    LOG.error(
+        "Shard [{}] of [{}] has lost its snapshot on this node, which copies it from the others; check the disk",
+        shard,
+        context.name());
+    found.deleteEntries(0);
+    return new RaftJournal(context.disk().logs(), shard);
   }
 
   private long nowMillis() {
     return TimeUnit.NANOSECONDS.toMillis(context.scheduler().nanoTime());
   }
 
-  /** Returns the state of the replica after its latest batch of tasks. */
+  long member() {
+    return member;
+  }
+
+  /** Returns the state of the replica at its latest tick or change of the leader. */
   ReplicaStatus status() {
     return status;
   }
 
-  /** Returns why the replica has stopped, if it has. */
+  /**
+   * Returns why the replica has stopped. It may be opened again after {@link
+   * RuntimeFailure.Unavailable}.
+   */
   Optional<Throwable> failure() {
     return Optional.ofNullable(failure);
+  }
+
+  /** Returns the first term of the group's epoch, if the data of this replica is to be deleted. */
+  OptionalLong obsolete() {
+    return obsolete;
   }
 
   private void submit(Runnable task) {
@@ -117,125 +153,54 @@ final class ShardReplica implements RaftHost {
     try {
       task.run();
     } catch (RuntimeException | Error thrown) {
-      stop(thrown);
+      fail(thrown);
     }
+  }
+
+  private void fail(Throwable reason) {
+    if (reason instanceof RuntimeFailure.Unavailable) {
+      LOG.warn(
+          "The replica of shard [{}] of [{}] pauses: {}",
+          shard,
+          context.name(),
+          reason.getMessage());
+    } else {
+      LOG.error(
+          "The replica of shard [{}] of [{}] has stopped; remove the cause and restart the node",
+          shard,
+          context.name(),
+          reason);
+    }
+    stop(reason);
   }
 
   private void stop(Throwable reason) {
     failure = reason;
-    leads = false;
     status = ReplicaStatus.NONE;
-    proposals.fail(RaftMember.NOBODY);
-    LOG.error("the replica of shard [{}] has stopped; restart the node", shard, reason);
+    requests.onLeadershipLost(RaftMember.NOBODY);
+    context.onLeaderChange().run();
   }
 
-  // ---- requests ----
-
-  void receive(ShardRequest.Raft message) {
-    submit(() -> {
-      clock.hear(message.timeMillis());
-      raft.receive(message.message());
-    });
-  }
-
-  void tick() {
-    submit(() -> {
-      raft.tick(nowMillis());
-      if (leads && clock.nowMillis() >= nextDueMillis) {
-        nextDueMillis = clock.nowMillis() + DUE_INTERVAL_MILLIS;
-        machine
-            .dueCommand(clock.nowMillis())
-            .ifPresent(due ->
-                proposals.add(
-                    new Command(CommandBatch.NO_SESSION, 0, 0, due), new CompletableFuture<>()));
-      }
-    });
-  }
-
-  /** Replaces a leader that is known to be dead, see {@link RaftMember#onMemberDied}. */
-  void onMemberDied(long member, boolean first) {
-    submit(() -> raft.onMemberDied(member, first));
-  }
-
-  void onReconnected(long member) {
-    submit(() -> raft.onReconnected(member));
-  }
-
-  /** Runs an action with the Raft member, such as a change of the members. */
-  void withRaft(Consumer<RaftMember> action) {
-    submit(() -> action.accept(raft));
-  }
-
-  CompletionStage<ShardReply> execute(Command command) {
-    PassiveStateMachine primary = passive;
-    if (primary == null || command.session() == CommandBatch.NEW_SESSION) {
-      return propose(command);
+  private void stopAsObsolete(long term) {
+    if (Epochs.startOf(term) > raft.term() && raft.lastIndex() > 0) {
+      LOG.warn(
+          "Shard [{}] of [{}] was formed anew; this node deletes its earlier replica, which ends at entry [{}]",
+          shard,
+          context.name(),
+          raft.lastIndex());
     }
-    return request(reply -> {
-      if (!primary.execute(
-          command.data(),
-          update -> propose(command.withData(update)).thenAccept(reply::complete))) {
-        reply.complete(ShardReply.Busy.INSTANCE);
-      }
-    });
+    obsolete = OptionalLong.of(Epochs.startOf(term));
+    stop(new RuntimeFailure.Unavailable("the replica is obsolete", RETRY_AFTER));
   }
 
-  private CompletionStage<ShardReply> propose(Command command) {
-    return request(reply -> proposals.add(command, reply));
-  }
-
-  CompletionStage<ShardReply> query(byte[] query) {
-    return request(reply ->
-        raft.read(index -> {
-          if (index == RaftMember.REFUSED) {
-            reply.complete(new ShardReply.NotLeader(raft.leaderId()));
-          } else if (passive == null) {
-            reply.complete(new ShardReply.Result(machine.query(query, clock.nowMillis())));
-          } else {
-            var _ =
-                passive
-                    .queryAsync(query, clock.nowMillis())
-                    .thenAccept(data -> reply.complete(new ShardReply.Result(data)));
-          }
-        }));
-  }
-
-  private CompletionStage<ShardReply> request(Consumer<CompletableFuture<ShardReply>> action) {
-    var reply = new CompletableFuture<ShardReply>();
-    executor.execute(() -> {
-      guard(() -> {
-        if (raft.isLeader()) {
-          action.accept(reply);
-        }
-      });
-      if (failure != null || !raft.isLeader()) {
-        reply.complete(new ShardReply.NotLeader(failure == null ? raft.leaderId() : 0));
-      }
-    });
-    return reply;
-  }
-
-  private void finishBatch() {
-    while (leads && proposals.isReady()) {
-      List<Command> commands = proposals.take();
-      proposals.proposed(raft.propose(new CommandBatch(clock.nowMillis(), commands).encode()));
-    }
-    if (raft.logBytes() > context.settings().snapshotBytes() || journal.needsTruncation()) {
-      writeSnapshot();
-    }
-    status = ReplicaStatus.of(raft, leads);
-  }
-
-  /** Releases the files. The replica must not be used afterwards. */
+  /** Stops the replica and releases its files. */
   CompletionStage<Void> close() {
-    var closed = new CompletableFuture<Void>();
     executor.execute(() -> {
-      if (failure == null) {
-        failure = new IllegalStateException("closed");
-        leads = false;
-        status = ReplicaStatus.NONE;
-        proposals.fail(RaftMember.NOBODY);
+      if (closed.isDone()) {
+        return;
       }
+      guard(() -> stop(new RuntimeFailure.Unavailable("the replica is closed", RETRY_AFTER)));
+      metrics.close();
       journal.close();
       snapshots.close();
       closed.complete(null);
@@ -243,18 +208,147 @@ final class ShardReplica implements RaftHost {
     return closed;
   }
 
+  // ---- requests ----
+
+  void receive(ShardRequest.Raft request) {
+    RaftMessage message = request.message();
+    submit(() -> {
+      if (Epochs.startOf(message.term()) <= raft.term()) {
+        clock.hear(request.timeMillis());
+        raft.receive(message);
+      } else if (request.isFromLeader()) {
+        stopAsObsolete(message.term());
+      }
+    });
+  }
+
+  void tick() {
+    submit(() -> {
+      raft.tick(nowMillis());
+      requests.addDueCommand();
+      compact();
+      updateStatus();
+    });
+  }
+
+  /** Runs an action with the Raft member, such as a change of the members. */
+  void withRaft(Consumer<RaftMember> action) {
+    submit(() -> action.accept(raft));
+  }
+
+  /** Starts the first election of this replica without waiting for the timeout. */
+  void campaignOnce() {
+    submit(() -> {
+      if (!hadLeader) {
+        hadLeader = true;
+        raft.campaign();
+      }
+    });
+  }
+
+  /** Lets another member lead, see {@link LeaderRequests#transferTo}. */
+  void transferLeadership(long to, boolean urgent) {
+    submit(() -> requests.transferTo(to, urgent));
+  }
+
+  /** Marks the replica as obsolete. */
+  void discard() {
+    submit(() -> stopAsObsolete(raft.term()));
+  }
+
+  /** Marks the replica as obsolete, unless it has entries after this row of the table. */
+  void retire(PartitionTable.Row row) {
+    submit(() -> {
+      if (Epochs.startOf(row.term()) > raft.term()
+          || (raft.leaderId() == RaftMember.NOBODY
+              && !row.version().isBefore(raft.lastPosition())
+              && !row.includes(member))) {
+        stopAsObsolete(row.term());
+      }
+    });
+  }
+
+  CompletionStage<ShardReply> execute(Command command) {
+    PassiveStateMachine primary = passive;
+    if (primary == null || command.session() == CommandBatch.NEW_SESSION) {
+      return request(new CompletableFuture<>(), reply -> requests.addCommand(command, reply));
+    }
+    return request(
+        new CompletableFuture<>(),
+        reply -> {
+          PassiveStateMachine.Proposer proposer =
+              update -> request(reply, _ -> requests.addCommand(command.withData(update), reply));
+          if (!primary.execute(command.data(), proposer)) {
+            reply.complete(ShardReply.Busy.INSTANCE);
+          }
+        });
+  }
+
+  CompletionStage<ShardReply> query(byte[] query) {
+    return request(new CompletableFuture<>(), reply -> requests.addQuery(query, reply));
+  }
+
+  /** Accepts a request if this replica leads. Nothing is proposed before the end of the batch. */
+  private CompletionStage<ShardReply> request(
+      CompletableFuture<ShardReply> reply, Consumer<CompletableFuture<ShardReply>> accept) {
+    executor.execute(() -> {
+      if (raft.isLeader()) {
+        guard(() -> accept.accept(reply));
+      }
+      if (failure != null) {
+        reply.completeExceptionally(
+            new RuntimeFailure.Unavailable("a replica has stopped: " + failure, RETRY_AFTER));
+      } else if (!raft.isLeader()) {
+        reply.complete(new ShardReply.NotLeader(raft.leaderId()));
+      }
+    });
+    return reply;
+  }
+
+  private void finishBatch() {
+    requests.flush();
+    if (raft.leaderId() != status.leader() || requests.leads() != status.leads()) {
+      updateStatus();
+    }
+  }
+
+  private void updateStatus() {
+    ReplicaStatus before = status;
+    status = ReplicaStatus.of(raft, requests.leads());
+    metrics.countElections(raft.elections());
+    if (before.leader() != raft.leaderId()) {
+      hadLeader = true;
+      context.onLeaderChange().run();
+    }
+  }
+
+  private void compact() {
+    SnapshotMetadata latest = snapshots.latest();
+    if (latest != null && latest.index() <= appliedIndex) {
+      raft.compact(compaction.compactionIndex(raft, latest));
+    }
+    long latestBytes = latest == null ? 0 : latest.sizeBytes();
+    if (!transfer.isWriting()
+        && compaction.isSnapshotDue(raft, latestBytes, journal.takeTruncationRequest())) {
+      compaction.onSnapshot();
+      context.disk().onWritten();
+      transfer.write(
+          new SnapshotMetadata(appliedIndex, appliedTerm, raft.configurationAt(appliedIndex), 0),
+          machine.snapshot());
+    }
+  }
+
   // ---- what the Raft member asks for ----
 
   @Override
   public void send(long to, RaftMessage message) {
-    long timeMillis = leads ? clock.nowMillis() : 0;
-    if (message instanceof InstallSnapshot install) {
-      transfer.addData(
-          install,
-          complete ->
-              context.network().send(to, new ShardRequest.Raft(shard, complete, timeMillis)));
-    } else {
-      context.network().send(to, new ShardRequest.Raft(shard, message, timeMillis));
+    long timeMillis = requests.leads() ? clock.nowMillis() : 0;
+    Consumer<RaftMessage> network =
+        complete -> context.network().send(to, new ShardRequest.Raft(shard, complete, timeMillis));
+    switch (message) {
+      case InstallSnapshot install -> transfer.addData(install, network::accept);
+      case SnapshotReply _ -> transfer.afterReceived(() -> network.accept(message));
+      default -> network.accept(message);
     }
   }
 
@@ -280,31 +374,25 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void sync(Runnable then) {
-    journal.sync(failed -> onSynced(failed, then));
-  }
-
-  /** Waits while the disk is full; any other failure is final, since a retried fsync may lie. */
-  private void onSynced(Optional<RuntimeFailure> failed, Runnable then) {
-    if (failed.isEmpty()) {
-      submit(then);
-    } else if (failed.get() instanceof RuntimeFailure.Unavailable) {
-      var _ = context.scheduler().after(DISK_RETRY, () -> submit(() -> sync(then)));
-    } else {
-      submit(() -> stop(failed.get()));
-    }
+    context.disk().onWritten();
+    journal.sync(failed -> {
+      failed.ifPresent(context.disk()::onFailure);
+      submit(failed.isEmpty() ? then : () -> stop(failed.get()));
+    });
   }
 
   @Override
   public void apply(long index, LogEntry entry) {
     appliedIndex = index;
     appliedTerm = entry.term();
+    compaction.onApplied(entry);
     switch (entry.kind()) {
       case COMMANDS ->
-          proposals.complete(index, machine.apply(index, CommandBatch.decode(entry.data())));
+          requests.onApplied(
+              index, machine.apply(index, entry.term(), CommandBatch.decode(entry.data())));
       case NO_OP -> {
         if (raft.isLeader() && entry.term() == raft.term()) {
-          clock.start(machine.timeMillis());
-          leads = true;
+          requests.onLeadershipGained();
         }
       }
       case CONFIGURATION -> {} // the Raft member follows it from the moment it is appended
@@ -313,38 +401,7 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void onLeadershipLost() {
-    leads = false;
-    proposals.fail(raft.leaderId());
-  }
-
-  // ---- snapshots ----
-
-  private void writeSnapshot() {
-    SnapshotMetadata latest = snapshots.latest();
-    if (transfer.isWriting()
-        || raft.isSendingSnapshot()
-        || appliedIndex == (latest == null ? 0 : latest.index())) {
-      return;
-    }
-    var metadata =
-        new SnapshotMetadata(appliedIndex, appliedTerm, raft.configurationAt(appliedIndex), 0);
-    transfer.write(metadata, machine.snapshot(), () -> submit(this::compact));
-  }
-
-  /** Cuts the log, but keeps the few entries that followers have not yet confirmed. */
-  private void compact() {
-    SnapshotMetadata latest = snapshots.latest();
-    if (latest == null) {
-      return;
-    }
-    long through = latest.index();
-    for (long member : raft.configuration().members()) {
-      long confirmed = raft.matchIndexOf(member).orElse(through);
-      if (latest.index() - confirmed < MAX_RETAINED_ENTRIES) {
-        through = Math.min(through, confirmed);
-      }
-    }
-    raft.compact(through);
+    requests.onLeadershipLost(raft.leaderId());
   }
 
   @Override
@@ -354,7 +411,12 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void receiveSnapshot(SnapshotMetadata snapshot, long offset, byte[] data) {
-    transfer.receive(snapshot, offset, data, () -> submit(() -> raft.installSnapshot(snapshot)));
+    context.disk().onWritten();
+    transfer.receive(
+        snapshot,
+        offset,
+        data,
+        () -> submit(() -> raft.installSnapshot(requireNonNull(snapshots.latest()))));
   }
 
   @Override
@@ -366,5 +428,6 @@ final class ShardReplica implements RaftHost {
     }
     appliedIndex = snapshot.index();
     appliedTerm = snapshot.term();
+    compaction.onSnapshot();
   }
 }

@@ -14,8 +14,14 @@ sealed interface ShardReply {
    * The request was not carried out, because this node does not lead the shard.
    *
    * @param leader the member that leads as far as the node knows, or 0
+   * @param term term of the shard in the node's {@link PartitionTable}, or 0; a caller whose table
+   *     has an earlier one refreshes it
    */
-  record NotLeader(long leader) implements ShardReply {}
+  record NotLeader(long leader, long term) implements ShardReply {
+    NotLeader(long leader) {
+      this(leader, 0);
+    }
+  }
 
   /** The leader changed while the command was under way; it may be carried out or not. */
   enum Unknown implements ShardReply {

@@ -5,7 +5,7 @@ import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes replies: kind 1, then a number 2 or the reply of the state machine 3. */
+/** Encodes replies: kind 1, then a number 2 or the reply of the state machine 3, and a term 4. */
 final class ShardReplyCodec implements MessageCodec<ShardReply> {
 
   private static final int RESULT = 1;
@@ -27,7 +27,8 @@ final class ShardReplyCodec implements MessageCodec<ShardReply> {
           case ShardReply.Result(byte[] data) -> target.number(1, RESULT).bytes(3, data);
           case ShardReply.SessionOpened(long session) ->
               target.number(1, SESSION_OPENED).fixed(2, session);
-          case ShardReply.NotLeader(long leader) -> target.number(1, NOT_LEADER).fixed(2, leader);
+          case ShardReply.NotLeader(long leader, long term) ->
+              target.number(1, NOT_LEADER).fixed(2, leader).number(4, term);
           case ShardReply.Unknown _ -> target.number(1, UNKNOWN);
           case ShardReply.SessionEnded _ -> target.number(1, SESSION_ENDED);
           case ShardReply.Busy _ -> target.number(1, BUSY);
@@ -38,19 +39,21 @@ final class ShardReplyCodec implements MessageCodec<ShardReply> {
   public @Nullable ShardReply read(ProtobufReader source) {
     int kind = 0;
     long number = 0;
+    long term = 0;
     byte[] data = {};
     for (int field; (field = source.next()) != 0; ) {
       switch (field) {
         case 1 -> kind = source.smallNumber();
         case 2 -> number = source.fixed();
         case 3 -> data = source.bytes();
+        case 4 -> term = source.number();
         default -> source.skip();
       }
     }
     return switch (kind) {
       case RESULT -> new ShardReply.Result(data);
       case SESSION_OPENED -> new ShardReply.SessionOpened(number);
-      case NOT_LEADER -> new ShardReply.NotLeader(number);
+      case NOT_LEADER -> new ShardReply.NotLeader(number, term);
       case UNKNOWN -> ShardReply.Unknown.INSTANCE;
       case SESSION_ENDED -> ShardReply.SessionEnded.INSTANCE;
       case BUSY -> ShardReply.Busy.INSTANCE;

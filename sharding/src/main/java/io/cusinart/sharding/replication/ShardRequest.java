@@ -1,16 +1,26 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.sharding.raft.RaftMessage;
+import io.cusinart.sharding.raft.RaftMessage.AppendEntries;
+import io.cusinart.sharding.raft.RaftMessage.InstallSnapshot;
 
 /** A request or message between two nodes that have the same service. Immutable. */
 sealed interface ShardRequest {
+
+  /** Returns the shard that the request is for. */
+  int shard();
 
   /**
    * A message between two members of a shard's group. It has no reply.
    *
    * @param timeMillis time of the group if the sender leads it, otherwise 0
    */
-  record Raft(int shard, RaftMessage message, long timeMillis) implements ShardRequest {}
+  record Raft(int shard, RaftMessage message, long timeMillis) implements ShardRequest {
+
+    boolean isFromLeader() {
+      return message instanceof AppendEntries || message instanceof InstallSnapshot;
+    }
+  }
 
   /** Asks the leader of a shard to carry out a command. */
   record Execute(int shard, CommandBatch.Command command) implements ShardRequest {}

@@ -1,26 +1,212 @@
 package io.cusinart.sharding.replication;
 
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.Peers;
+import io.cusinart.core.services.Registration;
+import io.cusinart.sharding.raft.RaftMember;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the nodes of a shard and sends requests to them. Thread-safe. */
-interface ShardRouter {
+/**
+ * Carries requests and Raft messages to the replicas of a shard, here or on other nodes.
+ * Thread-safe.
+ */
+final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
 
-  /** Returns the member that leads a shard as far as this node knows, or 0. */
-  long leaderOf(int shard);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+  private static final PeerProtocol.Limits LIMITS =
+      new PeerProtocol.Limits(
+          Duration.ofSeconds(5), 20_000, SizeLimits.MAX_MESSAGE_BYTES, 64L << 20);
 
-  /** Notes the leader of a shard that another node has named. */
-  void onLeader(int shard, long member);
+  /** A leader that a reply has named, or none after a failure, while the table had this term. */
+  private record LeaderHint(long member, long term) {}
 
-  /** Returns the members that may have a replica of the shard. */
-  List<Long> membersOf(int shard);
+  private final ReplicaContext context;
+  private final TableAgreement agreement;
+  private final MemberRegistry registry;
+  private final MemberDirectory directory;
+  private final LocalReplicas replicas;
+  private final Map<Integer, LeaderHint> hints = new ConcurrentHashMap<>();
+  private volatile @Nullable PeerClient<ShardRequest, ShardReply> peers;
 
-  /** Returns the node of a member; empty if it is not there. */
-  Optional<PeerId> peerOf(long member);
+  ShardRouter(
+      ReplicaContext context,
+      TableAgreement agreement,
+      MemberRegistry registry,
+      MemberDirectory directory,
+      LocalReplicas replicas) {
+    this.context = context;
+    this.agreement = agreement;
+    this.registry = registry;
+    this.directory = directory;
+    this.replicas = replicas;
+  }
 
-  /** Sends a request to a member, which may be this node. */
-  CompletionStage<ShardReply> send(long member, ShardRequest request, Duration timeout);
+  /** Starts to exchange messages with other nodes. Called before anything is sent. */
+  Registration register(Peers protocols) {
+    PeerClient<ShardRequest, ShardReply> client =
+        protocols.register(
+            new PeerProtocol<>(
+                context.name(), new ShardRequestCodec(), new ShardReplyCodec(), LIMITS),
+            this);
+    peers = client;
+    return client;
+  }
+
+  /**
+   * Returns the reason why this node cannot use the shards, if its settings differ from the
+   * others'.
+   */
+  Optional<RuntimeFailure> findWrongSetting() {
+    TableState state = agreement.state();
+    ShardTable first = state.accepted();
+    int own = context.settings().space().shards();
+    return !state.agreed() || first == null || first.shards() == own
+        ? Optional.empty()
+        : Optional.of(
+            new RuntimeFailure.Invalid(
+                "[%s] has %d shards for ever, but the settings say %d; set them back to %d"
+                    .formatted(context.name(), first.shards(), own, first.shards())));
+  }
+
+  /** Returns a number that changes if all workers begin anew, which ends all sessions. */
+  long tableNumber() {
+    return agreement.state().number();
+  }
+
+  /**
+   * Returns the member that leads a shard as far as this node knows, or {@link RaftMember#NOBODY}.
+   */
+  long leaderOf(int shard) {
+    long own = replicas.statusOf(shard).leader();
+    if (own != RaftMember.NOBODY) {
+      return own;
+    }
+    PartitionTable.Row row = registry.table().rowOf(shard);
+    LeaderHint hint = hints.get(shard);
+    return hint != null && hint.term == row.term() ? hint.member : row.leader();
+  }
+
+  /** Notes the leader of a shard that a reply has shown, or that the known one has failed. */
+  void onLeader(int shard, long member) {
+    if (member != leaderOf(shard)) {
+      hints.put(shard, new LeaderHint(member, registry.table().rowOf(shard).term()));
+    }
+  }
+
+  /** Follows a redirection, and refreshes the table if its sender has a later one. */
+  void onRedirection(int shard, long from, ShardReply.NotLeader reply) {
+    onLeader(shard, reply.leader());
+    PeerId peer = directory.peerOf(from);
+    if (peer != null && reply.term() > registry.table().rowOf(shard).term()) {
+      directory.refreshFrom(peer);
+    }
+  }
+
+  /** Returns the members to ask while no leader is known: those of the shard, or else any. */
+  List<Long> candidatesOf(int shard) {
+    List<Long> voters =
+        registry.table().rowOf(shard).members().voters().stream()
+            .filter(each -> each == directory.self() || directory.peerOf(each) != null)
+            .toList();
+    return voters.isEmpty() && agreement.state().agreed()
+        ? List.copyOf(directory.members())
+        : voters;
+  }
+
+  /** Sends a request to a member. The timeout does not hold if that is this node. */
+  CompletionStage<ShardReply> send(long member, ShardRequest request, Duration timeout) {
+    Optional<RuntimeFailure> wrong = findWrongSetting();
+    if (wrong.isPresent()) {
+      return CompletableFuture.failedStage(wrong.get());
+    }
+    if (member == directory.self()) {
+      return serve(request);
+    }
+    PeerId peer = directory.peerOf(member);
+    return peer == null
+        ? unavailable("its leader is away")
+        : requireNonNull(peers).call(peer, request, timeout);
+  }
+
+  private static CompletionStage<ShardReply> unavailable(String reason) {
+    return CompletableFuture.failedStage(new RuntimeFailure.Unavailable(reason, RETRY_AFTER));
+  }
+
+  void sendRaft(long to, ShardRequest.Raft message) {
+    PeerId peer = directory.peerOf(to);
+    PeerClient<ShardRequest, ShardReply> client = peers;
+    if (client != null && peer != null && registry.isVerified()) {
+      client.send(peer, message);
+    }
+  }
+
+  @Override
+  public CompletionStage<ShardReply> onRequest(PeerId from, ShardRequest request) {
+    return serve(request);
+  }
+
+  private CompletionStage<ShardReply> serve(ShardRequest request) {
+    ShardReplica replica = replicas.get(request.shard());
+    if (replica == null) {
+      return redirect(request.shard());
+    }
+    return switch (request) {
+      case ShardRequest.Execute execute -> replica.execute(execute.command());
+      case ShardRequest.Query query -> replica.query(query.query());
+      case ShardRequest.Raft _ -> redirect(request.shard());
+    };
+  }
+
+  private CompletionStage<ShardReply> redirect(int shard) {
+    PartitionTable.Row row = registry.table().rowOf(shard);
+    return context
+        .disk()
+        .failure()
+        .map(each -> unavailable(String.valueOf(each.getMessage())))
+        .orElseGet(() ->
+            CompletableFuture.completedStage(new ShardReply.NotLeader(row.leader(), row.term())));
+  }
+
+  @Override
+  public void onMessages(PeerId from, List<ShardRequest> messages) {
+    for (ShardRequest each : messages) {
+      if (each instanceof ShardRequest.Raft raft
+          && registry.isVerified()
+          && from.equals(directory.peerOf(raft.message().from()))) {
+        deliver(raft);
+      }
+    }
+  }
+
+  private void deliver(ShardRequest.Raft message) {
+    ShardReplica replica = replicas.get(message.shard());
+    if (replica != null) {
+      replica.receive(message);
+    } else if (message.isFromLeader()
+        && message.shard() < context.settings().space().shards()
+        && findWrongSetting().isEmpty()) {
+      replicas.openLater(message.shard(), opened -> opened.receive(message));
+    }
+  }
+
+  @Override
+  public void onConnected(PeerId to) {
+    directory
+        .memberOf(to)
+        .ifPresent(member ->
+            replicas.all().forEach(each -> each.withRaft(raft -> raft.onReconnected(member))));
+  }
 }

@@ -36,11 +36,12 @@ final class SnapshotStore {
   private final boolean[] inUse = new boolean[SLOTS];
   private @Nullable SnapshotMetadata latest;
   private int latestSlot = -1;
+  private boolean closed;
 
   /** Opens the snapshots of a shard. Blocks. */
   SnapshotStore(Storage storage, int shard) {
     for (int i = 0; i < SLOTS; i++) {
-      AppendLog log = storage.log("snapshot-" + shard + "-" + i);
+      AppendLog log = storage.log(nameOf(shard, i));
       slots.add(log);
       SnapshotMetadata found = readEnd(log);
       if (found != null && (latest == null || found.index() > latest.index())) {
@@ -48,6 +49,10 @@ final class SnapshotStore {
         latestSlot = i;
       }
     }
+  }
+
+  static String nameOf(int shard, int slot) {
+    return "snapshot-" + shard + "-" + slot;
   }
 
   private static @Nullable SnapshotMetadata readEnd(AppendLog log) {
@@ -72,6 +77,7 @@ final class SnapshotStore {
 
   /** Begins a snapshot. The returned writer is used by one thread at a time. */
   synchronized Writer begin() {
+    requireOpen();
     for (int i = 0; i < SLOTS; i++) {
       if (i != latestSlot && !inUse[i]) {
         inUse[i] = true;
@@ -84,7 +90,7 @@ final class SnapshotStore {
 
   private void clear(int slot) {
     AppendLog log = slots.get(slot);
-    if (log.next() > log.first()) {
+    if (!closed && log.next() > log.first()) {
       log.truncateBefore(log.next());
     }
   }
@@ -104,12 +110,13 @@ final class SnapshotStore {
   }
 
   private synchronized void abandon(int slot) {
+    clear(slot);
     inUse[slot] = false;
   }
 
   /** Returns the part of the latest snapshot at an offset; empty if another one is the latest. */
   synchronized Optional<byte[]> read(SnapshotMetadata snapshot, long offset) {
-    if (!snapshot.equals(latest)) {
+    if (closed || !snapshot.equals(latest)) {
       return Optional.empty();
     }
     if (offset >= snapshot.sizeBytes()) {
@@ -126,7 +133,26 @@ final class SnapshotStore {
   }
 
   synchronized void close() {
+    closed = true;
     slots.forEach(AppendLog::close);
+  }
+
+  /** Deletes all snapshots and closes the store. */
+  synchronized void delete() {
+    closed = true;
+    slots.forEach(AppendLog::delete);
+  }
+
+  /** Keeps a late writer away from logs that the next store of this shard has opened. */
+  private void requireOpen() {
+    if (closed) {
+      throw new IllegalStateException("the replica was closed");
+    }
+  }
+
+  private synchronized void appendTo(int slot, byte[] entry) {
+    requireOpen();
+    var _ = slots.get(slot).append(entry);
   }
 
   /** Reads the latest snapshot part by part. */
@@ -193,7 +219,7 @@ final class SnapshotStore {
       byte[] entry = new byte[length + 1];
       entry[0] = PART;
       System.arraycopy(part, 0, entry, 1, length);
-      var _ = log().append(entry);
+      appendTo(slot, entry);
       sizeBytes += length;
     }
 
@@ -209,16 +235,15 @@ final class SnapshotStore {
     /** Completes the snapshot, and publishes it when it is durable. */
     void finish(SnapshotMetadata metadata, Consumer<Optional<RuntimeFailure>> then) {
       byte[] configuration = metadata.configuration().encode();
-      var _ =
-          log()
-              .append(
-                  ByteBuffer.allocate(END_BYTES + configuration.length)
-                      .put(END)
-                      .putLong(metadata.index())
-                      .putLong(metadata.term())
-                      .putLong(metadata.sizeBytes())
-                      .put(configuration)
-                      .array());
+      appendTo(
+          slot,
+          ByteBuffer.allocate(END_BYTES + configuration.length)
+              .put(END)
+              .putLong(metadata.index())
+              .putLong(metadata.term())
+              .putLong(metadata.sizeBytes())
+              .put(configuration)
+              .array());
       log()
           .sync(failure -> {
             if (failure.isEmpty()) {

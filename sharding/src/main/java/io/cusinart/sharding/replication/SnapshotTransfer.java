@@ -21,10 +21,18 @@ final class SnapshotTransfer {
 
   private final SnapshotStore store;
   private final Executor threads;
+  private final Consumer<RuntimeException> onFailure;
   private volatile boolean writing;
   private SnapshotStore.@Nullable Writer incoming;
 
-  SnapshotTransfer(SnapshotStore store, Executor threads) {
+  /**
+   * Creates the transfer.
+   *
+   * @param onFailure called on any thread if a snapshot cannot be read, or one that arrives cannot
+   *     be kept
+   */
+  SnapshotTransfer(SnapshotStore store, Executor threads, Consumer<RuntimeException> onFailure) {
+    this.onFailure = onFailure;
     this.store = store;
     this.threads = threads;
   }
@@ -37,26 +45,18 @@ final class SnapshotTransfer {
    * Writes the state of this replica.
    *
    * @param position index, term and configuration of the state; the size is not known yet
-   * @param then runs when the snapshot is durable; not if it fails, as on a full disk
    */
-  void write(SnapshotMetadata position, ReplicatedStateMachine.Snapshot content, Runnable then) {
+  void write(SnapshotMetadata position, ReplicatedStateMachine.Snapshot content) {
     writing = true;
+    SnapshotStore.Writer target = store.begin();
     threads.execute(() -> {
-      SnapshotStore.Writer target = store.begin();
       try {
         var parts = new SnapshotWriter(target);
         content.writeTo(parts);
         parts.finish();
-        target.finish(
-            withSize(position, target.sizeBytes()),
-            failure -> {
-              writing = false;
-              if (failure.isEmpty()) {
-                then.run();
-              }
-            });
+        target.finish(withSize(position, target.sizeBytes()), _ -> writing = false);
       } catch (IOException | RuntimeException failed) {
-        LOG.warn("a snapshot was not written; the log stays longer", failed);
+        LOG.warn("A snapshot was not written, so its log stays longer: {}", failed.toString());
         target.abandon();
         writing = false;
       }
@@ -70,18 +70,36 @@ final class SnapshotTransfer {
 
   /** Reads the part that a message is to carry, and passes the complete message on. */
   void addData(InstallSnapshot install, Consumer<InstallSnapshot> then) {
-    threads.execute(() ->
+    threads.execute(() -> {
+      try {
         store
             .read(install.snapshot(), install.offset())
-            .ifPresent(data ->
-                then.accept(
-                    new InstallSnapshot(
-                        install.term(),
-                        install.from(),
-                        install.round(),
-                        install.snapshot(),
-                        install.offset(),
-                        data))));
+            .ifPresent(data -> then.accept(withData(install, data)));
+      } catch (RuntimeException unreadable) {
+        onFailure.accept(unreadable);
+      }
+    });
+  }
+
+  private static InstallSnapshot withData(InstallSnapshot install, byte[] data) {
+    return new InstallSnapshot(
+        install.term(),
+        install.from(),
+        install.round(),
+        install.snapshot(),
+        install.offset(),
+        data);
+  }
+
+  /**
+   * Runs an action once the disk has taken the parts that have arrived, which paces their sender.
+   */
+  void afterReceived(Runnable then) {
+    if (incoming == null) {
+      then.run();
+    } else {
+      incoming.sync(failure -> failure.ifPresentOrElse(onFailure, then));
+    }
   }
 
   /** Adds a part that has arrived. Runs {@code then} when the whole snapshot is durable. */
@@ -99,13 +117,7 @@ final class SnapshotTransfer {
     target.append(data, data.length);
     if (target.sizeBytes() == snapshot.sizeBytes()) {
       incoming = null;
-      target.finish(
-          snapshot,
-          failure -> {
-            if (failure.isEmpty()) {
-              then.run();
-            }
-          });
+      target.finish(snapshot, failure -> failure.ifPresentOrElse(onFailure, then));
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.core.services.RecordCodec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages by which nodes agree on a {@link ShardTable}, each answered by a state. Immutable.
@@ -11,8 +12,12 @@ sealed interface TableRequest {
   RecordCodec<TableRequest> CODEC =
       RecordCodec.of(GetState.class, ProposeTable.class, AgreeOnTable.class);
 
-  /** Asks a node for its state. */
-  record GetState() implements TableRequest {}
+  /**
+   * Asks a node for its state.
+   *
+   * @param sender the state of the caller; null from clients and from earlier versions
+   */
+  record GetState(@Nullable TableState sender) implements TableRequest {}
 
   /** Asks a node to accept a table, if it has accepted none of a higher number. */
   record ProposeTable(ShardTable table) implements TableRequest {}

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.core.services.RecordCodec;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,11 +10,30 @@ import org.jspecify.annotations.Nullable;
  * @param member number of the node's disk
  * @param accepted the table that the node has accepted last
  * @param agreed whether all members have accepted that table, so that it never changes again
+ * @param report further news of the node; null in the log, and from earlier versions
  */
-record TableState(long member, @Nullable ShardTable accepted, boolean agreed) {
+record TableState(
+    long member, @Nullable ShardTable accepted, boolean agreed, @Nullable MemberReport report) {
 
   /** The codec for messages and for the log. */
   static final RecordCodec<TableState> CODEC = RecordCodec.of(TableState.class);
+
+  TableState(long member, @Nullable ShardTable accepted, boolean agreed) {
+    this(member, accepted, agreed, null);
+  }
+
+  TableState withReport(MemberReport newReport) {
+    return new TableState(member, accepted, agreed, newReport);
+  }
+
+  MemberReport reportOrNone() {
+    return report == null ? MemberReport.NONE : report;
+  }
+
+  /** Returns whether both nodes have agreed, on different tables. */
+  boolean conflictsWith(TableState other) {
+    return agreed && other.agreed && !Objects.equals(accepted, other.accepted);
+  }
 
   long number() {
     return accepted == null ? 0 : accepted.number();

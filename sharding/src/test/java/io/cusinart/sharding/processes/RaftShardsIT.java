@@ -1,118 +1,228 @@
 package io.cusinart.sharding.processes;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.cusinart.api.Delivery;
-import io.cusinart.api.Outcome;
-import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.Target;
-import io.cusinart.sharding.replication.ShardHistory;
-import io.cusinart.testkit.junit.ClusterExtension;
-import io.cusinart.testkit.junit.ProcessClusterExtension;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.cusinart.core.storage.SmallDisk;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the histories of clients while each of three processes is killed and paused in turn. */
+/**
+ * Checks that the histories of clients are linearizable while processes, networks and disks fail.
+ */
 final class RaftShardsIT {
 
-  private static final int CLIENTS = 6;
-  private static final int REGISTERS = 12;
-  private static final int SOME = 100;
+  private static final Duration AT_ONCE = Duration.ZERO;
+  private static final String STOPPED = "The replicas of [test] on this node have stopped";
 
-  @RegisterExtension
-  static final ProcessClusterExtension CLUSTER =
-      ClusterExtension.processes(3)
-          .withData()
-          .withBeside(ShardsOnWorker.class)
-          .withSetting("cusinart.cluster.size", "3");
+  private final Path directory;
+  private final ShardProcesses nodes;
 
-  private final ShardHistory history = new ShardHistory(System::nanoTime);
-  private final AtomicBoolean stopped = new AtomicBoolean();
-  private final AtomicInteger numbers = new AtomicInteger();
-
-  /** Carries out an operation from a worker; an attempt that got lost may have taken effect. */
-  private static CompletionStage<String> run(String worker, String name, String operation) {
-    return CLUSTER
-        .engine()
-        .submit(
-            new ShardsOnWorker.RunOperation(),
-            new ShardsOnWorker.Request(name, operation),
-            options -> options.withTarget(Target.node(worker)).withDelivery(Delivery.atMostOnce()))
-        .outcome()
-        .thenCompose(outcome ->
-            switch (outcome) {
-              case Outcome.Completed<ShardsOnWorker.Result>(var result, var _)
-                  when result.outcome().equals("ok") ->
-                  CompletableFuture.completedStage(result.reply());
-              case Outcome.Completed<ShardsOnWorker.Result>(var result, var _)
-                  when result.outcome().equals("unavailable") ->
-                  CompletableFuture.failedStage(unavailable(result.reply()));
-              case Outcome.Rejected<ShardsOnWorker.Result> rejected ->
-                  CompletableFuture.failedStage(unavailable(rejected.detail()));
-              default ->
-                  CompletableFuture.failedStage(
-                      new RuntimeFailure.Indeterminate(String.valueOf(outcome)));
-            });
+  RaftShardsIT(@TempDir Path directory) {
+    this.directory = directory;
+    this.nodes = new ShardProcesses(directory);
   }
 
-  private static RuntimeFailure unavailable(String text) {
-    return new RuntimeFailure.Unavailable(text, java.time.Duration.ofSeconds(1));
+  @AfterEach
+  void checkTheHistory() {
+    nodes.close();
   }
 
-  private void runClient(int client) {
-    for (int i = 0; !stopped.get(); i++) {
-      String worker = CLUSTER.workers().get((client + i) % 3);
-      int number = numbers.incrementAndGet();
-      String operation =
-          switch (number % 4) {
-            case 0 -> "write " + number + ",";
-            case 1 -> "read";
-            default -> "append " + number + ",";
-          };
-      history
-          .record(
-              "r" + (number / 400 * REGISTERS + number * 7 % REGISTERS),
-              operation,
-              name -> run(worker, name, operation))
-          .toCompletableFuture()
-          .join();
-    }
+  private void killAndRestart(int node) {
+    nodes.kill(node);
+    nodes.awaitWrites(AT_ONCE);
+    nodes.start(node);
+    nodes.awaitComplete();
   }
 
-  private void awaitProgress(String after) {
-    int before = history.completed();
-    CLUSTER.await(
-        "%d more operations after %s".formatted(SOME, after),
-        () -> history.completed() >= before + SOME);
+  private void awaitLeadership(int node) {
+    nodes.awaitList(node, list -> list.contains("\"leader\":\"node-" + node));
   }
 
   @Test
-  void historyIsLinearizableWhileProcessesAreKilledAndPaused() {
-    List<Thread> clients = new ArrayList<>();
-    for (int i = 0; i < CLIENTS; i++) {
-      int client = i;
-      clients.add(Thread.ofVirtual().start(() -> runClient(client)));
-    }
-    awaitProgress("the start");
-    for (String worker : CLUSTER.workers()) {
-      CLUSTER.crash(worker);
-      awaitProgress("the death of " + worker);
-      CLUSTER.restart(worker);
-      awaitProgress("the return of " + worker);
-      CLUSTER.pause(worker);
-      awaitProgress("the pause of " + worker);
-      CLUSTER.resume(worker);
-      awaitProgress("the end of the pause of " + worker);
-    }
-    stopped.set(true);
-    CLUSTER.await("the clients end", () -> clients.stream().noneMatch(Thread::isAlive));
+  void nothingIsLostOrDoubledWhenEachNodeIsKilledInTurn() {
+    nodes.startAll();
+    IntStream.rangeClosed(1, 3).forEach(this::killAndRestart);
+  }
 
-    assertThat(history.violations()).as(history.toString()).isEmpty();
+  @Test
+  void leaderThatWasPausedForFiveSecondsAnswersNoStaleRead() {
+    nodes.startAll();
+    awaitLeadership(2);
+    nodes.process(2).pause();
+    nodes.awaitWrites(Duration.ofSeconds(5));
+    nodes.process(2).resume();
+    nodes.awaitComplete();
+  }
+
+  @Test
+  @Tag("long")
+  void majorityGoesOnDuringPartitionsInBothDirectionsAndInOne() {
+    nodes.startAll();
+    partition(other -> {
+      nodes.cut(3, other);
+      nodes.cut(other, 3);
+    });
+    partition(other -> nodes.cut(3, other));
+    partition(other -> nodes.cut(other, 3));
+  }
+
+  private void partition(IntConsumer cutFrom) {
+    awaitLeadership(3);
+    IntStream.of(1, 2).forEach(cutFrom);
+    nodes.awaitWrites(Duration.ofSeconds(2));
+    nodes.heal();
+    nodes.awaitComplete();
+  }
+
+  @Test
+  @Tag("long")
+  void nodeWithAFullDiskAcknowledgesNothingAndReturnsWhenThereIsRoom() throws IOException {
+    try (var disk = SmallDisk.mount(Files.createDirectory(nodes.dataOf(3)), 64)) {
+      try {
+        Files.setPosixFilePermissions(
+            nodes.dataOf(3), PosixFilePermissions.fromString("rwx------"));
+        nodes.startAll("-D" + RegisterNodeMain.BALLAST + "=40000");
+        Path filler = nodes.dataOf(3).resolve("filler");
+        assertThatThrownBy(() -> Files.write(filler, new byte[64 << 20]))
+            .isInstanceOf(IOException.class);
+        nodes.awaitLog(3, "cannot be stored");
+        assertThirdNodeDoesNotCount();
+        disk.resize(256);
+        nodes.awaitWrites(AT_ONCE);
+      } finally {
+        nodes.killAll();
+      }
+    }
+  }
+
+  private void assertThirdNodeDoesNotCount() {
+    nodes.awaitWrites(Duration.ofSeconds(3));
+    nodes.kill(2);
+    nodes.assertWritesRefused();
+    nodes.awaitLog(3, STOPPED);
+  }
+
+  @Test
+  @Tag("long")
+  void nodeAcknowledgesNothingAfterAFailedFsyncEvenIfLaterOnesWouldSucceed() throws IOException {
+    assumeTrue(
+        Files.isExecutable(Path.of("/usr/bin/strace"))
+            && "root".equals(System.getProperty("user.name")),
+        "needs strace and root");
+    nodes.startAll();
+    Process injector =
+        new ProcessBuilder(
+                "strace",
+                "-fqq",
+                "-o/dev/null",
+                "-etrace=fdatasync",
+                "-einject=fdatasync:error=EIO",
+                "-p" + nodes.process(3).pid())
+            .start();
+    try {
+      nodes.awaitLog(3, "are no longer stored");
+    } finally {
+      injector.destroy();
+    }
+    assertThirdNodeDoesNotCount();
+    nodes.start(2);
+    nodes.awaitWrites(AT_ONCE);
+    killAndRestart(3);
+  }
+
+  @Test
+  @Tag("long")
+  void nodeWithADamagedLogDoesNotVoteUntilItHasCopiedAll() throws IOException {
+    leaveLatestWritesOnSecondAndThirdNode();
+    try (var file =
+        new RandomAccessFile(
+            nodes.dataOf(3).resolve("parts/test/logs/00000001.journal").toFile(), "rw")) {
+      file.seek(10_000);
+      int original = file.read();
+      file.seek(10_000);
+      file.write(original ^ 1);
+    }
+    assertThirdNodeIsANewMember("because they are corrupt");
+  }
+
+  @Test
+  @Tag("long")
+  void wipedNodeDoesNotStandInForOneThatIsDown() throws IOException {
+    leaveLatestWritesOnSecondAndThirdNode();
+    Files.move(nodes.dataOf(3), directory.resolve("lost"));
+    assertThirdNodeIsANewMember("is the right disk mounted?");
+  }
+
+  private void leaveLatestWritesOnSecondAndThirdNode() {
+    nodes.startAll();
+    nodes.kill(1);
+    nodes.awaitWrites(Duration.ofSeconds(1));
+    nodes.killAll();
+  }
+
+  /** The first node has not seen the third since before its backup, so only the second can tell. */
+  @Test
+  @Tag("long")
+  void nodeRestoredFromABackupDoesNotStandInForOneThatIsDown() throws IOException {
+    nodes.startAll();
+    nodes.kill(1);
+    nodes.awaitWrites(AT_ONCE);
+    nodes.process(3).pause();
+    copy(nodes.dataOf(3), directory.resolve("backup"));
+    nodes.process(3).resume();
+    nodes.awaitWrites(Duration.ofSeconds(5));
+    nodes.killAll();
+    Files.move(nodes.dataOf(3), directory.resolve("lost"));
+    copy(directory.resolve("backup"), nodes.dataOf(3));
+    assertThirdNodeIsANewMember("after a restore from a backup");
+  }
+
+  private void assertThirdNodeIsANewMember(String explanation) {
+    nodes.start(1);
+    nodes.start(3);
+    nodes.awaitLog(1, RegisterNodeMain.UP);
+    nodes.awaitLog(3, RegisterNodeMain.UP);
+    nodes.assertWritesRefused();
+    nodes.start(2);
+    nodes.awaitLog(3, explanation);
+    nodes.awaitComplete();
+    nodes.kill(2);
+    nodes.awaitWrites(AT_ONCE);
+  }
+
+  private static void copy(Path source, Path target) throws IOException {
+    try (Stream<Path> files = Files.walk(source)) {
+      for (Path each :
+          files.filter(file -> Files.isRegularFile(file) || Files.isDirectory(file)).toList()) {
+        Files.copy(
+            each, target.resolve(source.relativize(each)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void replicasMoveToAJoiningNodeAndAwayFromADrainedOne() {
+    nodes.startAll();
+    nodes.start(4);
+    nodes.awaitComplete();
+    nodes.process(2).terminate();
+    nodes.awaitExit(2);
+    nodes.awaitComplete();
+    nodes.kill(3);
+    nodes.awaitWrites(AT_ONCE);
   }
 }

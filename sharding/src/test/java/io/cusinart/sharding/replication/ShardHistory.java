@@ -49,8 +49,8 @@ public final class ShardHistory {
     return record(name, request, _ -> send(shards, name, request).thenApply(Registers::text));
   }
 
-  private static CompletionStage<byte[]> send(
-      ReplicatedShards shards, String name, String request) {
+  /** Sends an operation without recording it. */
+  public static CompletionStage<byte[]> send(ReplicatedShards shards, String name, String request) {
     byte[] key = Registers.bytes(name);
     int shard = shards.shardOf(key);
     String[] parts = request.split(" ", 2);
@@ -68,6 +68,11 @@ public final class ShardHistory {
           end(name, open, reply, failure);
           return failure == null;
         });
+  }
+
+  /** Adds an operation that another process has timed. */
+  public synchronized void add(String name, Operation operation) {
+    operations.computeIfAbsent(name, _ -> new ArrayList<>()).add(operation);
   }
 
   /** Notes the operation before it is sent: its client may die without a reply. */

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 final class SimulatedShardFaultsTest {
 
   private static final ShardSettings SMALL_LOGS =
-      SimulatedShards.SETTINGS.withSnapshotBytes(2_000).withTimeout(Duration.ofSeconds(3));
+      SimulatedShards.SETTINGS
+          .withSnapshotBytes(2_000)
+          .withReplaceAfter(Duration.ZERO)
+          .withTimeout(Duration.ofSeconds(3));
 
   private static final int STEPS = 800;
 
@@ -25,13 +28,14 @@ final class SimulatedShardFaultsTest {
   private static final int MAX_OPEN = 6;
 
   private static String run(long seed) {
-    var shards = new SimulatedShards(3, seed, SMALL_LOGS);
+    int nodes = seed % 2 == 0 ? 3 : 5; // With five, replicas move whenever a node is away.
+    var shards = new SimulatedShards(nodes, seed, SMALL_LOGS);
     SimulatedCluster cluster = shards.cluster;
     Random random = cluster.random();
     var history = new ShardHistory(() -> cluster.now().toNanos());
     cluster.advance(Duration.ofSeconds(3));
     for (int i = 0; i < STEPS; i++) {
-      SimulatedNode node = cluster.node(1 + random.nextInt(3));
+      SimulatedNode node = cluster.node(1 + random.nextInt(nodes));
       String name = "r" + (i / 60 * 3 + random.nextInt(3));
       if (node.isRunning() && history.open(name) < MAX_OPEN) {
         String request =
@@ -47,6 +51,7 @@ final class SimulatedShardFaultsTest {
     }
     cluster.joinAll();
     for (SimulatedNode each : cluster.nodes()) {
+      each.files().repair();
       if (each.isRunning()) {
         each.resume();
       } else {
@@ -56,6 +61,7 @@ final class SimulatedShardFaultsTest {
     cluster.advance(Duration.ofSeconds(20));
     assertThat(shards.execute(1, "write last x")).as("seed %d", seed).isEqualTo("done");
     assertThat(history.violations()).as("seed %d, %s", seed, history).isEmpty();
+    assertThat(shards.list(1)).as("seed %d", seed).allMatch(ShardStatus::healthy);
     return history.toString();
   }
 
@@ -65,7 +71,7 @@ final class SimulatedShardFaultsTest {
 
   private static void disturb(SimulatedShards shards, SimulatedNode node, int kind) {
     SimulatedCluster cluster = shards.cluster;
-    SimulatedNode other = cluster.node(1 + cluster.random().nextInt(3));
+    SimulatedNode other = cluster.node(1 + cluster.random().nextInt(cluster.nodes().size()));
     switch (kind) {
       case 0 -> {
         if (cluster.nodes().stream().allMatch(SimulatedNode::isRunning)) {
@@ -85,6 +91,12 @@ final class SimulatedShardFaultsTest {
       case 9 -> cluster.cutOneWay(node, other);
       case 10, 11, 12 -> cluster.joinAll();
       case 13 -> cluster.disconnect(node, other);
+      case 14 -> {
+        if (cluster.random().nextInt(4) == 0) {
+          node.files().fill();
+        }
+      }
+      case 15, 16 -> cluster.nodes().forEach(each -> each.files().repair());
       default -> {}
     }
   }

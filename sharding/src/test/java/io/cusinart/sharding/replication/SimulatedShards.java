@@ -1,10 +1,14 @@
 package io.cusinart.sharding.replication;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -12,6 +16,8 @@ import java.util.Objects;
 final class SimulatedShards {
 
   static final ShardSettings SETTINGS = ShardSettings.DEFAULT.withSpace(new HashSpace(2, 3));
+
+  private static final JsonMapper JSON = JsonMapper.builder().build();
 
   final SimulatedCluster cluster;
   private final ShardSettings settings;
@@ -23,7 +29,7 @@ final class SimulatedShards {
     cluster.nodes().forEach(this::open);
   }
 
-  private void open(SimulatedNode node) {
+  void open(SimulatedNode node) {
     shards.put(node, RaftShards.open(node.services(), "shards", settings, Registers::new));
   }
 
@@ -50,5 +56,31 @@ final class SimulatedShards {
 
   String query(int node, String name) {
     return Registers.text(cluster.await(on(node).query(0, Registers.bytes(name))));
+  }
+
+  void advanceSeconds(int seconds) {
+    cluster.advance(Duration.ofSeconds(seconds));
+  }
+
+  /** Returns the shards as a node describes them to operators. */
+  List<ShardStatus> list(int node) {
+    String reply = cluster.await(cluster.node(node).command("shards", "list", "{}"));
+    try {
+      return JSON.readerForListOf(ShardStatus.class).at("/shards").readValue(reply);
+    } catch (JsonProcessingException malformed) {
+      throw new AssertionError(reply, malformed);
+    }
+  }
+
+  /** Returns the number of the node that leads the first shard, as a node sees it. */
+  int leaderSeenBy(int node) {
+    return Integer.parseInt(list(node).getFirst().leader().substring("node-".length()));
+  }
+
+  /** Kills a node and starts it with an empty disk. */
+  void wipe(int node) {
+    cluster.node(node).kill();
+    cluster.node(node).files().wipe();
+    restart(cluster.node(node));
   }
 }

@@ -1,0 +1,153 @@
+package io.cusinart.sharding.replication;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.sharding.raft.RaftMember;
+import io.cusinart.sharding.replication.CommandBatch.Command;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The commands and queries that a replica serves while it leads. Those of one batch of tasks share
+ * an append and a round of heartbeats. Not thread-safe.
+ */
+final class LeaderRequests {
+
+  private static final int MAX_QUERIES = 50_000;
+
+  /** Time for which commands are held back while another member takes over (thesis 3.10). */
+  private static final long TRANSFER_MILLIS = 500;
+
+  /** Time after an election or a failed transfer before the next transfer that can wait. */
+  private static final long MIN_LEADERSHIP_MILLIS = 2_000;
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record WaitingQuery(byte[] data, CompletableFuture<ShardReply> reply) {}
+
+  private final RaftMember raft;
+  private final SessionStateMachine machine;
+  private final GroupClock clock;
+  private final ProposalQueue proposals;
+
+  /** Queries in the order of their arrival; the last {@link #newQueries} wait for no round yet. */
+  private final Queue<WaitingQuery> queries = new ArrayDeque<>();
+
+  private int newQueries;
+  private boolean leads;
+  private long successor = RaftMember.NOBODY;
+  private long heldUntilMillis;
+
+  LeaderRequests(RaftMember raft, SessionStateMachine machine, GroupClock clock, boolean batching) {
+    this.raft = raft;
+    this.machine = machine;
+    this.clock = clock;
+    this.proposals = new ProposalQueue(batching);
+  }
+
+  /** Returns true from the moment at which an entry of this leader's term is applied. */
+  boolean leads() {
+    return leads;
+  }
+
+  void onLeadershipGained() {
+    clock.start(machine.timeMillis());
+    heldUntilMillis = clock.nowMillis();
+    leads = true;
+  }
+
+  void onLeadershipLost(long leader) {
+    leads = false;
+    proposals.fail(leader);
+    for (WaitingQuery each; (each = queries.poll()) != null; ) {
+      each.reply.complete(new ShardReply.NotLeader(leader));
+    }
+    newQueries = 0;
+  }
+
+  void addCommand(Command command, CompletableFuture<ShardReply> reply) {
+    if (command.data().length > SizeLimits.MAX_REQUEST_BYTES) {
+      reply.completeExceptionally(SizeLimits.requestTooLarge(command.data()));
+    } else {
+      proposals.add(command, reply);
+    }
+  }
+
+  void addDueCommand() {
+    if (leads) {
+      machine
+          .dueCommand(clock.nowMillis())
+          .ifPresent(due ->
+              addCommand(
+                  new Command(CommandBatch.NO_SESSION, 0, 0, due), new CompletableFuture<>()));
+    }
+  }
+
+  void addQuery(byte[] query, CompletableFuture<ShardReply> reply) {
+    if (queries.size() >= MAX_QUERIES) {
+      reply.complete(ShardReply.Busy.INSTANCE);
+    } else {
+      queries.add(new WaitingQuery(query, reply));
+      newQueries++;
+    }
+  }
+
+  /**
+   * Holds commands back until another member has all entries, and lets it take over.
+   *
+   * @param urgent whether this node cannot go on leading
+   */
+  void transferTo(long member, boolean urgent) {
+    if (leads && clock.nowMillis() >= heldUntilMillis + (urgent ? 0 : MIN_LEADERSHIP_MILLIS)) {
+      successor = member;
+      heldUntilMillis = clock.nowMillis() + TRANSFER_MILLIS;
+    }
+  }
+
+  /** Passes the requests that have arrived to the Raft member. */
+  void flush() {
+    if (!leads) {
+      return;
+    }
+    if (newQueries > 0) {
+      startRead();
+    }
+    long now = clock.nowMillis();
+    if (now >= heldUntilMillis) {
+      while (proposals.isReady()) {
+        var _ = raft.propose(proposals.takeEntries(raft.lastIndex() + 1, now));
+      }
+    } else if (raft.transferLeadership(successor)) {
+      successor = RaftMember.NOBODY;
+    }
+  }
+
+  private void startRead() {
+    int count = newQueries;
+    newQueries = 0;
+    raft.read(index -> {
+      for (int i = 0; i < count && index != RaftMember.REFUSED; i++) {
+        answer(queries.remove());
+      }
+    });
+  }
+
+  private void answer(WaitingQuery query) {
+    var _ =
+        machine
+            .query(query.data, clock.nowMillis())
+            .whenComplete((data, failed) -> {
+              if (data != null) {
+                SizeLimits.complete(query.reply, new ShardReply.Result(data));
+              } else {
+                query.reply.completeExceptionally(
+                    new RuntimeFailure.Invalid(
+                        "the state machine cannot answer the query: " + failed));
+              }
+            });
+  }
+
+  void onApplied(long index, List<ShardReply> replies) {
+    proposals.complete(index, replies);
+  }
+}
