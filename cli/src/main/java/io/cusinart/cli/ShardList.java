@@ -1,10 +1,28 @@
 package io.cusinart.cli;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.OperatorReply.NodeLine;
+import io.cusinart.core.operator.OperatorReply.Status;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 
 /**
  * The shards of a cluster, merged from the reports of its nodes. Of each shard, the report of the
@@ -12,38 +30,159 @@ import java.util.TreeMap;
  */
 final class ShardList {
 
-  private record ShardId(String space, int shard) implements Comparable<ShardId> {
-    @Override
-    public int compareTo(ShardId other) {
-      int spaces = space.compareTo(other.space);
-      return spaces != 0 ? spaces : Integer.compare(shard, other.shard);
+  /** Name under which a node tells about its shards; another space adds its own name. */
+  private static final Pattern SERVICE = Pattern.compile("shards(-.*)?");
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int MAX_SUMMARY_NOTES = 4;
+
+  private record ShardId(String space, int shard) {}
+
+  /** One shard as a node has described it, with the address and service of that node. */
+  record Report(String node, String address, String service, JsonNode shard) {
+
+    boolean isOfLeader() {
+      return shard.path("leader").asText().equals(node);
+    }
+
+    long number(String field) {
+      return shard.path(field).asLong();
+    }
+
+    String space() {
+      return shard.path("space").asText();
     }
   }
 
-  private record Report(JsonNode shard, boolean ofLeader) {
-    boolean replaces(Report other) {
-      long newer = shard.path("term").asLong() - other.shard.path("term").asLong();
-      return newer > 0 || (newer == 0 && ofLeader && !other.ofLeader);
+  private final Map<ShardId, List<Report>> reports =
+      new TreeMap<>(Comparator.comparing(ShardId::space).thenComparingInt(ShardId::shard));
+  private final List<String> silentNodes = new ArrayList<>();
+
+  /** Asks all workers that are up, because the leader of a shard knows most about it. Blocks. */
+  static ShardList collect(Endpoint endpoint, Status status, PrintWriter err) {
+    var shards = new ShardList();
+    for (NodeLine each : status.nodes()) {
+      NodeInfo node = each.node();
+      if (node.worker() && node.state() == NodeState.UP) {
+        try {
+          endpoint.askAt(node.address(), client -> shards.ask(node, client));
+        } catch (RuntimeFailure failure) {
+          shards.silentNodes.add(node.id().value());
+          err.printf("the shards of %s are not known: %s%n", node.id(), failure.getMessage());
+        }
+      }
+    }
+    return shards;
+  }
+
+  private ShardList ask(NodeInfo node, OperatorClient client) {
+    for (JsonNode service : parse(client.services())) {
+      if (SERVICE.matcher(service.asText()).matches()) {
+        for (JsonNode each :
+            parse(client.query(service.asText(), "list", "{}", TIMEOUT)).path("shards")) {
+          add(new Report(node.id().value(), node.address(), service.asText(), each));
+        }
+      }
+    }
+    return this;
+  }
+
+  private static JsonNode parse(String reply) {
+    try {
+      return JsonMapper.builder().build().readTree(reply);
+    } catch (JsonProcessingException invalid) {
+      throw new RuntimeFailure.Invalid(
+          "the node has replied with invalid JSON (%s); use the `cusinart` of its version"
+              .formatted(invalid.getOriginalMessage()));
     }
   }
 
-  private final Map<ShardId, Report> reports = new TreeMap<>();
+  void add(Report report) {
+    reports
+        .computeIfAbsent(
+            new ShardId(report.space(), report.shard.path("shard").asInt()), _ -> new ArrayList<>())
+        .add(report);
+  }
 
-  /** Adds the shards that a node has reported. */
-  void add(String node, JsonNode shards) {
-    for (JsonNode each : shards) {
-      var report = new Report(each, each.path("leader").asText().equals(node));
-      var _ =
-          reports.merge(
-              new ShardId(each.path("space").asText(), each.path("shard").asInt()),
-              report,
-              (before, next) -> next.replaces(before) ? next : before);
-    }
+  /** Returns the workers that are up but have not replied. */
+  List<String> silentNodes() {
+    return List.copyOf(silentNodes);
   }
 
   /** Returns the shards in the order of their spaces and numbers. */
   Collection<JsonNode> all() {
-    return reports.values().stream().map(Report::shard).toList();
+    Comparator<Report> order =
+        Comparator.comparingLong((Report each) -> each.number("term"))
+            .thenComparing(Report::isOfLeader);
+    return reports.values().stream().map(each -> Collections.max(each, order).shard).toList();
+  }
+
+  /** Returns the most up-to-date replica of each shard that has no majority. */
+  List<Report> survivors() {
+    Comparator<Report> order =
+        Comparator.comparingLong((Report each) -> each.number("lastTerm"))
+            .thenComparingLong(each -> each.number("lastIndex"));
+    return reports.values().stream()
+        .filter(each -> each.stream().noneMatch(Report::isOfLeader))
+        .map(each -> Collections.max(each, order))
+        .filter(each -> each.shard.path("lost").asBoolean())
+        .toList();
+  }
+
+  /** Returns a few lines for each space: its leaders, replicas and lag, and what moves. */
+  List<String> summary() {
+    var lines = new ArrayList<String>();
+    groupBy("space", all())
+        .forEach((space, shards) -> {
+          lines.add(summarize(space, shards));
+          groupBy("note", shards).entrySet().stream()
+              .limit(MAX_SUMMARY_NOTES)
+              .forEach(each ->
+                  lines.add("  shard %s: %s".formatted(numbersOf(each.getValue()), each.getKey())));
+        });
+    return lines;
+  }
+
+  private static String summarize(String space, List<JsonNode> shards) {
+    List<JsonNode> replicas =
+        shards.stream()
+            .flatMap(each -> StreamSupport.stream(each.path("replicas").spliterator(), false))
+            .toList();
+    Map<String, List<JsonNode>> led = groupBy("leader", shards);
+    var nodes = new StringJoiner(", ");
+    groupBy("node", replicas)
+        .forEach((node, held) ->
+            nodes.add(
+                node
+                    + " leads "
+                    + led.getOrDefault(node, List.of()).size()
+                    + " of its "
+                    + held.size()));
+    long complete = shards.stream().filter(each -> each.path("note").asText().isEmpty()).count();
+    long lag = replicas.stream().mapToLong(each -> each.path("lag").asLong()).reduce(0, Math::max);
+    return String.format(
+        Locale.ROOT,
+        "shards of %s: %d of %d complete, largest lag %d; %s",
+        space,
+        complete,
+        shards.size(),
+        lag,
+        nodes);
+  }
+
+  private static String numbersOf(List<JsonNode> shards) {
+    return shards.stream()
+        .map(each -> each.path("shard").asText())
+        .collect(Collectors.joining(", "));
+  }
+
+  /** Groups objects by a field, without those in which it is empty. */
+  private static Map<String, List<JsonNode>> groupBy(String field, Collection<JsonNode> objects) {
+    return objects.stream()
+        .filter(each -> !each.path(field).asText().isEmpty())
+        .collect(
+            Collectors.groupingBy(
+                each -> each.path(field).asText(), TreeMap::new, Collectors.toList()));
   }
 
   /** Returns the shards as a JSON array. */
