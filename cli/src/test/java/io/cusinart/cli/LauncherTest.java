@@ -63,11 +63,18 @@ final class LauncherTest {
     writeProgram(jdk.resolve("bin/java"), JAVA);
     writeProgram(jdk.resolve("bin/javac"), "");
     writeProgram(tools.resolve("mvn"), MAVEN);
-    writeProgram(checkout.resolve("cusinart"), Files.readString(Path.of("..", "cusinart")));
+    for (String script :
+        List.of("cusinart", "dist/files/libexec/launcher.sh", "dist/files/bin/cusinart")) {
+      writeProgram(checkout.resolve(script), Files.readString(Path.of("..", script)));
+    }
+    writeProgram(checkout.resolve("dist/files/lib/a.jar"), "");
     Files.writeString(checkout.resolve("pom.xml"), "");
     for (String module :
         List.of(
+            "bom",
             "runtime-api",
+            "runtime-testkit",
+            "healing",
             "runtime-core",
             "ddata-state",
             "chat-server",
@@ -224,6 +231,31 @@ final class LauncherTest {
         .contains("-XX:+UseZGC", "-Da=*")
         .doesNotContain("-XX:+UseSerialGC")
         .containsSubsequence("-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4");
+  }
+
+  private List<String> runInstalled(Map<String, String> environment, String command) {
+    return run(checkout.resolve("dist/files/bin/cusinart"), environment, command).lines();
+  }
+
+  @Test
+  void installedLauncherSizesTheHeapOfNodesUnlessTheUserDoes() {
+    String heap = "-XX:MaxRAMPercentage=60";
+
+    assertThat(runInstalled(Map.of(), "node")).contains(heap);
+    assertThat(runInstalled(Map.of(), "status")).doesNotContain(heap);
+    assertThat(runInstalled(Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAMPercentage=30"), "node"))
+        .doesNotContain(heap);
+  }
+
+  @Test
+  void aotTrainingKeepsOtherFilesInTheCacheDirectory() throws IOException {
+    Path cache = Files.createDirectory(directory.resolve("cache"));
+    Path other = Files.writeString(cache.resolve("other"), "");
+
+    assertThat(runInstalled(Map.of("CUSINART_CACHE", cache.toString()), "status"))
+        .anyMatch(line -> line.startsWith("-XX:AOTCache=" + cache));
+    assertThat(trainings()).isEqualTo(1);
+    assertThat(other).exists();
   }
 
   @Test

@@ -1,0 +1,153 @@
+# shellcheck shell=bash
+# The logic that the launchers of the checkout and of the distribution share. A launcher sources
+# this file, sets jdk by find_java, and calls use_jars and exec_command.
+
+jdk=
+flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+# Further flags for the commands that run a node.
+node_flags=()
+
+fail() {
+  echo "cusinart: $*" >&2
+  exit 1
+}
+
+# The feature version of a JDK by its release file, which costs no start of a JVM.
+feature_version() {
+  sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null
+}
+
+# Prints the home of the first Java 25 or newer that has this program.
+find_java() { # PROGRAM
+  local candidate on_path
+  if on_path=$(command -v "$1"); then
+    on_path=$(dirname "$(dirname "$(readlink -f "$on_path")")")
+  fi
+  for candidate in "${JAVA_HOME:-}" "${CUSINART_JDK:-}" "$on_path" \
+    /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* \
+    "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* \
+    /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    if [[ -n $candidate && -x $candidate/bin/$1 && $(feature_version "$candidate") -ge 25 ]]; then
+      echo "$candidate"
+      return
+    fi
+  done
+  return 1
+}
+
+# Sets the class path, in an order that no locale changes: an AOT cache fits one order only.
+use_jars() { # DIRECTORY [FIRST-JAR]
+  local each
+  [[ $1 != *:* ]] || fail "Java cannot load classes from a path with a colon; move $1"
+  jars=("${@:2}")
+  while IFS= read -r each; do
+    jars+=("$each")
+  done < <(printf '%s\n' "$1"/*.jar | LC_ALL=C sort)
+  class_path=$(IFS=: && echo "${jars[*]}")
+}
+
+# Without a locale, or with one that is not installed, a JVM takes text for ASCII.
+case $(locale charmap 2>/dev/null):${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
+  ANSI_X3.4-1968:* | US-ASCII:* | 646:* | :C | :POSIX) export LC_ALL=C.UTF-8 ;;
+esac
+
+# CUSINART_OPTS word by word; a * in it is no file name.
+set -f
+# shellcheck disable=SC2206
+options=(${CUSINART_OPTS:-})
+set +f
+
+user_options=" ${options[*]-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
+
+# Prints the name of the folder of the AOT caches. Another build or JDK has another name; neither
+# locale, time zone nor options change it.
+aot_key() {
+  {
+    cat "$jdk/release"
+    stat -L -c '%n %s %Y' "${jars[@]}" 2>/dev/null || stat -L -f '%N %z %m' "${jars[@]}"
+  } | cksum | cut -d ' ' -f 1
+}
+
+is_trained() { # FOLDER
+  [[ -s $1/command.aot && -s $1/node.aot || -e $1/given-up ]]
+}
+
+# A JVM as all that use a cache, whatever the environment adds.
+java_of_caches() {
+  env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "$jdk/bin/java" "${flags[@]}" -XX:+UseSerialGC \
+    -cp "$class_path" "$@"
+}
+
+# Does the JDK take this cache? Not one that was cut off.
+is_whole() { # FILE
+  [[ -s $1 ]] && java_of_caches "-XX:AOTCache=$1" -XX:AOTMode=on -Xlog:disable -version >/dev/null 2>&1
+}
+
+# Classes that are loaded and linked already: two thirds of a start. Only one process makes them at
+# a time; another starts slowly meanwhile, and never fails for it. A training that was cut off is
+# made again, at most three times.
+train() {
+  local folder=$1 all new tries
+  all=$(dirname "$folder")
+  new=$all/new
+  mkdir -p "$all" 2>/dev/null && [[ -w $all ]] || return 0
+  (
+    exec 9>"$all/.lock"
+    flock -n 9 2>/dev/null || ! command -v flock >/dev/null || exit 0
+    ! is_trained "$folder" || exit 0
+    tries=$(cat "$all/tries-${folder##*/}" 2>/dev/null || true)
+    echo "cusinart: preparing fast starts (once, some seconds)" >&2
+    # Nodes that still run keep the files they have opened.
+    rm -rf "${all:?}"/*
+    mkdir "$new" || exit 0
+    echo "x$tries" >"$all/tries-${folder##*/}"
+    java_of_caches "-XX:AOTCacheOutput=$new/command.aot" io.cusinart.cli.LauncherTraining \
+      "$new/data" "$new/node.aot" >"$all/training.log" 2>&1 9>&- || true
+    rm -rf "$new/data"
+    if ! is_whole "$new/command.aot" || ! is_whole "$new/node.aot"; then
+      [[ $tries == xx* ]] || exit 0
+      touch "$new/given-up"
+    fi
+    # Half a file after a power cut would be believed.
+    sync "$new"/* 2>/dev/null || true
+    mv "$new" "$folder"
+  ) || true
+}
+
+use_aot_cache() { # DIRECTORY-OF-CACHES FILE
+  local folder
+  # The JDK takes one cache of classes only: the user's, if there is one.
+  case $user_options in
+    *-XX:AOT* | *-Xshare:* | *-XX:SharedArchiveFile*) return ;;
+  esac
+  folder=$1/$(aot_key)
+  is_trained "$folder" || train "$folder"
+  # For the nodes that a command starts. A file that does not fit is passed over, and in silence.
+  export CUSINART_AOT_CACHE=$folder/node.aot
+  flags+=("-XX:AOTCache=$folder/$2" -Xlog:aot=off)
+}
+
+exec_java() { # MAIN-CLASS ARGUMENT...
+  # The JDK takes one choice of a garbage collector only: the user's, if there is one.
+  [[ $user_options == *-XX:+Use*GC* ]] || flags+=(-XX:+UseSerialGC)
+  exec "$jdk/bin/java" "${flags[@]}" ${options[@]+"${options[@]}"} -cp "$class_path" "$@"
+}
+
+# Runs the command. The directory must be the launcher's alone, because a training empties it.
+exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
+  local cache=command.aot tuning=(-XX:TieredStopAtLevel=1)
+  case ${2:-} in
+    node | chat | kvs-server)
+      cache=node.aot
+      # A node needs the optimizing compiler, but late: it takes a third of a start's processor time.
+      tuning=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining
+        -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=8000
+        -XX:Tier4CompileThreshold=80000 -XX:Tier4BackEdgeThreshold=400000
+        ${node_flags[@]+"${node_flags[@]}"})
+      ;;
+    demo) cache=node.aot ;;
+  esac
+  use_aot_cache "$1" "$cache"
+  flags+=("${tuning[@]}")
+  exec_java io.cusinart.cli.Main "${@:2}"
+}
