@@ -23,6 +23,7 @@
     <module>ddata-state</module>
     <module>chat-server</module>
     <module>sharding</module>
+    <module>healing</module>
     <module>kvs-sample</module>
     <module>samples</module>
     <module>cli</module>

@@ -62,6 +62,11 @@
       </dependency>
       <dependency>
         <groupId>io.cusinart</groupId>
+        <artifactId>healing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
         <artifactId>kvs-sample</artifactId>
         <version>${project.version}</version>
       </dependency>
