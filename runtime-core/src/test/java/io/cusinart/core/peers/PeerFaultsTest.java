@@ -38,6 +38,7 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -166,6 +167,17 @@ final class PeerFaultsTest {
   /** Turns red when a lost connection is opened again only at the next call. */
   @Test
   void connectionIsOpenedAgainByItselfAfterThePeerWasCutOff() throws IOException {
+    assertReconnectsAfterCutOf(Duration.ZERO);
+  }
+
+  /** The back-off has reached its maximum by then. */
+  @Test
+  @Tag("long")
+  void connectionIsOpenedAgainByItselfAfterThePeerWasCutOffFor10Seconds() throws IOException {
+    assertReconnectsAfterCutOf(Duration.ofSeconds(10));
+  }
+
+  private static void assertReconnectsAfterCutOf(Duration outage) throws IOException {
     try (var nodes = PeerNodes.start(2);
         Relay relay = Relay.to(nodes.get(1).streams().address())) {
       var caller = Handler.echo();
@@ -176,8 +188,12 @@ final class PeerFaultsTest {
 
       relay.refuse();
       relay.cut();
-      assertThatThrownBy(() -> resultOf(client.call(nodes.get(1).id(), new Counted(2))))
-          .isInstanceOf(RuntimeFailure.class);
+      await()
+          .during(outage)
+          .atMost(outage.plusSeconds(30))
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> resultOf(client.call(nodes.get(1).id(), new Counted(2))))
+                  .isInstanceOf(RuntimeFailure.class));
       relay.accept();
 
       await("the second connection").until(() -> caller.connected.size() == 2);
