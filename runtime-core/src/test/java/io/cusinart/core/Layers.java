@@ -18,7 +18,7 @@ final class Layers extends ArchCondition<JavaClass> {
       List.of(
           Set.of(""),
           Set.of("node"),
-          Set.of("console"),
+          Set.of("console", "joining"),
           Set.of("operator"),
           Set.of("engine", "routing"),
           Set.of("submission", "execution"),

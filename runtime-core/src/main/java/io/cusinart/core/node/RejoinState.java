@@ -9,6 +9,7 @@ import io.cusinart.core.console.ConsoleCommandHandler;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.console.SettingsRequestHandler;
 import io.cusinart.core.datadir.DataDirectory;
+import io.cusinart.core.joining.ClusterDiscovery;
 import io.cusinart.core.membership.ClusterMembership;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeDirectory;
@@ -18,7 +19,6 @@ import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.NodeRequestHandler;
 import io.cusinart.core.operator.NodeStatusView;
 import io.cusinart.core.operator.OperatorReply;
-import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.operator.OutsideStatusHandler;
@@ -35,9 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
@@ -63,18 +60,11 @@ final class RejoinState {
   private final OperatorService operators;
   private final HostPort address;
   private final NodeDiagnostics diagnostics;
-  private final AtomicReference<NodeDirectory.Listening> memberListener =
-      new AtomicReference<>(() -> {});
   private final AtomicReference<Runnable> drain = new AtomicReference<>(() -> {});
   private final AtomicReference<Runnable> leave = new AtomicReference<>(() -> {});
-  private final ClusterReunion reunion;
-  private volatile List<HostPort> otherMembers;
-  private volatile boolean rejoining;
-  private volatile Optional<HostPort> invitation = Optional.empty();
-  private volatile Supplier<Optional<Introduction>> ownIntroduction = Optional::empty;
+  private final ClusterDiscovery discovery;
   private volatile Optional<String> outsideReason = Optional.of(STARTING);
   private volatile long incarnation;
-  private volatile JoinDecision.JoinIntent intent = JoinDecision.JoinIntent.NONE;
 
   /**
    * Opens the node's data directory, if it has one, and its port.
@@ -108,35 +98,10 @@ final class RejoinState {
     }
     this.address = new HostPort(settings.host(), streams.advertised().getPort());
     installHandler(OperatorService.NOT_YET);
-    this.otherMembers =
-        data.map(directory -> directory.members().memory().others()).orElse(List.of());
     data.ifPresent(directory -> directory.members().port(streams.address().getPort()));
-    this.reunion =
-        ClusterReunion.start(
-            new ClusterReunion.LocalNode(
-                () -> ownIntroduction.get(), nodes::nodes, this::known, address, this::joinOther),
-            new NodeClient(streams));
-  }
-
-  private List<HostPort> known() {
-    return Stream.concat(settings.seeds().stream().map(HostPort::of), otherMembers.stream())
-        .toList();
-  }
-
-  /**
-   * Leaves the cluster as if the other nodes had removed this one, and joins the cluster of the
-   * given member.
-   */
-  private void joinOther(HostPort member) {
-    if (!settings.kernel().cluster().comeBack()) {
-      return;
-    }
-    LOG.info(
-        "Node [{}] is alone in its cluster and joins the one of the node at [{}]",
-        settings.name(),
-        member);
-    invitation = Optional.of(member);
-    leave.get().run();
+    this.discovery =
+        new ClusterDiscovery(
+            settings, address, nodes, data, new NodeClient(streams), () -> leave.get().run());
   }
 
   /**
@@ -237,7 +202,7 @@ final class RejoinState {
    * Idempotent.
    */
   void close() {
-    reunion.close();
+    discovery.close();
     diagnostics.close();
     streams.close();
     data.ifPresent(DataDirectory::close);
@@ -259,25 +224,13 @@ final class RejoinState {
   void onJoined(Incarnation.Components components) {
     incarnation = components.self().incarnation();
     outsideReason = Optional.empty();
-    invitation = Optional.empty();
-    reunion.resetAge();
     diagnostics.onJoined();
-    var members = new RejoinSeeds(address, otherMembers, System.nanoTime());
-    memberListener.set(nodes.onChange(seen -> storeMembers(members, seen)));
-  }
-
-  private void storeMembers(RejoinSeeds members, List<NodeInfo> seen) {
-    if (nodes.isCurrent()) {
-      otherMembers = members.update(seen, System.nanoTime());
-      data.ifPresent(directory -> directory.members().others(otherMembers));
-    }
+    discovery.onJoined();
   }
 
   /** Records that the node is no longer a member and is about to rejoin. */
   void onRemoved() {
-    memberListener.get().close();
-    rejoining = true;
-    ownIntroduction = Optional::empty;
+    discovery.onRemoved();
     setOutsideReason("the other nodes removed it, and it is rejoining");
     installHandler(_ ->
         OperatorService.refused(
@@ -370,7 +323,7 @@ final class RejoinState {
     var requests =
         new NodeRequestHandler(
             new NodeRequestHandler.NodeContext(
-                () -> introduction(cluster),
+                () -> discovery.introduction(cluster),
                 () -> MemberObserver.leader(cluster),
                 components.nodes(),
                 new NodeStatusView(components.views(), diagnostics.healthReports()),
@@ -392,39 +345,9 @@ final class RejoinState {
         () -> MemberObserver.describe(cluster.selfMember()).state(),
         components.pools(),
         components.nodes());
-    ownIntroduction = () -> Optional.of(introduction(cluster));
-    installHandler(new SettingsRequestHandler(commandHandler(), withInvitations(draining)));
-  }
-
-  private OperatorService.RequestHandler withInvitations(OperatorService.RequestHandler next) {
-    return request ->
-        request instanceof OperatorRequest.Invite invite && settings.kernel().cluster().comeBack()
-            ? reunion.answerInvite(invite)
-            : next.handle(request);
-  }
-
-  private Introduction introduction(Cluster cluster) {
-    NodeInfo self = MemberObserver.describe(cluster.selfMember());
-    Address actors = cluster.selfMember().address();
-    return new Introduction(
-        settings.cluster(),
-        settings.name().value(),
-        self.incarnation(),
-        actors.getHost().orElse("?") + ":" + actors.getPort().orElse(0),
-        self.state() == NodeState.UP,
-        (mayFormCluster() || intent.standsIn()) && !intent.blocked(),
-        intent.awaits(),
-        intent.joins());
-  }
-
-  /**
-   * Tests if this node may form a cluster. Any worker that rejoins may, because the first seed may
-   * have crashed.
-   */
-  private boolean mayFormCluster() {
-    return (rejoining && settings.worker())
-        || settings.seeds().isEmpty()
-        || HostPort.of(settings.seeds().getFirst()).equals(address);
+    discovery.onStarted(cluster);
+    installHandler(
+        new SettingsRequestHandler(commandHandler(), discovery.withInvitations(draining)));
   }
 
   /**
@@ -432,21 +355,6 @@ final class RejoinState {
    * membership itself follows later.
    */
   void join(ActorSystem<?> system, Duration timeout) {
-    Cluster cluster = Cluster.get(system);
-    intent = JoinDecision.JoinIntent.NONE;
-    var candidate =
-        new ClusterJoiner.Candidate(
-            introduction(cluster),
-            settings.seeds().stream().map(HostPort::of).toList(),
-            Stream.concat(invitation.stream(), otherMembers.stream()).distinct().toList(),
-            settings.kernel().cluster().formAfter(),
-            rejoining);
-    new ClusterJoiner(
-            candidate,
-            new NodeClient(streams),
-            cluster,
-            this::setOutsideReason,
-            seen -> intent = seen)
-        .startJoining(timeout);
+    discovery.join(Cluster.get(system), timeout, this::setOutsideReason);
   }
 }

@@ -1,8 +1,10 @@
 /**
  * The lifecycle of a node: start, membership, rejoin and shutdown.
  *
- * <p>{@code NodeGuardian} starts the components under one supervisor; {@code NodeConfig} is the
- * only place that translates settings into Pekko's configuration.
+ * <p>A {@code RunningNode} has one {@code Incarnation} at a time, whose actors {@code NodeGuardian}
+ * starts. After a removal {@code RejoinLoop} starts the next one from the {@code RejoinState};
+ * {@code NodeShutdown} ends the last. The other types are the node's settings, diagnostics and
+ * services.
  */
 @NullMarked
 package io.cusinart.core.node;

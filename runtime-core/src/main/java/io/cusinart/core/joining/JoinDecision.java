@@ -1,4 +1,4 @@
-package io.cusinart.core.node;
+package io.cusinart.core.joining;
 
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.settings.HostPort;

@@ -1,4 +1,4 @@
-package io.cusinart.core.node;
+package io.cusinart.core.joining;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
