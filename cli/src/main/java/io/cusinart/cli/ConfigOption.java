@@ -49,6 +49,18 @@ final class ConfigOption {
         : SettingsFile.read(file).of(StateSettings::from);
   }
 
+  /** Returns the settings of that node's self-healing. */
+  HealingConfig healing() {
+    return file == null
+        ? HealingConfig.from(ReferenceConf.load("cusinart"))
+        : SettingsFile.read(file).of(HealingConfig::from);
+  }
+
+  /** Returns the settings of nodes in other processes, which lack this JVM's system properties. */
+  NodeSettings settingsOfChildren() {
+    return (file == null ? ClusterToml.parse("defaults", "") : SettingsFile.read(file)).alone();
+  }
+
   /** Returns the settings of a chat server on that node. */
   ChatSettings chat() {
     return file == null ? ChatSettings.defaults() : SettingsFile.read(file).of(ChatSettings::from);

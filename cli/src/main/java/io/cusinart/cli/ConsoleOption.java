@@ -3,6 +3,7 @@ package io.cusinart.cli;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
+import io.cusinart.cli.up.SupervisorConsole;
 import io.cusinart.core.console.ConsoleClient;
 import io.cusinart.core.console.ConsoleSocket;
 import java.io.PrintWriter;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -34,7 +36,7 @@ final class ConsoleOption {
    * @throws RuntimeFailure.Unavailable if no such node is up
    * @throws RuntimeFailure.Invalid if no node has the given name
    */
-  ConsoleClient client(PrintWriter err) {
+  private ConsoleClient client(PrintWriter err) {
     if (node == null && isDataDirectory()) {
       return new ConsoleClient(directory);
     }
@@ -45,6 +47,15 @@ final class ConsoleOption {
     }
     Path socket = Path.of(Objects.requireNonNull(chosen.consoleSocket()));
     return new ConsoleClient(Objects.requireNonNull(socket.getParent()));
+  }
+
+  /** Returns the selected node's console together with that of {@code up}, if one runs there. */
+  ConsoleRouter router(PrintWriter err) {
+    Optional<ConsoleClient> supervisor =
+        Files.exists(directory.resolve(SupervisorConsole.SOCKET))
+            ? Optional.of(new ConsoleClient(directory, SupervisorConsole.SOCKET))
+            : Optional.empty();
+    return new ConsoleRouter(supervisor, () -> client(err));
   }
 
   private boolean isDataDirectory() {

@@ -1,7 +1,6 @@
 package io.cusinart.cli;
 
 import io.cusinart.core.console.ConfigurationView;
-import io.cusinart.core.console.ConsoleClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,7 +47,7 @@ final class CtlCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    try (ConsoleClient client = console.client(err)) {
+    try (ConsoleRouter client = console.router(err)) {
       if (!command.isEmpty()) {
         return show(client.ask(withOptions(command)), out, err);
       }
@@ -64,7 +63,7 @@ final class CtlCommand implements Callable<Integer> {
    * Runs the commands of stdin. A refused command does not stop the following ones, but is
    * reflected in the exit status.
    */
-  private int runLines(ConsoleClient client, PrintWriter out, PrintWriter err) {
+  private int runLines(ConsoleRouter client, PrintWriter out, PrintWriter err) {
     int status = ExitStatus.DONE;
     try {
       var in = new BufferedReader(TextInput.reader(System.in, Terminals.charset()));

@@ -2,7 +2,6 @@ package io.cusinart.cli;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.console.ConfigurationView;
-import io.cusinart.core.console.ConsoleClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,11 +29,11 @@ final class InteractiveConsole {
   private static final List<String> COMMANDS = List.of("get", "set", "help", "history", "exit");
   private static final Path HISTORY = Path.of(".cusinart_history");
 
-  private final ConsoleClient client;
+  private final ConsoleRouter client;
   private final UnaryOperator<String> withOptions;
 
   /** Creates a console that adds the options of this process to every command. */
-  InteractiveConsole(ConsoleClient client, UnaryOperator<String> withOptions) {
+  InteractiveConsole(ConsoleRouter client, UnaryOperator<String> withOptions) {
     this.client = client;
     this.withOptions = withOptions;
   }

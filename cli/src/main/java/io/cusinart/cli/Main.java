@@ -51,6 +51,8 @@ public final class Main implements Runnable {
           KvsCommand.class,
           ShardsCommand.class,
           DrainCommand.class,
+          HealCommand.class,
+          DrillCommand.class,
           CtlCommand.class,
           CaCommand.class);
 

@@ -1,12 +1,15 @@
 package io.cusinart.cli;
 
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.healing.NodeProvisioner;
+import io.cusinart.healing.SelfHealingCluster;
 import io.cusinart.testkit.process.ParentWatch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,8 +60,14 @@ final class NodeCommand implements Callable<Integer> {
       names = "--http-port",
       paramLabel = "PORT",
       description =
-          "Port for probes (GET /live, /ready) on the loopback interface; 0 picks a free one.")
+          "Port for probes (GET /live, /ready) and /metrics on the loopback interface; 0 picks a free one.")
   private @Nullable Integer httpPort;
+
+  @Option(
+      names = "--supervisor",
+      hidden = true,
+      description = "The --dir of the `up` that has started this node.")
+  private @Nullable Path supervisor;
 
   @Mixin private ConfigOption config = new ConfigOption();
 
@@ -72,7 +81,15 @@ final class NodeCommand implements Callable<Integer> {
   public Integer call() {
     ParentWatch.exitWithParent();
     lib.load();
-    NodeProcess process = NodeProcess.start(settings(), config.state(), spec.commandLine());
+    NodeSettings settings = settings();
+    HealingConfig healing = config.healing();
+    Optional<NodeProvisioner> provisioner = healing.openProvisioner(supervisor);
+    NodeProcess process = NodeProcess.start(settings, config.state(), spec.commandLine());
+    provisioner
+        .filter(_ -> settings.worker())
+        .ifPresent(each ->
+            process.closeOnExit(
+                SelfHealingCluster.start(process.node(), each, healing.healing())::close));
     process
         .node()
         .probes()

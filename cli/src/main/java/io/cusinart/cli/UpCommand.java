@@ -1,9 +1,19 @@
 package io.cusinart.cli;
 
+import io.cusinart.cli.up.FaultInjector;
+import io.cusinart.cli.up.HangDetector;
+import io.cusinart.cli.up.IntroductionProbe;
 import io.cusinart.cli.up.LocalClusterSettings;
 import io.cusinart.cli.up.LocalClusterSupervisor;
 import io.cusinart.cli.up.NodeStatus;
+import io.cusinart.cli.up.RelayedNodes;
 import io.cusinart.cli.up.StartRequests;
+import io.cusinart.cli.up.SupervisorConsole;
+import io.cusinart.cli.up.SupervisorProvisioner;
+import io.cusinart.core.console.ConsoleServer;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.healing.plan.HealingSettings;
+import io.cusinart.testkit.process.ShutdownGuard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs a cluster of node processes on this machine and restarts those that end unexpectedly. */
+/** Runs a cluster of node processes on this machine and restarts those that end or hang. */
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
@@ -53,8 +63,15 @@ final class UpCommand implements Callable<Integer> {
 
   @Option(
       names = "--http",
-      description = "Each node serves probes at a free port, which is listed in cluster.json.")
+      description =
+          "Each node serves probes and /metrics at a free port, which is listed in cluster.json.")
   private boolean http;
+
+  @Option(
+      names = "--relays",
+      description =
+          "Nodes connect through relays, which `cusinart drill partition` can cut. Slower.")
+  private boolean relays;
 
   @Mixin private ConfigOption config = new ConfigOption();
 
@@ -80,14 +97,14 @@ final class UpCommand implements Callable<Integer> {
     return ExitStatus.DONE;
   }
 
-  private int runNodes() throws InterruptedException {
-    var out = spec.commandLine().getOut();
+  private NodeProcessCommands nodeCommands() {
     // Validates the file once, before any node starts; each node would fail on it again and again.
     Optional<SharedConfig> shared = config.shared();
     int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(nodes);
     NodeProcessCommands commands =
         new NodeProcessCommands(List.of("-Dcusinart.cluster.size=" + size))
-            .plusArgs(lib.arguments());
+            .plusArgs(lib.arguments())
+            .plusArgs(List.of("--supervisor", directory.toAbsolutePath().toString()));
     if (http) {
       commands = commands.plusArgs(List.of("--http-port", "0"));
     }
@@ -97,17 +114,46 @@ final class UpCommand implements Callable<Integer> {
     if (tls != null) {
       commands = commands.withTls(tls);
     }
-    LocalClusterSettings settings =
-        LocalClusterSettings.of(nodes, directory, commands).withOut(out::println);
-    try (LocalClusterSupervisor supervisor = LocalClusterSupervisor.start(settings)) {
-      supervisor.awaitAllUp(START_TIMEOUT);
-      out.printf(
-          Locale.ROOT,
-          "%d nodes are up; `cusinart status --dir %s` shows them%n",
-          nodes,
-          directory);
-      supervisor.awaitClosed();
+    return commands;
+  }
+
+  private int runNodes() throws InterruptedException {
+    NodeProcessCommands direct = nodeCommands();
+    HealingSettings healing = config.healing().healing();
+    NodeSettings ofNodes =
+        tls == null
+            ? config.settingsOfChildren()
+            : config.settingsOfChildren().withTls(tls.toString());
+    try (var relayed = new RelayedNodes(direct);
+        var supervisor =
+            LocalClusterSupervisor.start(
+                LocalClusterSettings.of(nodes, directory, relays ? relayed : direct)
+                    .withOut(spec.commandLine().getOut()::println))) {
+      HangDetector.start(supervisor, healing, new IntroductionProbe(ofNodes, directory));
+      var faults = new FaultInjector(supervisor, Optional.of(relayed).filter(_ -> relays));
+      serve(
+          supervisor,
+          new SupervisorConsole(new SupervisorProvisioner(supervisor, ofNodes.kernel()), faults));
     }
-    return 0;
+    return ExitStatus.DONE;
+  }
+
+  private void serve(LocalClusterSupervisor supervisor, SupervisorConsole console)
+      throws InterruptedException {
+    ConsoleServer server = console.listenIn(directory);
+    ShutdownGuard guard = ShutdownGuard.run("console shutdown", server::close);
+    try (server) {
+      supervisor.awaitAllUp(START_TIMEOUT);
+      spec.commandLine()
+          .getOut()
+          .printf(
+              Locale.ROOT,
+              "%d nodes are up; `cusinart status --dir %s` shows them%n",
+              supervisor.nodes().size(),
+              directory);
+      supervisor.awaitClosed();
+    } finally {
+      guard.remove();
+    }
   }
 }

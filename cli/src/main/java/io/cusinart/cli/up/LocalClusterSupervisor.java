@@ -1,6 +1,7 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
+import io.cusinart.healing.plan.ProvisionedNode;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;
@@ -9,11 +10,16 @@ import io.cusinart.testkit.process.ShutdownGuard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Runs a cluster of node processes on this machine and restarts nodes that end unexpectedly.
@@ -44,10 +50,15 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private final ShutdownGuard guard;
   private final CountDownLatch closed = new CountDownLatch(1);
 
+  /** Number of changes so far. Used only on the loop. */
+  private long version;
+
   private LocalClusterSupervisor(LocalClusterSettings settings, DirectoryLock lock) {
     this.settings = settings;
     this.lock = lock;
-    this.nodes = specs(settings).stream().map(spec -> node(settings, spec)).toList();
+    this.nodes =
+        new CopyOnWriteArrayList<>(
+            specs(settings).stream().map(spec -> node(settings, spec)).toList());
     this.board = new NodeStatusBoard(statuses());
     this.group = ProcessGroup.graceful(settings.stopDeadline());
     this.loop = new SupervisorLoop(settings.out());
@@ -80,10 +91,14 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     List<String> seeds = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     List<NodeSpec> specs = new ArrayList<>();
     for (int port : ports) {
-      String name = "node-" + (specs.size() + 1);
+      String name = nodeName(specs.size() + 1);
       specs.add(new NodeSpec(name, port, seeds, settings.directory().resolve(name)));
     }
     return specs;
+  }
+
+  static String nodeName(int number) {
+    return "node-" + number;
   }
 
   private static SupervisedNode node(LocalClusterSettings settings, NodeSpec spec) {
@@ -106,6 +121,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
       return;
     }
     node.markStarted(process);
+    settings.commands().onStart(node.spec(), process.pid());
     running.put(node.name(), process);
     publish();
     process.onLine(line -> onLine(node, process, line));
@@ -127,6 +143,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void onProbes(SupervisedNode node, JavaProcess process, String probes) {
     if (node.runs(process)) {
       node.setProbes(probes);
+      emit(new SupervisorEvent.NodeServesHttp(node.name(), probes, System.nanoTime()));
     }
   }
 
@@ -151,7 +168,10 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void onExit(SupervisedNode node, JavaProcess process, int status) {
     if (node.runs(process)) {
       running.remove(node.name(), process);
-      if (node.wasDrained()) {
+      loop.runGuarded(() -> settings.commands().onExit(node.spec()));
+      if (node.isRetired()) {
+        forgetNode(node);
+      } else if (node.wasDrained()) {
         onLeft(node);
       } else {
         onFailure(node, status);
@@ -171,7 +191,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     if (StartRequests.consume(settings.directory(), node.name())) {
       node.resetFailures();
       restart(node);
-    } else {
+    } else if (!node.isRetired()) {
       loop.runAfter(REQUEST_POLL_INTERVAL, () -> awaitRequest(node));
     }
   }
@@ -195,8 +215,96 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   }
 
   private void restart(SupervisedNode node) {
-    node.countRestart();
-    startNode(node);
+    if (!node.isRetired()) {
+      node.countRestart();
+      startNode(node);
+    }
+  }
+
+  /** Returns the loop, on which all of the following package-private methods must be called. */
+  SupervisorLoop loop() {
+    return loop;
+  }
+
+  long version() {
+    return version;
+  }
+
+  List<ProvisionedNode> provisionedNodes() {
+    return nodes.stream().map(SupervisedNode::asProvisioned).toList();
+  }
+
+  /** Returns the names that nodes get when they are added, in that order. */
+  Stream<String> unusedNames() {
+    return IntStream.iterate(1, number -> number + 1)
+        .mapToObj(LocalClusterSupervisor::nodeName)
+        .filter(name -> nodes.stream().noneMatch(node -> node.name().equals(name)));
+  }
+
+  /** Starts one more node. It is the last of its own seeds, so that it joins the others. */
+  void addNode() {
+    String name = unusedNames().findFirst().orElseThrow();
+    List<Integer> taken = nodes.stream().map(node -> node.spec().port()).toList();
+    int port =
+        FreePorts.pick(taken.size() + 1).stream()
+            .filter(each -> !taken.contains(each))
+            .findFirst()
+            .orElseThrow();
+    List<String> seeds =
+        Stream.concat(taken.stream(), Stream.of(port)).map(each -> "127.0.0.1:" + each).toList();
+    SupervisedNode added =
+        node(settings, new NodeSpec(name, port, seeds, settings.directory().resolve(name)));
+    nodes.add(added);
+    nodes.sort(
+        Comparator.comparingInt((SupervisedNode node) -> node.name().length())
+            .thenComparing(SupervisedNode::name));
+    discardRequestAndStart(added);
+  }
+
+  /** Ends a node for good; it may drain for the grace period. */
+  void removeNode(String name, Duration grace) {
+    SupervisedNode node = nodeNamed(name);
+    node.retire();
+    node.process()
+        .ifPresentOrElse(
+            process -> stopProcess(node, process, "drains and leaves", grace),
+            () -> forgetNode(node));
+  }
+
+  /**
+   * Ends this process of a node. Its exit counts as a failure, so that one {@link RestartPolicy}
+   * limits all restarts.
+   *
+   * @param grace time from SIGTERM to SIGKILL
+   * @return false if the node no longer has this process
+   */
+  boolean restartNode(String name, long pid, String why, Duration grace) {
+    SupervisedNode node = nodeNamed(name);
+    Optional<JavaProcess> process = node.process().filter(each -> each.pid() == pid);
+    process.ifPresent(each -> stopProcess(node, each, why, grace));
+    return process.isPresent();
+  }
+
+  SupervisedNode nodeNamed(String name) {
+    return nodes.stream()
+        .filter(node -> node.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> unknownNode(name));
+  }
+
+  private void stopProcess(SupervisedNode node, JavaProcess process, String why, Duration grace) {
+    node.markStopping();
+    publish();
+    emit(new SupervisorEvent.NodeStopping(node.name(), why, System.nanoTime()));
+    process.terminate();
+    loop.runAfter(grace, process::kill);
+  }
+
+  private void forgetNode(SupervisedNode node) {
+    nodes.remove(node);
+    publish();
+    emit(new SupervisorEvent.NodeRetired(node.name(), System.nanoTime()));
+    loop.runGuarded(node.log()::close);
   }
 
   private List<NodeStatus> statuses() {
@@ -206,6 +314,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   // Writes the file before it wakes the threads that wait for a status, because they may read the
   // file. A failed write is only reported, because a full disk must not keep nodes down.
   private void publish() {
+    version++;
     List<NodeStatus> statuses = statuses();
     loop.runGuarded(
         () -> new ClusterFile(ProcessHandle.current().pid(), statuses).write(settings.directory()));
@@ -287,9 +396,13 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     return nodes().stream()
         .filter(node -> node.name().equals(name))
         .findFirst()
-        .orElseThrow(() ->
-            new IllegalArgumentException(
-                "there is no node [%s]: they are node-1 to node-%d".formatted(name, nodes.size())));
+        .orElseThrow(() -> unknownNode(name));
+  }
+
+  private IllegalArgumentException unknownNode(String name) {
+    return new IllegalArgumentException(
+        "there is no node [%s]: they are %s to %s"
+            .formatted(name, nodes.getFirst().name(), nodes.getLast().name()));
   }
 
   /** Waits until the supervisor is closed. Blocks. */

@@ -14,6 +14,12 @@ public interface NodeCommandFactory {
   /** Returns the command that runs this node. The supervisor sets its name for logs. */
   JavaCommand command(NodeSpec spec);
 
+  /** Called when the command of a node has been started as this process. */
+  default void onStart(NodeSpec spec, long pid) {}
+
+  /** Called when that process has exited, before the node is started again. */
+  default void onExit(NodeSpec spec) {}
+
   /**
    * The parameters of a node. Immutable, and the same at every restart.
    *

@@ -55,6 +55,8 @@ public record NodeStatus(
     REJOINING,
     /** The node died and will be restarted after a delay. */
     RESTARTING,
+    /** The node was told to end, for a restart or for good. */
+    STOPPING,
     /** The node died too often and will not be restarted. */
     FAILED,
     /** The node was drained and will not be restarted. */

@@ -2,6 +2,7 @@ package io.cusinart.cli.up;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.core.console.ConsoleSocket;
+import io.cusinart.healing.plan.ProvisionedNode;
 import io.cusinart.testkit.process.JavaProcess;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,6 +31,8 @@ final class SupervisedNode {
   private int failures;
   private int restarts;
   private boolean drained;
+  private boolean stopping;
+  private boolean retired;
 
   SupervisedNode(NodeSpec spec, NodeLog log) {
     this.spec = spec;
@@ -126,6 +129,7 @@ final class SupervisedNode {
 
   void markStarted(JavaProcess newProcess) {
     process = newProcess;
+    stopping = false;
     probes = null;
     state = NodeStatus.State.STARTING;
   }
@@ -152,6 +156,40 @@ final class SupervisedNode {
         };
   }
 
+  Optional<JavaProcess> process() {
+    return Optional.ofNullable(process);
+  }
+
+  /** Records that the process was told to end. */
+  void markStopping() {
+    stopping = true;
+  }
+
+  /** Marks the node as one that is never started again. */
+  void retire() {
+    retired = true;
+  }
+
+  boolean isRetired() {
+    return retired;
+  }
+
+  private NodeStatus.State state() {
+    return stopping && process != null ? NodeStatus.State.STOPPING : state;
+  }
+
+  ProvisionedNode asProvisioned() {
+    ProvisionedNode.Phase phase =
+        switch (state()) {
+          case STARTING, RESTARTING -> ProvisionedNode.Phase.STARTING;
+          case UP, REJOINING -> ProvisionedNode.Phase.RUNNING;
+          case STOPPING -> ProvisionedNode.Phase.STOPPING;
+          case FAILED -> ProvisionedNode.Phase.FAILED;
+          case LEFT -> ProvisionedNode.Phase.DRAINED;
+        };
+    return new ProvisionedNode(name(), phase, process == null ? 0 : process.pid(), failures);
+  }
+
   void countRestart() {
     restarts++;
   }
@@ -163,6 +201,6 @@ final class SupervisedNode {
     if (probes != null) {
       endpoints.put(NodeStatus.HTTP, probes);
     }
-    return new NodeStatus(name(), pid, endpoints, state, console, restarts);
+    return new NodeStatus(name(), pid, endpoints, state(), console, restarts);
   }
 }

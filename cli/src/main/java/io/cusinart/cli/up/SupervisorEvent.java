@@ -93,4 +93,28 @@ public sealed interface SupervisorEvent {
       return Optional.of("%s was drained and has left".formatted(node));
     }
   }
+
+  /** The supervisor ends the process of the node, for the given reason. */
+  record NodeStopping(String node, String why, long atNanos) implements SupervisorEvent {
+    @Override
+    public Optional<String> line() {
+      return Optional.of(node + " " + why);
+    }
+  }
+
+  /** The node has ended and is no longer a part of this cluster. */
+  record NodeRetired(String node, long atNanos) implements SupervisorEvent {
+    @Override
+    public Optional<String> line() {
+      return Optional.of("%s has left for good; its directory stays".formatted(node));
+    }
+  }
+
+  /** The node serves probes and metrics at {@code HOST:PORT}. */
+  record NodeServesHttp(String node, String endpoint, long atNanos) implements SupervisorEvent {
+    @Override
+    public Optional<String> line() {
+      return Optional.of("%s serves metrics at http://%s/metrics".formatted(node, endpoint));
+    }
+  }
 }

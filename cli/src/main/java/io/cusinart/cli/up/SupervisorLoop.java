@@ -1,10 +1,14 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.api.RuntimeFailure;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,23 @@ final class SupervisorLoop implements AutoCloseable {
 
   void run(Runnable step) {
     executor.execute(() -> runGuarded(step));
+  }
+
+  /**
+   * Runs a step on the loop and returns its result, or throws its exception. Blocks.
+   *
+   * @throws RuntimeFailure.Indeterminate if the loop is closed or blocked
+   */
+  <T> T call(Supplier<T> step) {
+    try {
+      return CompletableFuture.supplyAsync(step, executor)
+          .orTimeout(CLOSE_DEADLINE_SECONDS, TimeUnit.SECONDS)
+          .join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof RuntimeException thrown
+          ? thrown
+          : new RuntimeFailure.Indeterminate("`up` is stopping or blocked; see its output");
+    }
   }
 
   void runAfter(Duration delay, Runnable step) {
