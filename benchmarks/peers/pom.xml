@@ -19,6 +19,7 @@
     <module>infinispan</module>
     <module>ignite</module>
     <module>pekko</module>
+    <module>ratis</module>
   </modules>
 
   <properties>
@@ -30,6 +31,7 @@
     <smallrye.version>2.12.0</smallrye.version>
     <jboss.logging.version>3.6.1.Final</jboss.logging.version>
     <ignite.version>2.18.0</ignite.version>
+    <ratis.version>3.3.0</ratis.version>
     <!-- Raw Pekko is of the version that ours stands on. -->
   </properties>
 

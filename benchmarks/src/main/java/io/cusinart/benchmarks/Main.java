@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
       StateBenchCommand.class,
       ReplicaCommand.class,
       JournalCommand.class,
+      RaftBenchCommand.class,
       ChatBenchCommand.class
     })
 public final class Main implements Runnable {

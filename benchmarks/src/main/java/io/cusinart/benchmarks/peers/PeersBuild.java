@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** Builds the other systems if they are missing or older than their sources. Stateless. */
 public final class PeersBuild {
 
+  private static final String PEERS = "benchmarks/peers/";
   private static final int MAX_ERROR_LINES = 20;
 
   private PeersBuild() {}
@@ -30,9 +31,31 @@ public final class PeersBuild {
   public static void buildIfNeeded(
       Path home, List<BenchmarkedSystem> systems, Consumer<String> progress)
       throws IOException, InterruptedException {
-    Path peers = home.resolve("benchmarks/peers");
-    Path stamp = peers.resolve("target/.built");
-    if (systems.stream().noneMatch(BenchmarkedSystem::isPeer) || isUpToDate(peers, stamp)) {
+    if (systems.stream().anyMatch(BenchmarkedSystem::isPeer)) {
+      String modules =
+          Stream.of(BenchmarkedSystem.values())
+              .filter(BenchmarkedSystem::isPeer)
+              .map(each -> PEERS + each.word())
+              .collect(Collectors.joining(","));
+      build(home, modules, ".built", progress);
+    }
+  }
+
+  /**
+   * Builds one module of {@code benchmarks/peers} if necessary, and returns its class path. Blocks.
+   */
+  public static String classPathOf(Path home, String peer, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    build(home, PEERS + peer, ".built-" + peer, progress);
+    Path target = home.resolve(PEERS + peer).resolve("target");
+    return target.resolve("peer.jar") + File.pathSeparator + target.resolve("lib") + "/*";
+  }
+
+  private static void build(Path home, String modules, String stampName, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    Path peers = home.resolve(PEERS);
+    Path stamp = peers.resolve("target").resolve(stampName);
+    if (isUpToDate(peers, stamp)) {
       return;
     }
     progress.accept("building the peers (the first time their jars are fetched)");
@@ -41,7 +64,7 @@ public final class PeersBuild {
     Path started = Files.createTempFile(stamp.getParent(), ".building", "");
     try {
       // Tries without network first, which is enough if the jars are there.
-      if (runMaven(home, log, "-o") != 0 && runMaven(home, log) != 0) {
+      if (runMaven(home, log, modules, "-o") != 0 && runMaven(home, log, modules) != 0) {
         throw new MeasurementFailure(
             "the peers could not be built; the whole log is %s%n%s"
                 .formatted(log, lastErrors(log)));
@@ -76,16 +99,11 @@ public final class PeersBuild {
             || name.endsWith("pom.xml"));
   }
 
-  private static int runMaven(Path home, Path log, String... more)
+  private static int runMaven(Path home, Path log, String modules, String... more)
       throws IOException, InterruptedException {
     var words = new ArrayList<>(List.of("mvn", "-B", "-q", "-Ppeers", "-DskipTests"));
     words.add("-Dspotless.check.skip=true");
     words.addAll(List.of(more));
-    String modules =
-        Stream.of(BenchmarkedSystem.values())
-            .filter(BenchmarkedSystem::isPeer)
-            .map(isPeer -> "benchmarks/peers/" + isPeer.word())
-            .collect(Collectors.joining(","));
     words.addAll(List.of("-pl", modules, "-am", "package"));
     var builder = new ProcessBuilder(words).directory(home.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home", ""));

@@ -82,7 +82,7 @@ public final class PeerMain {
     System.out.println(word.line());
   }
 
-  private static MemberAddress parseAddress(int index, String ports, String directory) {
+  static MemberAddress parseAddress(int index, String ports, String directory) {
     List<Integer> numbers = splitList(ports).map(Integer::valueOf).toList();
     return new MemberAddress(index, numbers, Path.of(directory));
   }
@@ -91,7 +91,7 @@ public final class PeerMain {
     return Arrays.stream(list.split(",", -1));
   }
 
-  private static void exitWithParent() {
+  static void exitWithParent() {
     Long pid = Long.getLong(PARENT_PID);
     if (pid != null) {
       ProcessHandle.of(pid)

@@ -1,0 +1,5 @@
+/** Apache Ratis, to be measured beside. */
+@NullMarked
+package io.cusinart.benchmarks.peers;
+
+import org.jspecify.annotations.NullMarked;
