@@ -48,7 +48,7 @@ final class MemberDirectory {
   private final Set<PeerId> calling = ConcurrentHashMap.newKeySet();
   private final PeerClient<TableRequest, TableState> peers;
   private volatile Availability availability = Availability.SERVING;
-  private TableState published;
+  private volatile boolean outnumbered; private TableState published;
 
   /**
    * Starts to answer the other nodes.
@@ -159,7 +159,10 @@ final class MemberDirectory {
         .findFirst();
   }
 
-  /** Returns the nodes that share a shard with this one and have not yet checked its disk. */
+  /** Returns whether most workers have begun with other shards, so that this one must not serve its own. */
+boolean isOutnumbered() { return outnumbered; }
+
+/** Returns the nodes that share a shard with this one and have not yet checked its disk. */
   Set<String> missingWitnesses() {
     var missing = new TreeSet<String>();
     table().rows().stream()
@@ -190,7 +193,8 @@ final class MemberDirectory {
         refreshFrom(each);
       }
     }
-    if (worker) {
+    outnumbered = worker && others.values().stream().filter(own::conflictsWith).count() > admitted.size() + 1;
+if (worker) {
       agreement.proposeIfDue(view, new HashMap<>(others), peers);
     }
     if (!registry.isVerified() && missingWitnesses().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.cusinart.sharding.replication;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -208,4 +209,15 @@ final class SimulatedDisksTest {
 
     assertThatThrownBy(() -> recover(second)).hasMessageContaining("has a majority");
   }
+
+@Test void nodeWithTheDataOfAnotherClusterServesNothingAndHarmsNobody() {
+ Runnable restore = backUp(1);
+ IntStream.rangeClosed(1, 3).forEach(shards::wipe);
+ assertThat(shards.execute(2, "append a new")).isEqualTo("new");
+ restore.run();
+
+ assertRefuses(1);
+ assertThat(cluster.node(1).healthIssues()).singleElement().asString().contains("other shards");
+ assertThat(shards.query(2, "a")).isEqualTo("new");
+}
 }
