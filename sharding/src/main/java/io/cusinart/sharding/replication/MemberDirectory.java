@@ -48,7 +48,8 @@ final class MemberDirectory {
   private final Set<PeerId> calling = ConcurrentHashMap.newKeySet();
   private final PeerClient<TableRequest, TableState> peers;
   private volatile Availability availability = Availability.SERVING;
-  private volatile boolean outnumbered; private TableState published;
+  private volatile boolean outnumbered;
+  private TableState published;
 
   /**
    * Starts to answer the other nodes.
@@ -159,10 +160,15 @@ final class MemberDirectory {
         .findFirst();
   }
 
-  /** Returns whether most workers have begun with other shards, so that this one must not serve its own. */
-boolean isOutnumbered() { return outnumbered; }
+  /**
+   * Returns whether most workers have begun with other shards, so that this one must not serve its
+   * own.
+   */
+  boolean isOutnumbered() {
+    return outnumbered;
+  }
 
-/** Returns the nodes that share a shard with this one and have not yet checked its disk. */
+  /** Returns the nodes that share a shard with this one and have not yet checked its disk. */
   Set<String> missingWitnesses() {
     var missing = new TreeSet<String>();
     table().rows().stream()
@@ -193,8 +199,9 @@ boolean isOutnumbered() { return outnumbered; }
         refreshFrom(each);
       }
     }
-    outnumbered = worker && others.values().stream().filter(own::conflictsWith).count() > admitted.size() + 1;
-if (worker) {
+    outnumbered =
+        worker && others.values().stream().filter(own::conflictsWith).count() > admitted.size() + 1;
+    if (worker) {
       agreement.proposeIfDue(view, new HashMap<>(others), peers);
     }
     if (!registry.isVerified() && missingWitnesses().isEmpty()) {

@@ -1,5 +1,7 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.raft.RaftMember;
 import java.util.List;
@@ -101,17 +103,24 @@ final class ShardKeeper {
   }
 
   /**
-   * Replaces the leaders on a node that is suspected or gone; a pre-vote guards against errors.
+   * Replaces the leaders on nodes that are suspected or gone; a pre-vote guards against errors.
    * Thread-safe.
    */
-  void onMemberDied(long member) {
+  void replaceDeadLeaders(MembershipView view) {
+    List<PeerId> trusted = view.trustedOthers();
     for (int shard = 0; shard < directory.table().rows().size(); shard++) {
       ShardReplica replica = replicas.get(shard);
-      if (replica != null && replica.status().leader() == member) {
+      long member = replicas.statusOf(shard).leader();
+      if (replica != null && member != RaftMember.NOBODY && !isTrusted(member, trusted)) {
         List<Long> others = replica.status().configuration().without(member).voters();
         boolean first = !others.isEmpty() && others.get(shard % others.size()) == directory.self();
         replica.withRaft(raft -> raft.onMemberDied(member, first));
       }
     }
+  }
+
+  private boolean isTrusted(long member, List<PeerId> trusted) {
+    PeerId peer = directory.peerOf(member);
+    return member == directory.self() || (peer != null && trusted.contains(peer));
   }
 }

@@ -152,13 +152,7 @@ final class ShardNode {
             each -> each.state() == NodeState.DRAINING && PeerId.of(each).equals(view.self()))) {
       leaving = true;
     }
-    List<PeerId> trusted = view.trustedOthers();
-    for (long member : directory.members()) {
-      PeerId peer = directory.peerOf(member);
-      if (peer != null && !trusted.contains(peer)) {
-        keeper.onMemberDied(member);
-      }
-    }
+    keeper.replaceDeadLeaders(view);
   }
 
   private void tick() {
@@ -232,6 +226,7 @@ final class ShardNode {
     reportNewDisk();
     replicas.reconcile();
     keeper.takeSteps(space);
+    keeper.replaceDeadLeaders(view); // Again, since a last message may follow the news of a death.
     if (context.disk().isVolatile() && directory.isWorker()) {
       recovery.recoverVolatile(now);
     }

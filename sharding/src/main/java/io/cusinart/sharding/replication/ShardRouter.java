@@ -158,7 +158,11 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
     return serve(request);
   }
 
-  private CompletionStage<ShardReply> serve(ShardRequest request) { if (directory.isOutnumbered()) { return unavailable("most workers have begun with other shards than this one; see `cusinart status`"); }
+  private CompletionStage<ShardReply> serve(ShardRequest request) {
+    if (directory.isOutnumbered()) {
+      return unavailable(
+          "most workers have begun with other shards than this one; see `cusinart status`");
+    }
     ShardReplica replica = replicas.get(request.shard());
     if (replica == null) {
       return redirect(request.shard());

@@ -1,6 +1,5 @@
 package io.cusinart.sharding.replication;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +12,7 @@ import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -210,14 +210,15 @@ final class SimulatedDisksTest {
     assertThatThrownBy(() -> recover(second)).hasMessageContaining("has a majority");
   }
 
-@Test void nodeWithTheDataOfAnotherClusterServesNothingAndHarmsNobody() {
- Runnable restore = backUp(1);
- IntStream.rangeClosed(1, 3).forEach(shards::wipe);
- assertThat(shards.execute(2, "append a new")).isEqualTo("new");
- restore.run();
+  @Test
+  void nodeWithTheDataOfAnotherClusterServesNothingAndHarmsNobody() {
+    Runnable restore = backUp(1);
+    IntStream.rangeClosed(1, 3).forEach(shards::wipe);
+    assertThat(shards.execute(2, "append a new")).isEqualTo("new");
+    restore.run();
 
- assertRefuses(1);
- assertThat(cluster.node(1).healthIssues()).singleElement().asString().contains("other shards");
- assertThat(shards.query(2, "a")).isEqualTo("new");
-}
+    assertRefuses(1);
+    assertThat(cluster.node(1).healthIssues()).singleElement().asString().contains("other shards");
+    assertThat(shards.query(2, "a")).isEqualTo("new");
+  }
 }
