@@ -45,8 +45,8 @@ final class ShardList {
       return shard.path("leader").asText().equals(node);
     }
 
-    long number(String field) {
-      return shard.path(field).asLong();
+    long number(String path) {
+      return shard.at("/" + path).asLong();
     }
 
     String space() {
@@ -120,8 +120,8 @@ final class ShardList {
   /** Returns the most up-to-date replica of each shard that has no majority. */
   List<Report> survivors() {
     Comparator<Report> order =
-        Comparator.comparingLong((Report each) -> each.number("lastTerm"))
-            .thenComparingLong(each -> each.number("lastIndex"));
+        Comparator.comparingLong((Report each) -> each.number("last/term"))
+            .thenComparingLong(each -> each.number("last/index"));
     return reports.values().stream()
         .filter(each -> each.stream().noneMatch(Report::isOfLeader))
         .map(each -> Collections.max(each, order))

@@ -87,7 +87,7 @@ final class ShardsRecoverCommand implements Callable<Integer> {
   static String describeLoss(ShardList.Report survivor) {
     var members = new StringJoiner(", ");
     survivor.shard().path("replicas").forEach(each -> members.add(ShardsCommand.describe(each)));
-    long entries = survivor.number("lastIndex");
+    long entries = survivor.number("last/index");
     String loss =
         entries == 0
             ? "no replica is left, so it begins EMPTY"

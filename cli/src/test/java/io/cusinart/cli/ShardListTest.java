@@ -22,11 +22,8 @@ final class ShardListTest {
   }
 
   private static ObjectNode lost(int shard, long lastTerm, long lastIndex) {
-    ObjectNode report =
-        report(shard, "", 9, "")
-            .put("lost", true)
-            .put("lastTerm", lastTerm)
-            .put("lastIndex", lastIndex);
+    ObjectNode report = report(shard, "", 9, "").put("lost", true);
+    report.putObject("last").put("term", lastTerm).put("index", lastIndex);
     report.putArray("replicas").addObject().put("node", "c").put("state", "away");
     return report;
   }

@@ -28,11 +28,6 @@ public final class RaftMember {
   /** Result of a proposal or read that this member cannot carry out now. */
   public static final long REFUSED = -1;
 
-  /** Pause before the next try to replace a leader that is known to be dead. */
-  private static final int MIN_RETRY_MILLIS = 40;
-
-  private static final int MAX_RETRY_MILLIS = 120;
-
   private enum Role {
     FOLLOWER,
     PRE_CANDIDATE,
@@ -42,7 +37,7 @@ public final class RaftMember {
 
   private final RaftState state;
   private final RaftHost host;
-  private final RandomGenerator random;
+  private final ElectionTimer timer;
   private final Follower follower;
   private final Set<Long> votes = new HashSet<>();
 
@@ -50,18 +45,10 @@ public final class RaftMember {
   private @Nullable Leader leader;
   private long leaderId = NOBODY;
 
-  /** Time until which elections are retried quickly, because no leader has to be waited for. */
-  private long quickElectionsUntil = Long.MIN_VALUE;
-
   private long elections;
 
   /** The end of a log that this member has had and deleted. */
   private LogPosition tombstone = LogPosition.ZERO;
-
-  /** Time from which on the member waits for a leader, and how long. */
-  private long waitingSince;
-
-  private long electionTimeout;
 
   /**
    * Creates a member without any data.
@@ -80,10 +67,10 @@ public final class RaftMember {
       long nowMillis) {
     this.state = new RaftState(id, host, settings, new RaftLog(initial));
     this.host = host;
-    this.random = random;
+    this.timer = new ElectionTimer(state, random);
     this.follower = new Follower(state);
     state.now = nowMillis;
-    waitForLeader();
+    timer.waitForLeader();
   }
 
   /**
@@ -215,7 +202,7 @@ public final class RaftMember {
     state.now = nowMillis;
     if (leader != null) {
       leader.tick();
-    } else if (nowMillis - waitingSince >= electionTimeout) {
+    } else if (timer.isExpired()) {
       leaderId = NOBODY;
       if (mayCampaign()) {
         startElection(Role.PRE_CANDIDATE);
@@ -232,7 +219,8 @@ public final class RaftMember {
    */
   public void campaign() {
     if (role == Role.FOLLOWER && leaderId == NOBODY) {
-      electAfter(0);
+      timer.shorten(true);
+      tick(state.now);
     }
   }
 
@@ -246,23 +234,11 @@ public final class RaftMember {
       return;
     }
     leaderId = NOBODY;
-    electAfter(first ? 0 : 2 * MAX_RETRY_MILLIS);
-  }
-
-  private void electAfter(long millis) {
-    quickElectionsUntil = state.now + state.settings.electionMillis();
-    waitingSince = state.now;
-    electionTimeout = millis;
+    timer.shorten(first);
     tick(state.now);
   }
 
   // ---- elections (paper, section 5.2; thesis 9.6) ----
-
-  private void waitForLeader() {
-    waitingSince = state.now;
-    long timeout = state.settings.electionMillis();
-    electionTimeout = timeout + random.nextLong(timeout / 2);
-  }
 
   private void becomeFollower(long term, long newLeader) {
     if (term > state.currentTerm) {
@@ -273,7 +249,7 @@ public final class RaftMember {
     role = Role.FOLLOWER;
     leaderId = newLeader;
 
-    waitForLeader();
+    timer.waitForLeader();
     if (ended != null) {
       ended.onStepDown();
     }
@@ -284,7 +260,7 @@ public final class RaftMember {
     role = candidate;
     leaderId = NOBODY;
     votes.clear();
-    waitForVotes();
+    timer.waitForVotes(preVote);
     long term = state.currentTerm + 1;
     if (!preVote) {
       elections++;
@@ -304,17 +280,6 @@ public final class RaftMember {
         }
       });
     }
-  }
-
-  private void waitForVotes() {
-    waitingSince = state.now;
-    int timeout = state.settings.electionMillis();
-    long patience = role == Role.CANDIDATE ? 3 : 1; // Votes wait for disks, pre-votes do not.
-    electionTimeout =
-        patience
-            * (state.now < quickElectionsUntil
-                ? random.nextInt(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS)
-                : timeout / 6 + random.nextInt(timeout / 3 + 1));
   }
 
   private void countVote(long voter) {
@@ -354,7 +319,7 @@ public final class RaftMember {
       return;
     }
     state.saveTerm(state.currentTerm, request.from());
-    waitForLeader();
+    timer.waitForLeader();
     host.sync(() -> {
       if (state.currentTerm == request.term()) {
         host.send(request.from(), new VoteReply(request.term(), state.id, false, true));
@@ -369,8 +334,7 @@ public final class RaftMember {
   }
 
   private boolean hearsFromLeader() {
-    return leader != null
-        || (leaderId != NOBODY && state.now - waitingSince < state.settings.electionMillis());
+    return leader != null || (leaderId != NOBODY && timer.isRecent());
   }
 
   private void onVoteReply(VoteReply reply) {
@@ -437,7 +401,7 @@ public final class RaftMember {
     if (role != Role.FOLLOWER || leaderId != sender) {
       becomeFollower(state.currentTerm, sender);
     }
-    waitForLeader();
+    timer.waitForLeader();
   }
 
   /** Restarts the replication to a member after a connection to it was lost. */

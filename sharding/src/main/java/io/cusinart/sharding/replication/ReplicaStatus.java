@@ -13,37 +13,25 @@ import java.util.Set;
 /**
  * The state of a replica at one moment. Immutable.
  *
- * @param leader member that leads, or {@link RaftMember#NOBODY}
+ * @param group current term, leader and latest configuration, which may not be committed
  * @param leads whether this replica leads and accepts commands
  * @param behindTombstone whether the replica has had a more up-to-date log before
  * @param lags for a leader, the entries that each other member lacks
  * @param following for a leader, the members that reply and know the configuration
  */
 record ReplicaStatus(
-    long term,
-    long leader,
+    PartitionTable.Row group,
     boolean leads,
     LogPosition last,
     boolean behindTombstone,
     long commitIndex,
-    GroupConfiguration configuration,
-    long configurationIndex,
     Map<Long, Long> lags,
     Set<Long> following) {
 
   /** The status of a replica that does not run. */
   static final ReplicaStatus NONE =
       new ReplicaStatus(
-          0,
-          RaftMember.NOBODY,
-          false,
-          LogPosition.ZERO,
-          false,
-          0,
-          GroupConfiguration.EMPTY,
-          0,
-          Map.of(),
-          Set.of());
+          PartitionTable.Row.UNKNOWN, false, LogPosition.ZERO, false, 0, Map.of(), Set.of());
 
   static ReplicaStatus of(RaftMember raft, boolean leads) {
     var lags = new HashMap<Long, Long>();
@@ -54,17 +42,29 @@ record ReplicaStatus(
         following.add(each);
       }
     }
+    var group =
+        new PartitionTable.Row(
+            raft.term(), raft.configurationIndex(), raft.leaderId(), raft.configuration());
     return new ReplicaStatus(
-        raft.term(),
-        raft.leaderId(),
+        group,
         leads,
         raft.lastPosition(),
         raft.isBehindTombstone(),
         raft.commitIndex(),
-        raft.configuration(),
-        raft.configurationIndex(),
         lags,
         following);
+  }
+
+  long term() {
+    return group.term();
+  }
+
+  long leader() {
+    return group.leader();
+  }
+
+  GroupConfiguration configuration() {
+    return group.members();
   }
 
   /** Returns the lags of the members that follow this leader. */
@@ -78,8 +78,6 @@ record ReplicaStatus(
    * Returns the row of the partition table, if this replica leads and its members are committed.
    */
   Optional<PartitionTable.Row> committedRow() {
-    return leads && configurationIndex <= commitIndex
-        ? Optional.of(new PartitionTable.Row(term, configurationIndex, leader, configuration))
-        : Optional.empty();
+    return leads && group.index() <= commitIndex ? Optional.of(group) : Optional.empty();
   }
 }

@@ -44,8 +44,7 @@ final class ShardInspector {
     ReplicaStatus own = replicas.statusOf(shard);
     PartitionTable.Row row = directory.table().rowOf(shard);
     if (own.last().index() > 0 && !own.last().isBefore(row.version())) {
-      return new PartitionTable.Row(
-          own.term(), own.configurationIndex(), own.leader(), own.configuration());
+      return own.group();
     }
     boolean led = row.leader() != directory.self() && isPresent(row.leader()) && hasMajority(row);
     return led
@@ -97,10 +96,8 @@ final class ShardInspector {
         directory.nodeOf(group.leader()),
         group.term(),
         members,
-        note.isEmpty(),
         isLost(shard),
-        own.last().term(),
-        own.last().index(),
+        own.last(),
         note);
   }
 

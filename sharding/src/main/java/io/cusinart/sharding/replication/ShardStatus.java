@@ -1,5 +1,7 @@
 package io.cusinart.sharding.replication;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.cusinart.sharding.raft.LogPosition;
 import java.util.List;
 
 /**
@@ -7,10 +9,8 @@ import java.util.List;
  *
  * @param space name of the service
  * @param leader name of the node that leads; empty if none is known
- * @param healthy whether it has a leader and all its replicas, where they belong
  * @param lost whether no majority of its disks is there
- * @param lastTerm term of the last entry on this node
- * @param lastIndex index of that entry; 0 without a replica
+ * @param last end of the log on this node; zero without a replica
  * @param note its move or its problem, for operators
  */
 record ShardStatus(
@@ -19,10 +19,8 @@ record ShardStatus(
     String leader,
     long term,
     List<Replica> replicas,
-    boolean healthy,
     boolean lost,
-    long lastTerm,
-    long lastIndex,
+    LogPosition last,
     String note) {
 
   /**
@@ -32,4 +30,10 @@ record ShardStatus(
    * @param lag entries that it lacks; -1 unless the reporting node leads
    */
   record Replica(String node, String state, long lag) {}
+
+  /** Returns whether the shard has a leader and all its replicas, where they belong. */
+  @JsonProperty
+  boolean healthy() {
+    return note.isEmpty();
+  }
 }

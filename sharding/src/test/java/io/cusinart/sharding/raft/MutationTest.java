@@ -30,7 +30,7 @@ final class MutationTest {
   private static final int MAX_SCHEDULES = 10_000;
   private static final int STEPS = 8_000;
 
-  static Stream<Arguments> mistakes() {
+  static Stream<Arguments> mistakesInReplies() {
     return Stream.of(
         Arguments.of(
             "a read joins a round that was sent before it",
@@ -51,7 +51,11 @@ final class MutationTest {
             "replies of earlier terms count",
             "RaftMember",
             "if (message.term() == state.currentTerm) {",
-            "if (message.term() == state.currentTerm || message instanceof AppendReply) {"),
+            "if (message.term() == state.currentTerm || message instanceof AppendReply) {"));
+  }
+
+  static Stream<Arguments> mistakesInDecisions() {
+    return Stream.of(
         Arguments.of(
             "entries of earlier terms are committed by counting",
             "Leader",
@@ -85,7 +89,7 @@ final class MutationTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("mistakes")
+  @MethodSource({"mistakesInReplies", "mistakesInDecisions"})
   void simulationFindsTheMistake(
       String description, String type, String code, String mistake, @TempDir Path folder)
       throws Exception {

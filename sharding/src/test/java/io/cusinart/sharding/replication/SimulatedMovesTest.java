@@ -35,7 +35,10 @@ final class SimulatedMovesTest {
     shards.cluster.node(2).kill();
 
     assertThat(shards.execute(3, "append a x")).startsWith("0,1,2,").endsWith("98,99,x");
-    assertThat(list(added)).contains("\"state\":\"leader\"").contains("node-4");
+    assertThat(list(added))
+        .contains("\"state\":\"leader\"")
+        .contains("node-4")
+        .contains("\"healthy\":");
   }
 
   @Test
@@ -96,7 +99,7 @@ final class SimulatedMovesTest {
       List<ShardStatus> seen = twelve.list(node);
       assertThat(seen)
           .allMatch(each -> each.healthy() && each.replicas().size() == 3)
-          .allMatch(each -> holders(each).contains(name) == (each.lastIndex() > 0));
+          .allMatch(each -> holders(each).contains(name) == (each.last().index() > 0));
       assertThat(seen.stream().filter(each -> each.leader().equals(name))).hasSizeBetween(1, 4);
     }
   }

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.replication;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
@@ -17,7 +18,8 @@ final class SimulatedShards {
 
   static final ShardSettings SETTINGS = ShardSettings.DEFAULT.withSpace(new HashSpace(2, 3));
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   final SimulatedCluster cluster;
   private final ShardSettings settings;

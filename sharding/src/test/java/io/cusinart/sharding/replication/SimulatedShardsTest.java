@@ -91,7 +91,7 @@ final class SimulatedShardsTest {
     single.advanceSeconds(1);
 
     assertThat(single.query(2, "a")).hasSize(200);
-    assertThat(single.list(1).getFirst().lastIndex()).isGreaterThan(200);
+    assertThat(single.list(1).getFirst().last().index()).isGreaterThan(200);
   }
 
   @Test
