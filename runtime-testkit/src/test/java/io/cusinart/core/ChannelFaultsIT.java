@@ -74,6 +74,7 @@ final class ChannelFaultsIT {
 
   // Fails if a single refused connection is proof of death: a living node would be removed.
   @Test
+  @Tag("long")
   void flappingChannelLosesNoTaskAndKeepsWithinTheRetryBudget() throws Exception {
     flap(10, SMALL_RESERVE);
   }

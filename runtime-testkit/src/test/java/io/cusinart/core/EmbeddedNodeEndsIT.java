@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -114,6 +115,7 @@ final class EmbeddedNodeEndsIT {
   }
 
   @Test
+  @Tag("long")
   void allNodesOfATerminatedProgramLeaveTheCluster() {
     JavaProcess shop = open(shop(Style.WAITS, "shop-1", "shop-2", "shop-3"));
 
@@ -143,6 +145,7 @@ final class EmbeddedNodeEndsIT {
   }
 
   @Test
+  @Tag("long")
   void nodesDoNotLeaveOnExitIfThatIsSwitchedOff() {
     JavaProcess shop =
         open(shop(Style.WAITS, "shop").plusJvmArgs("-Dcusinart.cluster.leave-on-exit=off"));

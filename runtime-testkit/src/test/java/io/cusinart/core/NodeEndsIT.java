@@ -84,6 +84,7 @@ final class NodeEndsIT {
   }
 
   @Test
+  @Tag("long")
   void sigtermOfTwoNodesUnderLoadLosesOrRepeatsNoTask() {
     sigterms(2);
   }

@@ -215,6 +215,7 @@ final class OutsidersIT {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("long")
   void thousandStalledConnectionsDoNotHarmTheNode(NodePort port) throws Exception {
     verifyStalledConnections(port, 1_000, () -> {});
   }
