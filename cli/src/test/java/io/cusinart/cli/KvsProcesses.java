@@ -22,7 +22,7 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** Processes of {@code cusinart kvs-server} in one directory, and redis-cli. Not thread-safe. */
 final class KvsProcesses implements AutoCloseable {
-  static final Duration TIMEOUT = Duration.ofSeconds(90);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final ProcessGroup processes;
   private final Path directory;
