@@ -39,19 +39,7 @@ final class ServerReport {
             "connected_clients", figures.connections(),
             "maxclients", context.settings().maxConnections(),
             "blocked_clients", 0));
-    Runtime runtime = Runtime.getRuntime();
-    long used = runtime.totalMemory() - runtime.freeMemory();
-    sections.put(
-        "Memory",
-        lines(
-            "used_memory",
-            used,
-            "used_memory_human",
-            String.format(Locale.ROOT, "%.2fM", used / 1_048_576.0),
-            "maxmemory",
-            runtime.maxMemory(),
-            "maxmemory_policy",
-            "noeviction"));
+    sections.put("Memory", memory());
     sections.put("Persistence", lines("loading", 0, "aof_enabled", figures.durable() ? 1 : 0));
     sections.put(
         "Stats",
@@ -67,6 +55,20 @@ final class ServerReport {
     figures.details().forEach((name, value) -> own.append(lines(name, value)));
     sections.put("Cusinart", own.toString());
     return join(sections, wanted);
+  }
+
+  private static String memory() {
+    Runtime runtime = Runtime.getRuntime();
+    long used = runtime.totalMemory() - runtime.freeMemory();
+    return lines(
+        "used_memory",
+        used,
+        "used_memory_human",
+        String.format(Locale.ROOT, "%.2fM", used / 1_048_576.0),
+        "maxmemory",
+        runtime.maxMemory(),
+        "maxmemory_policy",
+        "noeviction");
   }
 
   private static String join(Map<String, String> sections, String wanted) {

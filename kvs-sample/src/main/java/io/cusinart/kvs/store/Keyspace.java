@@ -19,7 +19,7 @@ final class Keyspace {
 
   private final HashTrie entries = new HashTrie();
   private final TreeSet<StoredEntry> expiring = new TreeSet<>(BY_DEADLINE);
-  private final ChangeHistory history = new ChangeHistory();
+  private final RecentChanges history = new RecentChanges();
   private long bytes;
 
   /** Number of changes so far, from which entries get their versions. */
@@ -38,7 +38,7 @@ final class Keyspace {
     return expiring.size();
   }
 
-  ChangeHistory history() {
+  RecentChanges history() {
     return history;
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The latest changes of a shard, one for each revision, from which watches are answered. They
  * belong to one replica, not to the replicated state. Not thread-safe.
  */
-final class ChangeHistory {
+final class RecentChanges {
   private static final int MAX_CHANGES = 4_096;
   private static final int MAX_BYTES = 1 << 20;
 
