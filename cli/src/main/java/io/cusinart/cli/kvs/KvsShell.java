@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.text.Normalizer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,8 @@ public final class KvsShell {
 
   /** Stores for each word of a text the word that follows its last occurrence. */
   public void load(String text) {
-    List<String> words = SPACE.splitAsStream(text).filter(word -> !word.isEmpty()).toList();
+    List<String> words =
+        SPACE.splitAsStream(composed(text)).filter(word -> !word.isEmpty()).toList();
     Map<String, String> followers = new LinkedHashMap<>();
     for (int i = 0; i + 1 < words.size(); i++) {
       followers.put(words.get(i), words.get(i + 1));
@@ -60,6 +62,14 @@ public final class KvsShell {
   }
 
   private String lookUp(String key) {
-    return store.get(key).map(value -> "Just " + HaskellText.show(value.text())).orElse("Nothing");
+    return store
+        .get(composed(key))
+        .map(value -> "Just " + HaskellText.show(value.text()))
+        .orElse("Nothing");
+  }
+
+  /** Joins letters and their accents, which some editors and terminals keep apart. */
+  private static String composed(String text) {
+    return Normalizer.normalize(text, Normalizer.Form.NFC);
   }
 }
