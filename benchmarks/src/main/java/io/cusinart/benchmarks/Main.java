@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
       ReplicaCommand.class,
       JournalCommand.class,
       RaftBenchCommand.class,
+      KvsBenchCommand.class,
       ChatBenchCommand.class
     })
 public final class Main implements Runnable {

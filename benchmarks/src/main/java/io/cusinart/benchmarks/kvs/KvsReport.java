@@ -1,0 +1,51 @@
+package io.cusinart.benchmarks.kvs;
+
+import io.cusinart.benchmarks.measure.Medians;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+
+/** The figures of {@code bench kvs}, as medians. Thread-safe. */
+public final class KvsReport {
+  private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
+  private final Set<String> systems = new LinkedHashSet<>();
+
+  synchronized void add(String system, String row, double figure) {
+    systems.add(system);
+    rows.computeIfAbsent(row, _ -> new HashMap<>())
+        .computeIfAbsent(system, _ -> new ArrayList<>())
+        .add(figure);
+  }
+
+  /** Returns a table in Markdown, with the ratios to the systems that promise the same. */
+  public synchronized List<String> lines() {
+    var lines = new ArrayList<String>();
+    lines.add("| | " + String.join(" | ", systems) + " | durable : etcd | memory : hazelcast |");
+    lines.add("|---|" + "--:|".repeat(systems.size() + 2));
+    rows.forEach((row, figures) -> lines.add("| " + row + " | " + cells(figures) + " |"));
+    return lines;
+  }
+
+  private String cells(Map<String, List<Double>> figures) {
+    ToDoubleFunction<String> median =
+        system -> Medians.of(figures.getOrDefault(system, List.of())).orElse(Double.NaN);
+    var cells = new ArrayList<String>();
+    systems.forEach(
+        each -> cells.add(String.format(Locale.ROOT, "%,.0f", median.applyAsDouble(each))));
+    cells.add(
+        String.format(
+            Locale.ROOT, "%.2f", median.applyAsDouble("durable") / median.applyAsDouble("etcd")));
+    cells.add(
+        String.format(
+            Locale.ROOT,
+            "%.2f",
+            median.applyAsDouble("memory") / median.applyAsDouble("hazelcast")));
+    return String.join(" | ", cells).replace("NaN", "–");
+  }
+}
