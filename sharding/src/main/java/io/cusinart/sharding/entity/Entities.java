@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The entities of a cluster, as one node hosts and uses them. Closed with the node, if not before.
+ * The entities of a cluster, as one node hosts and uses them. Commands end with the node.
  * Thread-safe.
  *
  * <p>{@linkplain #stored Stored} entities run on the leader of their shard and are replicated by
@@ -138,8 +138,8 @@ public final class Entities implements AutoCloseable {
   }
 
   /**
-   * Fails the open commands of this node and stops its replicas. In-memory entities stay until the
-   * node leaves.
+   * Fails the open commands of this node and stops its replicas, which blocks for a few seconds.
+   * In-memory entities stay until the node leaves.
    */
   @Override
   public void close() {

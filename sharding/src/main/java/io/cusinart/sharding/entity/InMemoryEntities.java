@@ -5,6 +5,8 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.entity.EntityActor.Answer;
@@ -33,6 +35,7 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
     implements EntityClient.Sender<C, R>, IncarnationListener {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_ID_BYTES = 1_024;
 
   private final EntityDefinition<S, C, R> definition;
@@ -40,6 +43,8 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
   private final RaftShards table;
   private final ActorAccess actors;
   private final Scheduler scheduler;
+  private final Membership membership;
+  private final long declaredNanos;
   private final long caller = new SecureRandom().nextLong();
   private final AtomicLong numbers = new AtomicLong();
 
@@ -56,6 +61,8 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
     this.table = table;
     this.actors = ActorAccess.of(node);
     this.scheduler = node.scheduler();
+    this.membership = node.membership();
+    this.declaredNanos = scheduler.nanoTime();
   }
 
   boolean isDeclaredWith(S initial, Optional<Duration> otherIdle) {
@@ -64,7 +71,8 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
 
   @Override
   public void began(NodeInfo self) {
-    var policy = new AllocationPolicy(table::firstOwnerOf);
+    var policy =
+        new AllocationPolicy(shard -> table.firstOwnerOf(shard).filter(_ -> isTableComplete()));
     region =
         Optional.of(
             EntityRegion.start(
@@ -84,12 +92,29 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
    */
   private void allocateShards() {
     region.ifPresent(current -> {
-      if (table.firstOwnerOf(0).isPresent()) {
+      if (isTableComplete()) {
         IntStream.range(0, table.count()).forEach(current::allocate);
       } else {
         var _ = scheduler.after(RETRY_INTERVAL, this::allocateShards);
       }
     });
+  }
+
+  /**
+   * Returns whether the table names all workers, or they have had their time to start. A shard
+   * placed before would soon move.
+   */
+  private boolean isTableComplete() {
+    MembershipView view = membership.now();
+    int workers = Math.max(view.expectedWorkers(), view.trustedOthers().size() + 1);
+    long owners =
+        IntStream.range(0, table.count())
+            .mapToObj(table::firstOwnerOf)
+            .flatMap(Optional::stream)
+            .distinct()
+            .count();
+    return owners >= Math.min(workers, table.count())
+        || scheduler.nanoTime() - declaredNanos >= START_TIMEOUT.toNanos();
   }
 
   @Override
