@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests entities on three processes, from a client and from the workers. */
+@Tag("long")
 final class EntitiesIT {
 
   /** A hash tag for each shard. */
@@ -120,7 +121,6 @@ final class EntitiesIT {
 
   /** The first worker is the oldest, and so has the coordinator of the in-memory entities. */
   @Test
-  @Tag("long")
   void noCommandIsLostOrAppliedTwiceUnderADrainAKillAndAPause() {
     awaitAllOnTheirOwners();
     try (var onStored = new EntityLoad(TAGS.size(), shard -> callStored(stored, shard));
