@@ -27,6 +27,7 @@
     <module>kvs-sample</module>
     <module>samples</module>
     <module>cli</module>
+    <module>dist</module>
     <module>benchmarks/peers/common</module>
     <module>benchmarks</module>
   </modules>

@@ -1,0 +1,5 @@
+/** Tests of the archive as operators install it. */
+@NullMarked
+package io.cusinart.dist;
+
+import org.jspecify.annotations.NullMarked;
