@@ -3,6 +3,7 @@ package io.cusinart.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
@@ -38,13 +39,28 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws JsonProcessingException {
     PrintWriter out = spec.commandLine().getOut();
-    Status status = endpoint.ask(OperatorClient::status);
-    if (json) {
-      out.println(StatusJson.of(status));
-    } else {
-      print(status, out);
+    try (OperatorClient client = endpoint.openClient()) {
+      Status status = client.status();
+      if (json) {
+        out.println(StatusJson.of(status, shardsOf(client, status).all()));
+      } else {
+        print(status, out);
+        shardsOf(client, status).summary().forEach(out::println);
+      }
     }
     return 0;
+  }
+
+  /** Collects the shards from all workers if the asked node has any; else no other is contacted. */
+  private ShardList shardsOf(OperatorClient client, Status status) {
+    try {
+      return client.services().contains("\"shards")
+          ? ShardList.collect(endpoint, status, spec.commandLine().getErr())
+          : new ShardList();
+    } catch (RuntimeFailure _) {
+      // A node that is not a member tells its status but refuses other requests.
+      return new ShardList();
+    }
   }
 
   static void print(Status status, PrintWriter out) {

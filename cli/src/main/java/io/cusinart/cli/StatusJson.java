@@ -2,12 +2,14 @@ package io.cusinart.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
@@ -18,6 +20,7 @@ import io.cusinart.core.operator.OperatorReply.Status;
 import io.cusinart.core.operator.OperatorReply.Tasks;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -77,7 +80,9 @@ final class StatusJson {
     return JSON.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsString(fields);
   }
 
-  static String of(Status status) throws JsonProcessingException {
-    return JSON.writeValueAsString(status);
+  static String of(Status status, Collection<JsonNode> shards) throws JsonProcessingException {
+    ObjectNode fields = JSON.valueToTree(status);
+    fields.putArray("shards").addAll(shards);
+    return JSON.writeValueAsString(fields);
   }
 }

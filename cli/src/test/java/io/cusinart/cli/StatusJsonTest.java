@@ -25,7 +25,8 @@ final class StatusJsonTest {
     var load = new LoadReport(incarnation, 2, 0.5, 10, 100, 0, 1, 5, 3, 9, 0, null);
 
     String json =
-        StatusJson.of(new Status("c", "a", "", List.of(new NodeLine(node, load, List.of()))))
+        StatusJson.of(
+                new Status("c", "a", "", List.of(new NodeLine(node, load, List.of()))), List.of())
             .replaceAll("\\s", "");
 
     assertThat(json)
@@ -38,7 +39,8 @@ final class StatusJsonTest {
     var node = new NodeInfo(new NodeId("a"), 1, "127.0.0.1:1", Set.of(), true, NodeState.UP);
     var line = new NodeLine(node, null, List.of(HealthIssue.blocks("disk", "full")));
 
-    assertThat(StatusJson.of(new Status("c", "a", "", List.of(line))).replaceAll("\\s", ""))
+    assertThat(
+            StatusJson.of(new Status("c", "a", "", List.of(line)), List.of()).replaceAll("\\s", ""))
         .contains("\"reasons\":[{\"check\":\"disk\",\"blocking\":true,\"text\":\"full\"}]");
     assertThat(StatusJson.of("b", new Event(7, 1_000, "up", "a", "a is up")))
         .isEqualTo(
