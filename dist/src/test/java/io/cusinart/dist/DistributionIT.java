@@ -71,6 +71,8 @@ final class DistributionIT {
     String prometheus = startPrometheus(logLine.group(1));
     String node = server.awaitOutput("node a is up at (\\S+),").group(1);
     installation.cusinart(NO_CACHE, COUNT_PRIMES + " --at " + node).awaitExit(0);
+    assertThat(installation.cusinart(NO_CACHE, "status --at " + node).awaitExit(0))
+        .contains("1 of 1 workers", "shards of kvs");
 
     awaitSeries(prometheus, "cusinart_tasks_total{outcome='completed'} == 1");
     awaitSeries(prometheus, "sum(cusinart_kvs_keys) == 1");
