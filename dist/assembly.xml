@@ -36,6 +36,15 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- An entry for the directory itself, which would otherwise get the umask of whoever unpacks. -->
+    <fileSet>
+      <directory>${project.basedir}/files</directory>
+      <outputDirectory>lib</outputDirectory>
+      <excludes>
+        <exclude>*/**</exclude>
+      </excludes>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <dependencySets>
     <dependencySet>
