@@ -35,6 +35,7 @@ final class Reconciler implements Registration {
 
   private static final Duration AFTER_STEP = Duration.ofMillis(100);
   private static final Duration WHILE_UNDER_WAY = Duration.ofMillis(500);
+  private static final Duration AFTER_MISSING_REPORT = Duration.ofSeconds(1);
   private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
 
   /** A plan, and whether the mode allows its step. */
@@ -113,6 +114,9 @@ final class Reconciler implements Registration {
       events.closeSteps(seen);
       if (leads && takeNextStep(seen)) {
         return AFTER_STEP;
+      }
+      if (!seen.silentMembers().isEmpty()) {
+        return AFTER_MISSING_REPORT;
       }
     }
     return events.stepsUnderWay().isEmpty() ? settings.get().interval() : WHILE_UNDER_WAY;

@@ -39,7 +39,7 @@ public record ClusterSnapshot(
   }
 
   /** Returns the members that may have load but have not replied. */
-  List<String> silentMembers() {
+  public List<String> silentMembers() {
     return unseen().stream()
         .filter(name -> members.getOrDefault(name, NodeState.JOINING) != NodeState.JOINING)
         .toList();

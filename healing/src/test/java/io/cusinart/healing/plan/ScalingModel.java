@@ -46,6 +46,7 @@ final class ScalingModel {
   private long round;
   private double backlog;
   private int addedAt = -REVERSAL_SECONDS;
+  private boolean reportMissing;
   private boolean reversed;
   private int peak;
 
@@ -67,7 +68,7 @@ final class ScalingModel {
       for (Optional<RecoveryStep> step = look(); step.isPresent(); step = look()) {
         apply(step.get());
       }
-      nextLook = now + (nodesUp() < nodes.size() ? 1 : 5);
+      nextLook = now + (nodesUp() < nodes.size() || reportMissing ? 1 : 5);
     }
   }
 
@@ -95,6 +96,7 @@ final class ScalingModel {
             "", nodes.stream().map(node -> ProvisionedNode.running(node.name)).toList());
     var seen = new ClusterSnapshot(now * SECOND, provisioned, members, reports);
     history.add(seen);
+    reportMissing = missing < up;
     return RecoveryManager.next(seen, history).step();
   }
 
