@@ -20,15 +20,22 @@ final class CompactionPolicy {
   private static final int MAX_GROWTH = 4;
 
   private final long limitBytes;
+  private final long stallBytes;
   private long appliedBytes;
 
   CompactionPolicy(ShardSettings settings, long heapBytes) {
     long share = heapBytes / HEAP_DIVISOR / settings.space().shards();
+    this.stallBytes = Math.max(MIN_LIMIT_BYTES, share / 2);
     this.limitBytes = Math.min(settings.snapshotBytes(), Math.max(MIN_LIMIT_BYTES, share));
   }
 
   void onApplied(LogEntry entry) {
     appliedBytes += entry.data().length + ENTRY_OVERHEAD_BYTES;
+  }
+
+  /** Returns whether commands must wait for a snapshot in progress, lest the log fill the heap. */
+  boolean outrunsSnapshot() {
+    return appliedBytes > stallBytes;
   }
 
   void onSnapshot() {

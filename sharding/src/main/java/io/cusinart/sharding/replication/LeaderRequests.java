@@ -104,8 +104,8 @@ final class LeaderRequests {
     }
   }
 
-  /** Passes the requests that have arrived to the Raft member. */
-  void flush() {
+  /** Passes the queries that have arrived to the Raft member, and the commands if they may go. */
+  void flush(boolean mayPropose) {
     if (!leads) {
       return;
     }
@@ -114,7 +114,7 @@ final class LeaderRequests {
     }
     long now = clock.nowMillis();
     if (now >= heldUntilMillis) {
-      while (proposals.isReady()) {
+      while (mayPropose && proposals.isReady()) {
         var _ = raft.propose(proposals.takeEntries(raft.lastIndex() + 1, now));
       }
     } else if (raft.transferLeadership(successor)) {

@@ -306,7 +306,7 @@ final class ShardReplica implements RaftHost {
   }
 
   private void finishBatch() {
-    requests.flush();
+    requests.flush(!(transfer.isWriting() && compaction.outrunsSnapshot()));
     if (raft.leaderId() != status.leader() || requests.leads() != status.leads()) {
       updateStatus();
     }
