@@ -41,7 +41,10 @@ final class RaftShardsIT {
   }
 
   private void killAndRestart(int node) {
+    nodes.delayCallsTo(node);
+    nodes.awaitWrites(Duration.ofMillis(500));
     nodes.kill(node);
+    nodes.heal();
     nodes.awaitWrites(AT_ONCE);
     nodes.start(node);
     nodes.awaitComplete();

@@ -128,6 +128,14 @@ final class ShardProcesses implements AutoCloseable {
     inbound.get(to - 1).cut(nameOf(from), nameOf(to));
   }
 
+  /** Delays the calls to a node and its replies, so that many of them are under way at any time. */
+  void delayCallsTo(int node) {
+    running.keySet().stream()
+        .filter(each -> each != node)
+        .forEach(
+            each -> inbound.get(node - 1).slow(nameOf(each), nameOf(node), Duration.ofMillis(60)));
+  }
+
   void heal() {
     inbound.forEach(ProcessNetwork::heal);
   }
@@ -136,8 +144,9 @@ final class ShardProcesses implements AutoCloseable {
     return OperatorClient.of("127.0.0.1:" + ports.get(node - 1).node, NodeSettings.defaults());
   }
 
-  private static void await(String what, Callable<Boolean> condition) {
+  private void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what)
+        .failFast("a node has ended", () -> !running.values().stream().allMatch(JavaProcess::alive))
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(RuntimeFailure.class)
