@@ -1,14 +1,17 @@
 package io.cusinart.cli;
 
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.KvsServer;
 import io.cusinart.kvs.KvsSettings;
 import io.cusinart.testkit.process.ParentWatch;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -132,7 +135,24 @@ final class KvsServerCommand implements Callable<Integer> {
     if (!seeds.isEmpty()) {
       settings = settings.withSeeds(seeds);
     }
-    return tls.applyTo(settings.withData(directory(settings, node)));
+    return tls.applyTo(asLastSeedIfKnown(settings.withData(directory(settings, node))));
+  }
+
+  /**
+   * Makes a former member its own last seed, so that a majority can start again while its seeds
+   * stay down. It asks the members that it remembers before it forms a cluster.
+   */
+  private static NodeSettings asLastSeedIfKnown(NodeSettings settings) {
+    String directory = settings.kernel().data().directory();
+    if (settings.seeds().isEmpty()
+        || settings.port() == 0
+        || directory.isBlank()
+        || !Files.exists(Path.of(directory, "members"))) {
+      return settings;
+    }
+    String own = new HostPort(settings.host(), settings.port()).toString();
+    return settings.withSeeds(
+        Stream.concat(settings.seeds().stream(), Stream.of(own)).distinct().toList());
   }
 
   private static int nodePort(int configured, int port) {
