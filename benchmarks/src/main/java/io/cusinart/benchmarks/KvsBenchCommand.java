@@ -48,6 +48,9 @@ final class KvsBenchCommand implements Callable<Integer> {
       description = "Where the results are written, or none. Default: benchmarks/results.")
   private @Nullable String directory;
 
+  @Option(names = "--million", description = "Measures the durable store with a million keys too.")
+  private boolean million;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -82,8 +85,12 @@ final class KvsBenchCommand implements Callable<Integer> {
     }
     var plan =
         new KvsRun.Plan(
-            rounds, Duration.ofNanos(Math.round(seconds * 1e9)), ResultsFile.home(), jvmArgs);
-    var report = new KvsReport();
+            rounds,
+            Duration.ofNanos(Math.round(seconds * 1e9)),
+            ResultsFile.home(),
+            jvmArgs,
+            million);
+    var report = new KvsReport(err::println);
     for (String system : systems) {
       err.println("measuring " + system);
       try (var run = new KvsRun(system, plan, report)) {

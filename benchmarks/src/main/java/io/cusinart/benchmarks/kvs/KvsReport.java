@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
 /** The figures of {@code bench kvs}, as medians. Thread-safe. */
@@ -16,7 +17,15 @@ public final class KvsReport {
   private final Map<String, Map<String, List<Double>>> rows = new LinkedHashMap<>();
   private final Set<String> systems = new LinkedHashSet<>();
 
+  private final Consumer<String> progress;
+
+  /** Creates a report that passes on a line for each measurement. */
+  public KvsReport(Consumer<String> progress) {
+    this.progress = progress;
+  }
+
   synchronized void add(String system, String row, double figure) {
+    progress.accept(system + ": " + row + ": " + Math.round(figure));
     systems.add(system);
     rows.computeIfAbsent(row, _ -> new HashMap<>())
         .computeIfAbsent(system, _ -> new ArrayList<>())

@@ -42,8 +42,10 @@ public final class KvsRun implements AutoCloseable {
    * @param length the length of one measurement
    * @param home the project's directory
    * @param jvmArgs further arguments for all JVMs
+   * @param million whether the durable store is measured with a million keys too
    */
-  public record Plan(int rounds, Duration length, Path home, List<String> jvmArgs) {}
+  public record Plan(
+      int rounds, Duration length, Path home, List<String> jvmArgs, boolean million) {}
 
   private final String system;
   private final Plan plan;
@@ -111,7 +113,7 @@ public final class KvsRun implements AutoCloseable {
     servers.forEach(each -> each.awaitLine("ready"::equals, "its start", START_TIMEOUT));
     drive("load", address(0));
     runRedisBenchmark(port(3), 4);
-    if (durable) {
+    if (durable && plan.million()) {
       drive("million", address(0));
     }
     drive("kill", address(0), "n2", Long.toString(servers.getLast().pid()));
