@@ -66,6 +66,7 @@ final class KvsProcesses implements AutoCloseable {
           .untilAsserted(assertions);
     } catch (ConditionTimeoutException late) {
       printed().forEach(System.out::println);
+      System.out.println(late.getMessage());
       throw late;
     }
   }

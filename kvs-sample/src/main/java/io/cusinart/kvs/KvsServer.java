@@ -36,7 +36,7 @@ public final class KvsServer implements AutoCloseable {
   static final String NAME = "kvs";
 
   /** The size of the logs of all shards together, which are in the heap until a snapshot. */
-  private static final long LOG_BYTES = Math.min(192L << 20, Runtime.getRuntime().maxMemory() / 10);
+  private static final long LOG_BYTES = Math.min(192L << 20, Runtime.getRuntime().maxMemory() / 14);
 
   private final ReplicatedShards shards;
   private final KvsClient client;

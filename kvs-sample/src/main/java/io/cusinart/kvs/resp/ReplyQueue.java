@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplyQueue {
   private static final int MAX_PENDING = 1_024;
-  private static final int MAX_PENDING_BYTES = 4 << 20;
+  private static final int MAX_PENDING_BYTES = 512 * 1_024;
   private static final int WRITE_BYTES = 64 * 1_024;
 
   /** Most client libraries send a whole pipeline before they read the first reply. */

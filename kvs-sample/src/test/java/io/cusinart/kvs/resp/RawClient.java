@@ -101,6 +101,11 @@ public final class RawClient implements AutoCloseable {
     return in.read() < 0;
   }
 
+  /** Makes {@link #close} reset the connection, so that it does not stay in TIME_WAIT. */
+  public void resetOnClose() throws IOException {
+    socket.setSoLinger(true, 0);
+  }
+
   /** Ends what this client sends; it can still read. */
   void endOutput() throws IOException {
     socket.shutdownOutput();
