@@ -81,8 +81,8 @@ final class BucketSlot {
   }
 
   /**
-   * Records that a caller waits for this bucket. Returns whether it is the first one and the bucket
-   * is not open yet.
+   * Records that a caller waits for this bucket. Returns true only for the first caller that finds
+   * the bucket closed.
    */
   boolean markWanted() {
     return !opened.isDone() && !wanted.getAndSet(true);

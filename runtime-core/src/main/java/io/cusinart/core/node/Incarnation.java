@@ -97,8 +97,8 @@ final class Incarnation {
   record StartTimeouts(Duration discovery, Duration admission) {}
 
   /**
-   * Returns a stage that completes when the actor system has terminated, or when all our own actors
-   * have stopped and the remaining termination takes longer than {@link #TERMINATION_TIMEOUT}.
+   * Returns a stage that completes when the actor system has terminated, at the latest {@link
+   * #TERMINATION_TIMEOUT} after the node's actors have stopped.
    */
   private static CompletionStage<Void> whenEnded(
       ActorSystem<?> system, NodeGuardian.Progress progress) {

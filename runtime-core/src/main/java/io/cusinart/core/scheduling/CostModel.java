@@ -24,7 +24,7 @@ import java.util.Comparator;
  * one, because their slow first runs change only the node's factor, and the faster runs that follow
  * change the base too. Each run therefore moves the mean of the factors a little towards its
  * reference value and the measured base the opposite way, which leaves the prediction for it
- * unchanged. The first runs on a node move the reference value itself.
+ * unchanged. The reference value changes only during the first runs on a node.
  *
  * <p>A base is the declared run time (or {@code unknown-run} if none is declared) times a
  * correction learned for the class of the computation and the size, see {@link RunTimeEstimates}.

@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A size without measurements uses the mean ratio of the others, with one limit. The run time of
  * a small input is mostly fixed overhead, such as opening a connection, which does not grow with
- * the input. Beyond {@link #MAX_EXTRAPOLATED_RATIO} times the declared time, the prediction
- * therefore only adds the excess that other runs had over their declared times, instead of
- * multiplying.
+ * the input. The declared time is therefore multiplied by at most {@link #MAX_EXTRAPOLATED_RATIO}.
+ * Beyond that, the overhead measured in other runs is added as a constant.
  */
 final class RunTimeEstimates {
 
