@@ -75,7 +75,7 @@ is_trained() { # FOLDER
 # A JVM as all that use a cache, whatever the environment adds.
 java_of_caches() {
   env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "$jdk/bin/java" "${flags[@]}" -XX:+UseSerialGC \
-    -cp "$class_path" "$@"
+    -XX:TieredStopAtLevel=1 -cp "$class_path" "$@"
 }
 
 # Does the JDK take this cache? Not one that was cut off.
