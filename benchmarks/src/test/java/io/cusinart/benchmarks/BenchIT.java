@@ -43,6 +43,7 @@ final class BenchIT {
   }
 
   @Test
+  @Tag("long")
   void engineBenchmarkMeasuresEveryRowOfTheChannel() throws IOException {
     JsonNode rows = run("--only", "channel", "--kills", "1");
 
@@ -81,6 +82,7 @@ final class BenchIT {
   }
 
   @Test
+  @Tag("long")
   void chatBenchmarkMeasuresTheChatServerAndTheBaseline() throws IOException {
     List<String> args =
         List.of(

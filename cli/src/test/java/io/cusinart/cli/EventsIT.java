@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ final class EventsIT extends CommandFixture {
    * issues of a killed node remain; or if {@code --follow} ends with the node that it follows.
    */
   @Test
+  @Tag("long")
   void eventsShowAKilledNodeAsSuspectedRemovedAndBack(@TempDir Path directory) throws Exception {
     NodeProcessCommands commands =
         new NodeProcessCommands(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"))

@@ -140,6 +140,7 @@ final class ChannelFaultsIT {
 
   // Fails if silence does not close a channel: the node would be sent tasks and never reply.
   @Test
+  @Tag("long")
   void frozenChannelIsClosedAndItsTasksTravelAsActorMessages() throws Exception {
     try (ChannelScenario scenario = scenario()) {
       long relayed = scenario.incarnation(RELAYED);

@@ -146,6 +146,7 @@ final class NodeEndsIT {
    * minute.
    */
   @Test
+  @Tag("long")
   void tasksOfAKilledSubmitterAreCancelled() {
     int jobs = 40;
     try (Workers workers = Workers.start(3, trace)) {
@@ -189,6 +190,7 @@ final class NodeEndsIT {
    * a second node would end.
    */
   @Test
+  @Tag("long")
   void taskThatCallsSystemExitFailsAndEndsOnlyOneNode() throws Exception {
     try (Workers workers = Workers.start(3, trace);
         Cusinart client = client(workers)) {

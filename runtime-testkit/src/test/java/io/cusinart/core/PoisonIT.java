@@ -83,6 +83,7 @@ final class PoisonIT {
 
   /** Runs the tasks one after the other, so that none can affect the next. */
   @Test
+  @Tag("long")
   void taskWhoseBodyOrResultFailsHasTheReasonInItsOutcome() throws Exception {
     Set<Long> before = incarnations();
     for (Kind kind : FAILING) {
@@ -113,6 +114,7 @@ final class PoisonIT {
   // Fails if a worker pool does not replace the threads of tasks that ignore their cancellation.
   // There are more such tasks than threads, so no other task would run there.
   @Test
+  @Tag("long")
   void taskThatIgnoresItsDeadlineIsCancelledAndItsThreadReplaced() throws Exception {
     Set<Long> before = incarnations();
     for (Kind kind : List.of(Kind.ENDLESS_LOOP, Kind.UNINTERRUPTIBLE_WAIT)) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,6 +120,7 @@ final class OneWorkerIT {
 
   /** Turns red when state can grow until the node fails and cannot restart. */
   @Test
+  @Tag("long")
   void workerWithAFullHeapRejectsWritesAndCanRestart() {
     try (ProcessGroup group = ProcessGroup.open()) {
       JavaProcess full = start(group, 0, SMALL_HEAP);

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,7 @@ final class StateProcessesIT {
 
   /** Turns red when a replicator does not start with the state of its node. */
   @Test
+  @Tag("long")
   void writesOfBothSidesOfAPartitionReachAllWorkers() {
     startWriting(false, false);
 
@@ -137,6 +139,7 @@ final class StateProcessesIT {
 
   /** Turns red when the causal context of removed names is forgotten. */
   @Test
+  @Tag("long")
   void returningWorkerDoesNotResurrectDeletedNames() {
     startWriting(false, true);
     stopWriting();
@@ -161,6 +164,7 @@ final class StateProcessesIT {
 
   /** Turns red when a single remaining worker counts as a majority. */
   @Test
+  @Tag("long")
   void majorityOfThreeWorkersIsTwo() {
     startWriting(true, false);
 

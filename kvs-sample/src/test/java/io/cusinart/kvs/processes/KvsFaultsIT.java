@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -133,6 +134,7 @@ final class KvsFaultsIT {
   }
 
   @Test
+  @Tag("long")
   void everyConfirmedWriteIsThereAfterAllNodesWereKilled() throws IOException {
     var written = new ArrayList<String>();
     try (RawClient client = connect("worker-2")) {

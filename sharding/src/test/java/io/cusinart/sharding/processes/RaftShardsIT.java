@@ -55,6 +55,7 @@ final class RaftShardsIT {
   }
 
   @Test
+  @Tag("long")
   void nothingIsLostOrDoubledWhenEachNodeIsKilledInTurn() {
     nodes.startAll();
     IntStream.rangeClosed(1, 3).forEach(this::killAndRestart);
