@@ -104,9 +104,7 @@ final class ShardLoadMain {
 
   /** Prints the processor time and the threads that the shards add to those of the node. */
   private void measureRest(Duration length, int threadsBefore) throws InterruptedException {
-    while (allRepliedNanos() == 0) {
-      Thread.sleep(REPORT_INTERVAL);
-    }
+    awaitFirstReplies();
     Thread.sleep(length);
     int threads = ManagementFactory.getThreadMXBean().getThreadCount() - threadsBefore;
     stopped = true;
@@ -115,6 +113,17 @@ final class ShardLoadMain {
     shards.close();
     System.out.println(
         RaftPeerMain.FIGURES + (withShards - idleMillisPerSecond(length)) + " " + threads);
+  }
+
+  private void awaitFirstReplies() throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + Duration.ofMinutes(2).toNanos();
+    while (allRepliedNanos() == 0) {
+      if (System.nanoTime() - deadlineNanos > 0) {
+        throw new IllegalStateException(
+            "not all shards replied within 2 minutes; check that all three nodes have started");
+      }
+      Thread.sleep(REPORT_INTERVAL);
+    }
   }
 
   private static double idleMillisPerSecond(Duration length) throws InterruptedException {
