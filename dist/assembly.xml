@@ -36,7 +36,7 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- An entry for the directory itself, which would otherwise get the umask of whoever unpacks. -->
+    <!-- An entry for the directory itself, which would otherwise get the umask of the unpacking user. -->
     <fileSet>
       <directory>${project.basedir}/files</directory>
       <outputDirectory>lib</outputDirectory>

@@ -45,7 +45,7 @@ public record ClusterSnapshot(
         .toList();
   }
 
-  /** Returns the workers that join, leave or do not reply, whoever has provisioned them. */
+  /** Returns the workers that join, leave or do not reply, including those started by hand. */
   List<String> unsettled() {
     Stream<String> stopping =
         provisioned.nodes().stream()
