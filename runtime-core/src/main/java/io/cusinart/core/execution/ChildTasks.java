@@ -67,9 +67,11 @@ final class ChildTasks {
   }
 
   private synchronized List<Runnable> close(State end) {
-    // Nearly all bodies have no tasks of their own: they must not pay for a copy.
-    List<Runnable> all = cancels.isEmpty() ? List.of() : List.copyOf(cancels.values());
     state = state == State.OPEN ? end : state;
+    if (cancels.isEmpty()) {
+      return List.of();
+    }
+    List<Runnable> all = List.copyOf(cancels.values());
     cancels = Map.of();
     size = 0;
     return all;

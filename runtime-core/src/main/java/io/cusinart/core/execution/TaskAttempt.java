@@ -98,10 +98,11 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public void run() {
-    if (isOverdue(System.nanoTime())) {
+    long now = System.nanoTime();
+    if (isOverdue(now)) {
       cancel();
     }
-    if (!markStarted()) {
+    if (!markStarted(now)) {
       return;
     }
     if (attempt() > 1) {
@@ -133,12 +134,12 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     };
   }
 
-  private synchronized boolean markStarted() {
+  private synchronized boolean markStarted(long nowNanos) {
     if (phase != Phase.QUEUED) {
       return false;
     }
     phase = Phase.RUNNING;
-    startedNanos = System.nanoTime();
+    startedNanos = nowNanos;
     thread = Thread.currentThread();
     return true;
   }

@@ -48,8 +48,11 @@ final class Worker {
     current = next;
     waiting = false;
     announced = false;
-    waitedNanos = 0;
-    waitingSinceNanos = 0;
+    // Few bodies wait for tasks; the others are spared the volatile writes.
+    if (waitedNanos != 0 || waitingSinceNanos != 0) {
+      waitedNanos = 0;
+      waitingSinceNanos = 0;
+    }
   }
 
   /** Tests if the thread runs a body that is not stuck. */

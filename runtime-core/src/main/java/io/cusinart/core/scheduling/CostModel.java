@@ -134,6 +134,8 @@ public final class CostModel {
   /** Increases with each change that may affect a factor. */
   private volatile long version;
 
+  private volatile long longestRunNanos;
+
   private CostModel(SchedulingSettings settings, boolean learnsNodes) {
     this.unknownRunNanos = Math.max(1, ClampedNanos.of(settings.unknownRun()));
     this.learnsNodes = learnsNodes;
@@ -189,6 +191,11 @@ public final class CostModel {
     double factor = cost.blocking() ? 1 : unknown ? 1 / MAX_FACTOR : nodeFactor(incarnation);
     RecentRuns recent = recent(computation, inputBytes, cost);
     return ClampedNanos.of(recent.leastNanos(sizeOf(inputBytes, cost), input, factor));
+  }
+
+  /** Returns the longest measured run of any computation, which bounds {@link #leastNanosOn}. */
+  public long longestRunNanos() {
+    return longestRunNanos;
   }
 
   private RecentRuns recent(String computation, long inputBytes, ComputationCost cost) {
@@ -270,6 +277,7 @@ public final class CostModel {
       long runNanos) {
     double log = Math.log((double) Math.max(1, runNanos));
     synchronized (nodes) {
+      longestRunNanos = Math.max(longestRunNanos, runNanos);
       RunTimeEstimates bases = classes.use(computation, RunTimeEstimates::new);
       boolean cold = firstRuns.note(computation, incarnation);
       double factor = cost.blocking() ? 1 : nodeFactor(incarnation);

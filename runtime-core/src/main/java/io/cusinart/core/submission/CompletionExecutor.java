@@ -121,8 +121,8 @@ final class CompletionExecutor implements Executor {
   }
 
   /**
-   * Returns whether a completion that was queued at the last mark, at least {@value
-   * #MAX_HEAD_WAIT_MILLIS} ms ago, has not started yet.
+   * Returns whether a completion has waited for {@value #MAX_HEAD_WAIT_MILLIS} ms. The method notes
+   * the number of submitted completions, and checks after that time whether all have started.
    */
   private boolean headHasWaited(long nowNanos) {
     if (marked && nowNanos - markNanos < MAX_HEAD_WAIT_MILLIS * 1_000_000) {

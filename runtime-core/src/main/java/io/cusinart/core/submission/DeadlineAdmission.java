@@ -45,6 +45,9 @@ final class DeadlineAdmission {
    */
   Optional<Rejection> check(
       EncodedTask task, Decision.Chosen decision, long leftNanos, long nowNanos) {
+    if (leftNanos > costs.longestRunNanos()) {
+      return Optional.empty();
+    }
     int input = WorkFingerprint.of(task);
     long least = Long.MAX_VALUE;
     for (ScoredNode each : decision.evidence().scored()) {

@@ -126,12 +126,12 @@ public final class PendingTask {
   }
 
   /** Creates the request for an attempt. */
-  synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen) {
+  synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
     Payload all = task.input();
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
-        Math.max(0, deadlineNanos - System.nanoTime()),
+        Math.max(0, deadlineNanos - nowNanos),
         chosen.queuedRunNanos(),
         task.cost().blocking(),
         task.options().priority(),
@@ -141,7 +141,8 @@ public final class PendingTask {
         depth);
   }
 
-  synchronized void chargeAttempt(int attempt, Decision.Chosen decision, OutstandingWork work) {
+  synchronized void chargeAttempt(
+      int attempt, Decision.Chosen decision, OutstandingWork work, long nowNanos) {
     if (decisions.size() == MAX_DECISIONS) {
       // Drops a placement from the middle of the list. A task that all nodes reject is placed again
       // and again until its deadline, and each placement keeps a cluster view in memory.
@@ -149,7 +150,7 @@ public final class PendingTask {
     }
     decisions.add(decision);
     waitingFor = null;
-    queriedNanos = System.nanoTime();
+    queriedNanos = nowNanos;
     // Blocking tasks do not occupy the cpu pool, so only their number counts and not their run
     // time.
     long nanos = task.cost().blocking() ? 0 : decision.predictedRunNanos();

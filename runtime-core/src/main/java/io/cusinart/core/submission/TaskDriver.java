@@ -174,18 +174,19 @@ final class TaskDriver {
   }
 
   private void dispatch(PendingTask entry, int attempt, Set<Long> avoid) {
-    switch (placer.findNode(entry, avoid)) {
+    Result placement = placer.findNode(entry, avoid);
+    long now = System.nanoTime();
+    switch (placement) {
       case Result.Placed(Decision.Chosen chosen, ExecutorRoute route)
-          when attempt > 1 || isInTime(entry, chosen) ->
-          send(entry, attempt, chosen, route);
+          when attempt > 1 || isInTime(entry, chosen, now) ->
+          send(entry, attempt, chosen, route, now);
       case Result.Placed _ -> {}
-      case Result.NotPlaced notPlaced -> onNoNode(entry, notPlaced);
+      case Result.NotPlaced notPlaced -> onNoNode(entry, notPlaced, now);
     }
   }
 
   /** Returns whether the task can meet its deadline; rejects it if not. */
-  private boolean isInTime(PendingTask entry, Decision.Chosen chosen) {
-    long now = System.nanoTime();
+  private boolean isInTime(PendingTask entry, Decision.Chosen chosen, long now) {
     Optional<DeadlineAdmission.Rejection> rejection =
         deadlines.check(entry.task, chosen, entry.deadlineNanos - now, now);
     rejection.ifPresent(
@@ -193,22 +194,23 @@ final class TaskDriver {
     return rejection.isEmpty();
   }
 
-  private void send(PendingTask entry, int attempt, Decision.Chosen chosen, ExecutorRoute route) {
+  private void send(
+      PendingTask entry, int attempt, Decision.Chosen chosen, ExecutorRoute route, long now) {
     long incarnation = chosen.node().incarnation();
     TaskAction action = entry.machine.attemptPlaced(chosen.node().id(), incarnation);
     if (!(action instanceof TaskAction.Send)) {
       if (entry.machine.isParked()) {
-        entry.waitFor("a node that does not reject it", System.nanoTime());
+        entry.waitFor("a node that does not reject it", now);
       }
       perform(entry, action, Payload.EMPTY);
       return;
     }
-    entry.chargeAttempt(attempt, chosen, dependencies.outstanding());
+    entry.chargeAttempt(attempt, chosen, dependencies.outstanding(), now);
     if (attempt > 1) {
       redispatched.incrementAndGet();
     }
     entry.setLateAfter(hedges.lateAfterNanos(entry.task, chosen));
-    route.send(entry.createRequest(attempt, chosen));
+    route.send(entry.createRequest(attempt, chosen, now));
     recheckNode(entry, incarnation);
   }
 
@@ -237,8 +239,7 @@ final class TaskDriver {
    * Lets the task wait for a node, or rejects it. If the cluster has changed since the view was
    * read, the submitter actor is about to visit all tasks and waits for the lock of this one.
    */
-  private void onNoNode(PendingTask entry, Result.NotPlaced notPlaced) {
-    long now = System.nanoTime();
+  private void onNoNode(PendingTask entry, Result.NotPlaced notPlaced, long now) {
     boolean mayAppear = entry.mayWaitForFirstNode(now) && placer.mayAppear(entry, notPlaced.seen());
     TaskAction action = entry.machine.noNodeFound(notPlaced.reason(), mayAppear);
     // If no node was found for a hedge, the task does not wait for one, because its first attempt
