@@ -124,8 +124,18 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   @Override
   public CompletionStage<Optional<T>> get() {
     return context
-        .read(bucket -> resolved(versions(bucket)).isPresent())
-        .thenCompose(settles -> settles ? readSettled() : readLatest());
+        .read(this::inspect)
+        .thenCompose(found ->
+            found.resolvable() ? readSettled() : CompletableFuture.completedStage(found.latest()));
+  }
+
+  /** The latest version, and whether there is a conflict to resolve, at one moment. */
+  private record Inspection<T>(Optional<T> latest, boolean resolvable) {}
+
+  private Inspection<T> inspect(Bucket bucket) {
+    List<Version<T>> versions = versions(bucket);
+    return new Inspection<>(
+        versions.stream().findFirst().map(Version::value), resolved(versions).isPresent());
   }
 
   /**
