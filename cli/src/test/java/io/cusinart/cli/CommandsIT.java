@@ -80,7 +80,7 @@ final class CommandsIT extends CommandFixture {
           .contains("observer (observe) may not", "takes the role submit")
           .hasLineCount(1);
       assertThat(run("status", "--at", at)).isEqualTo(1);
-      assertThat(err).contains("no node answers at").hasLineCount(1);
+      assertThat(err).contains("no node answers at", "TLS").hasLineCount(1);
     }
   }
 

@@ -57,6 +57,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Time for the peer to read the goodbye and close the connection. */
   private static final long GOODBYE_MILLIS = 500;
 
+  private static final String NO_GOODBYE = "closed without a goodbye";
+
+  /** A port with TLS closes a plain connection without a reply. */
+  private static final String TLS_HINT = "; it may have ended, or require TLS";
+
   private final Owner owner;
   private final KeepAlivePolicy keepAlive;
   private final @Nullable ConnectionPool pool;
@@ -208,7 +213,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   NegotiationFailure unreachable(String why) {
     return new NegotiationFailure(
-        NegotiationFailure.Kind.UNREACHABLE, "no stream to %s: %s".formatted(peer(), why));
+        NegotiationFailure.Kind.UNREACHABLE,
+        "no stream to %s: %s".formatted(peer(), why) + (why.equals(NO_GOODBYE) ? TLS_HINT : ""));
   }
 
   /** Ends this stream unless it has already ended. Thread-safe. */
@@ -358,7 +364,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (pool != null) {
       pool.closed(this);
     }
-    end(CloseReason.broken("closed without a goodbye"));
+    end(CloseReason.broken(NO_GOODBYE));
   }
 
   @Override
