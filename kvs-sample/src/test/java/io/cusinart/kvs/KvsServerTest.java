@@ -112,6 +112,24 @@ final class KvsServerTest {
     }
   }
 
+  @Test
+  void javaClientWithACertificateWritesToAnEncryptedStore(@TempDir Path directory) {
+    var certificates = new NodeCertificates(directory);
+    certificates.issue("node-1", "127.0.0.1");
+    certificates.issue("client", "127.0.0.1");
+    NodeSettings plain = NodeSettings.defaults().withPort(0);
+
+    try (Cusinart node = Cusinart.start(plain.withName("node-1").withTls(directory.toString()));
+        KvsServer server = KvsServer.start(node.services(), SETTINGS)) {
+      NodeSettings outside = plain.withName("client").withSeeds(List.of(node.self().address()));
+      try (KvsClient client = KvsClient.connect(outside.withTls(directory.toString()))) {
+        client.asMap().put("greeting", "hello");
+      }
+
+      assertThat(server.client().asMap()).containsEntry("greeting", "hello");
+    }
+  }
+
   private static String redisCli(String... arguments) throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of("/usr/bin/redis-cli"));
     command.addAll(List.of(arguments));

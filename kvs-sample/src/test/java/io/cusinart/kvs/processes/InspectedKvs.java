@@ -11,6 +11,7 @@ import io.cusinart.kvs.KvsServer;
 import io.cusinart.kvs.KvsSettings;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.StoreStateMachine;
+import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.replication.RaftShards;
@@ -53,6 +54,8 @@ public final class InspectedKvs implements Consumer<Cusinart> {
     KvsSettings settings = KvsSettings.defaults().withPort(0);
     var eager =
         ShardSettings.DEFAULT
+            .withSpace(
+                new HashSpace(HashSpace.DEFAULT_SHARDS, Integer.getInteger("kvs.replicas", 3)))
             .withSnapshotBytes(32 << 10)
             .withReplaceAfter(Duration.ofSeconds(Long.getLong("kvs.replace.seconds", 600)))
             .withTimeout(settings.patience());

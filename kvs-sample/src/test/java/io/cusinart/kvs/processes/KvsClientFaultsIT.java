@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.kvs.BlockingKvsClient;
 import io.cusinart.kvs.KvsClient;
 import io.cusinart.kvs.KvsValue;
 import io.cusinart.kvs.store.Bytes;
@@ -36,11 +35,12 @@ final class KvsClientFaultsIT {
 
   @Test
   void keysDeletedWhileAReplicaWasDeadStayDeletedAfterCompaction() {
-    try (KvsClient client = InspectedKvs.connect(CLUSTER)) {
-      forEachKey("gone", key -> client.put(key, key));
+    try (KvsClient client = InspectedKvs.connect(CLUSTER);
+        var counters = new RecordedCounters(client)) {
+      forEachKey("gone", counters::increment);
       InspectedKvs.awaitThreeEqualReplicas(CLUSTER, client);
       CLUSTER.crash("worker-3");
-      forEachKey("gone", client::delete);
+      forEachKey("gone", counters::delete);
       for (int i = 0; i < 100; i++) {
         forEachKey("filler", key -> client.put(key, key));
       }
@@ -48,6 +48,23 @@ final class KvsClientFaultsIT {
 
       InspectedKvs.awaitThreeEqualReplicas(CLUSTER, client);
       assertThat(client.blocking().scan("gone*")).isEmpty();
+      forEachKey("gone", counters::get);
+    }
+  }
+
+  @Test
+  void everyKeyIsReadAndWrittenWithoutEachOfItsReplicas() {
+    try (KvsClient client = InspectedKvs.connect(CLUSTER);
+        var counters = new RecordedCounters(client)) {
+      forEachKey("copied", counters::increment);
+      for (String worker : CLUSTER.workers()) {
+        CLUSTER.crash(worker);
+        forEachKey("copied", counters::get);
+        forEachKey("copied", counters::increment);
+        CLUSTER.restart(worker);
+        InspectedKvs.awaitThreeEqualReplicas(CLUSTER, client);
+      }
+      forEachKey("copied", counters::get);
     }
   }
 
@@ -76,20 +93,23 @@ final class KvsClientFaultsIT {
 
   @Test
   void incrementWhoseRepliesAreLostCountsOnceAndMayEndAsIndeterminate() {
-    Bytes key = Bytes.of("counter");
-    try (KvsClient client = InspectedKvs.connect(CLUSTER)) {
+    Bytes key = Bytes.of("counter0");
+    try (KvsClient client = InspectedKvs.connect(CLUSTER);
+        var counters = new RecordedCounters(client)) {
       InspectedKvs.awaitThreeEqualReplicas(CLUSTER, client);
-      BlockingKvsClient store = client.blocking();
-      assertThat(store.increment(key, 1)).isEqualTo(1);
+      forEachKey("counter", counters::increment);
+
       dropReplies();
       CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(CLUSTER::heal);
-      assertThat(store.increment(key, 1)).isEqualTo(2);
+      forEachKey("counter", counters::increment);
+      forEachKey("counter", counters::get);
+
       dropReplies();
-      assertThatThrownBy(() -> store.increment(key, 1))
-          .isInstanceOf(RuntimeFailure.Indeterminate.class);
+      assertThatThrownBy(() -> counters.increment(key).join())
+          .hasCauseInstanceOf(RuntimeFailure.Indeterminate.class);
       CLUSTER.heal();
-      assertThat(InspectedKvs.patiently().until(() -> store.increment(key, 0), _ -> true))
-          .isEqualTo(3L);
+      assertThat(InspectedKvs.patiently().until(() -> counters.get(key).join(), _ -> true))
+          .isEqualTo("3");
     }
   }
 

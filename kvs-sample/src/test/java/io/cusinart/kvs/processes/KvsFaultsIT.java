@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,10 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A store of three nodes while they are killed. Each test leaves three running nodes. */
+/** A store of three nodes while they are killed. */
 final class KvsFaultsIT {
 
   private static final int COUNTERS = 40;
+
+  /** The workers that the previous test has left dead. */
+  private static final List<String> CRASHED = new ArrayList<>();
 
   @RegisterExtension
   static final ProcessClusterExtension CLUSTER =
@@ -39,6 +43,8 @@ final class KvsFaultsIT {
 
   @BeforeEach
   void awaitStore() {
+    CRASHED.forEach(CLUSTER::restart);
+    CRASHED.clear();
     CLUSTER.awaitMembers(3);
     CLUSTER.await(
         "every shard has a leader",
@@ -119,6 +125,7 @@ final class KvsFaultsIT {
       var incrementers = List.of(new Incrementer("worker-1"), new Incrementer("worker-2"));
       CLUSTER.await("some increments", () -> incrementers.getFirst().confirmed() > 200);
       CLUSTER.crash("worker-3");
+      CRASHED.add("worker-3");
       int then = incrementers.getLast().confirmed();
       CLUSTER.await("more increments", () -> incrementers.getLast().confirmed() > then + 200);
       for (Incrementer each : incrementers) {
@@ -130,7 +137,6 @@ final class KvsFaultsIT {
 
       assertThat(sumOfCounters(reader) - before).isBetween(confirmed, confirmed + unclear);
     }
-    CLUSTER.restart("worker-3");
   }
 
   @Test
@@ -155,5 +161,51 @@ final class KvsFaultsIT {
         assertThat(client.call("GET", each)).as(each).contains("value");
       }
     }
+  }
+
+  @Test
+  @Tag("long")
+  void flushAndTransactionsAreWholeAfterAllNodesWereKilled() throws IOException {
+    var confirmed = new AtomicInteger();
+    try (RawClient client = connect("worker-1")) {
+      assertThat(client.call("SET", "flushed", "x")).isEqualTo("+OK|");
+      assertThat(client.call("FLUSHALL")).isEqualTo("+OK|");
+      var sender = CompletableFuture.runAsync(() -> sendTransactions(client, confirmed));
+      CLUSTER.await("some transactions", () -> confirmed.get() > 50);
+      // The client's node dies last, so that it most likely waits for a commit by then.
+      CLUSTER.workers().reversed().forEach(CLUSTER::crash);
+      sender.join();
+    }
+
+    CLUSTER.restartAll();
+    awaitStore();
+
+    try (RawClient client = connect("worker-2")) {
+      assertThat(client.call("GET", "flushed")).isEqualTo("$-1|");
+      String first = client.call("INCRBY", "{t}0", "0");
+      assertThat(first).isIn(":" + confirmed + "|", ":" + (confirmed.get() + 1) + "|");
+      for (int i = 1; i < COUNTERS; i++) {
+        assertThat(client.call("INCRBY", "{t}" + i, "0")).isEqualTo(first);
+      }
+    }
+  }
+
+  /** Increments all counters in one transaction after the other, until one fails. */
+  private static void sendTransactions(RawClient client, AtomicInteger confirmed) {
+    try {
+      while (incrementAll(client).startsWith("*")) {
+        confirmed.incrementAndGet();
+      }
+    } catch (IOException _) {
+      // The node was killed.
+    }
+  }
+
+  private static String incrementAll(RawClient client) throws IOException {
+    assertThat(client.call("MULTI")).isEqualTo("+OK|");
+    for (int i = 0; i < COUNTERS; i++) {
+      assertThat(client.call("INCR", "{t}" + i)).isEqualTo("+QUEUED|");
+    }
+    return client.call("EXEC");
   }
 }

@@ -7,6 +7,8 @@ import io.cusinart.testkit.junit.ProcessClusterExtension;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -16,60 +18,89 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 @Timeout(600)
 final class KvsPartitionsIT {
-  @RegisterExtension static final ProcessClusterExtension CLUSTER = InspectedKvs.cluster(5);
+  @Nested
+  final class ThreeReplicas {
 
-  @Test
-  void keysStayLinearizableThroughPartitionsAPauseAndAKill() throws IOException {
-    List<String> all = CLUSTER.workers();
-    try (var workload = new RegisterWorkload(CLUSTER)) {
-      workload.awaitProgress(all);
-      CLUSTER.pause("worker-5");
-      workload.awaitProgress(all.subList(0, 4));
-      CLUSTER.resume("worker-5");
-      awaitAll(workload);
+    @RegisterExtension static final ProcessClusterExtension CLUSTER = InspectedKvs.cluster(5);
 
-      workload.crash("worker-1");
-      workload.awaitProgress(all.subList(1, 5));
-      CLUSTER.restart("worker-1");
-      workload.findPort("worker-1");
-      awaitAll(workload);
-
-      all.subList(0, 4).forEach(each -> CLUSTER.cutOneWay(each, "worker-5"));
-      workload.awaitProgress(all.subList(0, 4));
-      CLUSTER.heal();
-      awaitAll(workload);
-
-      partition(all.subList(0, 3), all.subList(3, 5));
-      CLUSTER.heal();
-      awaitAll(workload);
+    @Test
+    void keysStayLinearizableThroughPartitionsAPauseAndAKill() throws IOException {
+      injectFaults(CLUSTER, _ -> {});
     }
   }
 
-  private static void awaitAll(RegisterWorkload workload) {
-    CLUSTER.awaitMembers(5);
-    workload.awaitProgress(CLUSTER.workers());
+  @Nested
+  final class FiveReplicas {
+
+    @RegisterExtension
+    static final ProcessClusterExtension CLUSTER =
+        InspectedKvs.cluster(5).withJvmArgs("-Dkvs.replicas=5");
+
+    @Test
+    void majorityOfAPartitionServesEveryShardAndKeysStayLinearizable() throws IOException {
+      injectFaults(CLUSTER, majority -> assertThat(majority.call("DBSIZE")).startsWith(":"));
+    }
+  }
+
+  private static void injectFaults(
+      ProcessClusterExtension cluster, ThrowingConsumer<RawClient> checkMajority)
+      throws IOException {
+    List<String> all = cluster.workers();
+    try (var workload = new RegisterWorkload(cluster)) {
+      workload.awaitProgress(all);
+      cluster.pause("worker-5");
+      workload.awaitProgress(all.subList(0, 4));
+      cluster.resume("worker-5");
+      awaitAll(cluster, workload);
+
+      workload.crash("worker-1");
+      workload.awaitProgress(all.subList(1, 5));
+      cluster.restart("worker-1");
+      workload.findPort("worker-1");
+      awaitAll(cluster, workload);
+
+      all.subList(0, 4).forEach(each -> cluster.cutOneWay(each, "worker-5"));
+      workload.awaitProgress(all.subList(0, 4));
+      cluster.heal();
+      awaitAll(cluster, workload);
+
+      partition(cluster, all.subList(0, 3), all.subList(3, 5));
+      try (RawClient majority = connect(cluster, all.getFirst())) {
+        checkMajority.accept(majority);
+      }
+      cluster.heal();
+      awaitAll(cluster, workload);
+    }
+  }
+
+  private static void awaitAll(ProcessClusterExtension cluster, RegisterWorkload workload) {
+    cluster.awaitMembers(5);
+    workload.awaitProgress(cluster.workers());
   }
 
   /** Lasts until the majority has written and the minority has refused to read that, for 30 s. */
-  private static void partition(List<String> majority, List<String> minority) throws IOException {
-    try (var large = connect(majority.getFirst());
-        var small = connect(minority.getFirst())) {
+  private static void partition(
+      ProcessClusterExtension cluster, List<String> majority, List<String> minority)
+      throws IOException {
+    try (var large = connect(cluster, majority.getFirst());
+        var small = connect(cluster, minority.getFirst())) {
       for (String each : minority) {
-        majority.forEach(other -> CLUSTER.cut(each, other));
-        CLUSTER.cut(each, ProcessClusterExtension.CLIENT);
+        majority.forEach(other -> cluster.cut(each, other));
+        cluster.cut(each, ProcessClusterExtension.CLIENT);
       }
       // A shard with two replicas in the minority cannot be written by the majority.
       var key = new AtomicInteger();
       InspectedKvs.patiently()
           .until(() -> large.call("SET", "k" + key.incrementAndGet(), "new").equals("+OK|"));
       for (int i = 0; i < 6; i++) {
-        assertThat(small.call("GET", "k" + key)).startsWith("-CLUSTERDOWN");
+        assertThat(small.call("GET", "k" + key)).startsWith("-clusterDOWN");
       }
       assertThat(large.call("GET", "k" + key)).isEqualTo("$3|new|");
     }
   }
 
-  private static RawClient connect(String worker) throws IOException {
-    return new RawClient(InspectedKvs.addressesOf(CLUSTER, worker).respPort());
+  private static RawClient connect(ProcessClusterExtension cluster, String worker)
+      throws IOException {
+    return new RawClient(InspectedKvs.addressesOf(cluster, worker).respPort());
   }
 }

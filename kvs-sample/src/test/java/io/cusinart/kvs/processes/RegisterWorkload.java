@@ -9,6 +9,7 @@ import io.cusinart.sharding.linearizability.Operation;
 import io.cusinart.testkit.junit.ProcessClusterExtension;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -20,6 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /**
  * Redis clients that read, write, compare and delete twenty keys, and their recorded history.
@@ -35,6 +37,8 @@ final class RegisterWorkload implements AutoCloseable {
   private final Map<Integer, String> lastWritten = new ConcurrentHashMap<>();
   private final Map<String, Integer> ports = new ConcurrentHashMap<>();
   private final Map<String, Integer> replies = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> lastResultNanos = new ConcurrentHashMap<>();
+  private final LongAccumulator longestGapNanos = new LongAccumulator(Math::max, 0);
   private final AtomicInteger values = new AtomicInteger();
   private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(10);
   private final ProcessClusterExtension cluster;
@@ -80,8 +84,15 @@ final class RegisterWorkload implements AutoCloseable {
       }
     } else if (!reply.startsWith("-CLUSTERDOWN")) {
       history.add(new Operation(invoked, System.nanoTime(), request, reply));
-      replies.merge(worker, 1, Integer::sum);
+      countResult(worker, key);
     }
+  }
+
+  private void countResult(String worker, int key) {
+    replies.merge(worker, 1, Integer::sum);
+    long now = System.nanoTime();
+    Long previous = lastResultNanos.put(key, now);
+    longestGapNanos.accumulate(previous == null ? 0 : now - previous);
   }
 
   private String nextRequest(int key, Random random) {
@@ -133,12 +144,17 @@ final class RegisterWorkload implements AutoCloseable {
     return "$" + value.length() + "|" + value + "|";
   }
 
+  private Duration longestGap() {
+    return Duration.ofNanos(longestGapNanos.get());
+  }
+
   /** Stops the clients and checks the history of each key. */
   @Override
   public void close() {
     threads.close();
     assertThat(histories).isNotEmpty();
     System.out.println("results in the history: " + replies);
+    System.out.println("longest time without a result for a key: " + longestGap());
     histories.forEach((key, history) ->
         assertThat(
                 LinearizabilityChecker.isLinearizable(

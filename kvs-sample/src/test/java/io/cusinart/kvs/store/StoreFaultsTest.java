@@ -12,11 +12,15 @@ import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store on replicated shards, in a simulated cluster of three nodes that are killed. */
 final class StoreFaultsTest {
@@ -49,8 +53,11 @@ final class StoreFaultsTest {
     }
 
     CompletionStage<OperationResult> send(int node, Operation.OnKey operation) {
-      StoreClient client = Objects.requireNonNull(clients.get(cluster.node(node)), "client");
-      return client.send(client.shardOf(operation.key()), operation);
+      return clientOf(node).send(clientOf(node).shardOf(operation.key()), operation);
+    }
+
+    StoreClient clientOf(int node) {
+      return Objects.requireNonNull(clients.get(cluster.node(node)), "client");
     }
 
     OperationResult call(int node, Operation.OnKey operation) {
@@ -83,6 +90,62 @@ final class StoreFaultsTest {
 
     assertThat(store.call(1, new Operation.Get(KEY, true)).status())
         .isEqualTo(OperationResult.Status.ABSENT);
+  }
+
+  /** Fails if a write waits for the disk of its leader, or a slow disk causes elections. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void writesDoNotWaitForTheSlowDiskOfOneNode(int slow) {
+    var store = new Store(slow);
+    assertThat(store.call(1, new Operation.Increment(KEY, 0)).done()).isTrue();
+    store.cluster.advance(Duration.ofSeconds(10));
+    store.cluster.node(slow).files().setSyncTime(Duration.ofSeconds(4), Duration.ofSeconds(8));
+
+    for (long sum = 1; sum <= 60; sum++) {
+      var result = store.send(slow % 3 + 1, new Operation.Increment(KEY, 1));
+      store.cluster.advance(Duration.ofSeconds(1));
+      assertThat(result.thenApply(OperationResult::number)).isCompletedWithValue(sum);
+    }
+  }
+
+  @Test
+  void transactionIsWholeOrAbsentAfterAllNodesWereKilledDuringIt() {
+    var store = new Store(1);
+    var increases = new HashSet<Long>();
+    long before = readEqualCounters(store);
+    for (int micros = 0; micros < 6_000; micros += 250) {
+      var reply = incrementCounters(store, 1).toCompletableFuture();
+      store.cluster.advance(Duration.ofNanos(micros * 1_000L));
+      boolean confirmed = reply.isDone();
+      store.cluster.nodes().forEach(SimulatedNode::kill);
+      store.cluster.nodes().forEach(store::restart);
+
+      long after = readEqualCounters(store);
+      assertThat(after - before)
+          .as("killed after %d µs", micros)
+          .isBetween(confirmed ? 1L : 0L, 1L);
+      increases.add(after - before);
+      before = after;
+    }
+    assertThat(increases).as("kills before and after the commit").hasSize(2);
+  }
+
+  private static CompletionStage<BatchReply> incrementCounters(Store store, long by) {
+    List<Operation> operations =
+        IntStream.range(0, 50)
+            .<Operation>mapToObj(i -> new Operation.Increment(Bytes.of("{key}" + i), by))
+            .toList();
+    StoreClient client = store.clientOf(1);
+    return client.send(
+        client.shardOf(KEY), new StoreBatch(operations, List.of(), true, client.limits()));
+  }
+
+  private static long readEqualCounters(Store store) {
+    store.cluster.advance(Duration.ofSeconds(5));
+    List<OperationResult> results = store.cluster.await(incrementCounters(store, 0)).results();
+    long first = results.getFirst().number();
+    assertThat(results).extracting(OperationResult::number).hasSize(50).containsOnly(first);
+    return first;
   }
 
   @Test
