@@ -128,6 +128,9 @@ final class KvsCommand implements Callable<Integer> {
     if (ttlSeconds < 0 || ttlSeconds > MAX_TTL_SECONDS) {
       throw misuse("--ttl must be 0 to %d but is %d".formatted(MAX_TTL_SECONDS, ttlSeconds));
     }
+    if (ttlSeconds > 0 && action == Action.CAS) {
+      throw misuse("cas cannot set --ttl; use `redis-cli set KEY VALUE nx ex SECONDS` for a lock");
+    }
     try (var node = OperatorClient.of(at, tls.applyTo(NodeSettings.defaults()))) {
       run(new KvsStore(node));
     }
@@ -183,7 +186,12 @@ final class KvsCommand implements Callable<Integer> {
   /** Prints the value and every change, forever. */
   private void watch(KvsStore store, String key) {
     store.watch(
-        key, now -> now.ifPresentOrElse(value -> print(key, value), () -> printAbsent(key)));
+        key,
+        now -> now.ifPresentOrElse(value -> print(key, value), () -> printAbsent(key)),
+        () ->
+            spec.commandLine()
+                .getErr()
+                .println("the watch fell behind and may have skipped changes"));
   }
 
   private void runShell(KvsStore store, String file) {

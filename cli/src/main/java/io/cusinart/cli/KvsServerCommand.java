@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -98,11 +99,26 @@ final class KvsServerCommand implements Callable<Integer> {
     NodeSettings node = nodeSettings(settings);
     String directory = node.kernel().data().directory();
     println(directory.isBlank() ? "Data is in memory only" : "Data is in " + directory);
+    if (name == null
+        && Path.of(directory).startsWith(DATA)
+        && Files.notExists(Path.of(directory))) {
+      reportOtherDirectories();
+    }
     NodeProcess process = NodeProcess.start(node, config.state(), spec.commandLine());
     KvsServer server = open(process, settings);
     process.closeOnExit(server::close);
     println(String.format(Locale.ROOT, "Listening on port %d", server.address().getPort()));
     return process.awaitEnd();
+  }
+
+  /** Points to earlier data, since the default name changes with the host's name and the port. */
+  private void reportOtherDirectories() {
+    String[] others = DATA.toFile().list();
+    if (others != null && others.length > 0) {
+      println(
+          "This directory is new. To continue with earlier data, give its name as --name: "
+              + Stream.of(others).sorted().collect(Collectors.joining(", ")));
+    }
   }
 
   private static KvsServer open(NodeProcess process, KvsSettings settings) {

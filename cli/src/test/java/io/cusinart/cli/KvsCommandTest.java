@@ -199,4 +199,10 @@ final class KvsCommandTest extends CommandFixture {
       System.setIn(stdin);
     }
   }
+
+  @Test
+  void compareAndSetRefusesATimeToLive() {
+    assertThat(kvs("cas", "lock", "0", "ada", "--ttl", "30")).isEqualTo(2);
+    assertThat(err).contains("cas cannot set --ttl");
+  }
 }

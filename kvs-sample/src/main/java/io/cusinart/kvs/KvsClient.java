@@ -188,9 +188,20 @@ public final class KvsClient implements AutoCloseable {
     return sum(new Operation.Count(false));
   }
 
-  /** Deletes all keys, in one step for each shard. */
+  /**
+   * Deletes all keys, in one step for each shard. If a shard fails, the stage fails with {@link
+   * RuntimeFailure.Indeterminate}, because others may have been cleared.
+   */
   public CompletionStage<Long> clear() {
-    return sum(new Operation.Clear());
+    return sum(new Operation.Clear())
+        .exceptionallyCompose(thrown -> {
+          Throwable cause = StoreClient.causeOf(thrown);
+          return CompletableFuture.failedStage(
+              cause instanceof RuntimeFailure.Unavailable
+                  ? new RuntimeFailure.Indeterminate(
+                      "some keys may have been deleted: " + cause.getMessage())
+                  : cause);
+        });
   }
 
   private CompletionStage<Long> sum(Operation operation) {

@@ -133,6 +133,9 @@ final class KvsCommands implements Admin.Handler {
                 .thenCompose(_ -> awaitChanges(key, changes.revision(), rounds - 1));
           }
           ObjectNode reply = JSON.createObjectNode().put("revision", changes.revision());
+          if (changes.gap()) {
+            reply.put("gap", true);
+          }
           var values = reply.putArray("values");
           changes.values().forEach(each -> values.add(describe(each)));
           return CompletableFuture.completedStage(reply);

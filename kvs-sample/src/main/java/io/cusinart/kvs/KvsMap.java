@@ -39,9 +39,24 @@ public final class KvsMap extends AbstractMap<String, String>
     return key instanceof String text ? await(client.get(Bytes.of(text))) : Optional.empty();
   }
 
+  /**
+   * Returns the value of a key, or null.
+   *
+   * @throws RuntimeFailure.Invalid if the value is not text in UTF-8
+   */
   @Override
   public @Nullable String get(@Nullable Object key) {
-    return find(key).map(KvsValue::text).orElse(null);
+    return find(key).map(value -> textOf(key, value)).orElse(null);
+  }
+
+  // With a lossy decoding, merge and compute would repeat their compare-and-set forever.
+  private static String textOf(@Nullable Object key, KvsValue value) {
+    String text = value.text();
+    if (!Bytes.of(text).equals(value.bytes())) {
+      throw new RuntimeFailure.Invalid(
+          "the value of [%s] is not text in UTF-8; read it with KvsClient.get".formatted(key));
+    }
+    return text;
   }
 
   @Override

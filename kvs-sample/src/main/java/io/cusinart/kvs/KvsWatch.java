@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * A watch on a key, which asks the leader of its shard for the changes every 50 ms. Thread-safe.
  *
  * <p>A shard remembers its latest 4,096 changes, up to 1 MiB. A watch that is further behind goes
- * on with the present value.
+ * on with the present value, and counts a {@linkplain #gaps gap}.
  */
 public final class KvsWatch implements AutoCloseable {
   /** The revision from which a watch begins with the present value. */
@@ -30,13 +31,18 @@ public final class KvsWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KvsWatch.class);
   private static final long INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
-  /** The values that a key had after each of its changes, up to a revision of its shard. */
-  record Changes(List<Optional<KvsValue>> values, long revision) {}
+  /**
+   * The values that a key had after each of its changes, up to a revision of its shard.
+   *
+   * @param gap true if the shard no longer knows the changes, and reports the present value only
+   */
+  record Changes(List<Optional<KvsValue>> values, long revision, boolean gap) {}
 
   private final KvsClient client;
   private final Bytes key;
   private final Consumer<Optional<KvsValue>> listener;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final AtomicLong gaps = new AtomicLong();
 
   // Used by the thread of the watch only.
   private long revision = START;
@@ -62,7 +68,9 @@ public final class KvsWatch implements AutoCloseable {
           BatchReply changes =
               BatchCodec.decodeReply(requireNonNull(result.value(), "changes").array());
           return new Changes(
-              changes.results().stream().map(KvsValue::of).toList(), result.number());
+              changes.results().stream().map(KvsValue::of).toList(),
+              result.number(),
+              revision != START && result.version() != 0);
         });
   }
 
@@ -91,6 +99,9 @@ public final class KvsWatch implements AutoCloseable {
     try {
       Changes changes = BlockingKvsClient.await(read(client, key, revision));
       revision = changes.revision();
+      if (changes.gap() && gaps.getAndIncrement() == 0) {
+        LOG.warn("The watch on [{}] fell behind its shard and may have skipped changes", key);
+      }
       return changes.values();
     } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate _) {
       return List.of(); // The next leader has the changes too.
@@ -111,6 +122,11 @@ public final class KvsWatch implements AutoCloseable {
    */
   public CompletionStage<Void> whenEnded() {
     return ended.minimalCompletionStage();
+  }
+
+  /** Returns how often the watch may have skipped changes. The first time is also logged. */
+  public long gaps() {
+    return gaps.get();
   }
 
   /** Ends the watch. A call of the listener may still be running. */

@@ -10,6 +10,7 @@ import io.cusinart.kvs.store.InProcessShards;
 import io.cusinart.kvs.store.InProcessShards.Fault;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.TestScheduler;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -161,6 +162,9 @@ final class KvsClientTest {
     assertThat(join(KvsWatch.read(client, KEY, 1)).values())
         .map(each -> each.orElseThrow().text())
         .containsExactly("5000");
+    assertThat(List.of(KvsWatch.START, 1L, 4_000L))
+        .map(revision -> join(KvsWatch.read(client, KEY, revision)).gap())
+        .containsExactly(false, true, false);
   }
 
   @Test
@@ -169,5 +173,20 @@ final class KvsClientTest {
     keys.stream().map(key -> client.put(key, KEY)).toList().forEach(KvsClientTest::join);
     assertThat(client.blocking().scan("k*").sorted().toList())
         .isEqualTo(keys.stream().sorted().toList());
+  }
+
+  @Test
+  void failedClearDoesNotClaimThatNothingWasDeleted() {
+    shards.setFault(Fault.UNAVAILABLE);
+
+    assertThatThrownBy(client.asMap()::clear).isInstanceOf(RuntimeFailure.Indeterminate.class);
+  }
+
+  @Test
+  void mergeOfAValueThatIsNotUtf8FailsWithTheCause() {
+    join(client.put(KEY, Bytes.of("grüß".getBytes(StandardCharsets.ISO_8859_1))));
+
+    assertThatThrownBy(() -> client.asMap().merge("key", "!", String::concat))
+        .hasMessageContaining("[key] is not text in UTF-8");
   }
 }

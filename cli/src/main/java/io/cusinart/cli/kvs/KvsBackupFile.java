@@ -99,15 +99,26 @@ public final class KvsBackupFile {
    *
    * @throws RuntimeFailure.Corrupt if the file is damaged or incomplete
    * @throws RuntimeFailure.Invalid if the file is not a backup
+   * @throws RuntimeFailure.Indeterminate if the store fails, or refuses a key
    */
   public static long restore(Path file, KvsStore store) {
     try {
       read(file, _ -> {});
-      read(file, store::restore);
+      read(file, piece -> restorePiece(piece, store));
       return Files.size(file);
     } catch (IOException failed) {
       throw new UncheckedIOException(
           "the backup [%s] cannot be read (%s)".formatted(file, failed), failed);
+    }
+  }
+
+  private static void restorePiece(byte[] piece, KvsStore store) {
+    try {
+      store.restore(piece);
+    } catch (RuntimeFailure failure) {
+      throw new RuntimeFailure.Indeterminate(
+          "%s; a part of the backup may have been restored, so restore it again"
+              .formatted(failure.getMessage()));
     }
   }
 

@@ -71,13 +71,18 @@ public final class KvsStore {
   /**
    * Passes on the value of a key and the value after each change, until the thread is interrupted.
    * Waits while the store is unavailable, unless it is from the start.
+   *
+   * @param onGap called if changes may have been skipped
    */
-  public void watch(String key, Consumer<Optional<VersionedValue>> listener) {
+  public void watch(String key, Consumer<Optional<VersionedValue>> listener, Runnable onGap) {
     long revision = -1;
     long version = -1;
     while (!Thread.currentThread().isInterrupted()) {
       JsonNode changes = changesAfter(key, revision);
       revision = changes.path("revision").asLong(revision);
+      if (changes.path("gap").asBoolean()) {
+        onGap.run();
+      }
       for (JsonNode each : changes.path("values")) {
         if (each.path("version").asLong() != version) {
           listener.accept(value(each));

@@ -10,6 +10,7 @@ import io.cusinart.kvs.store.OperationResult;
 import io.cusinart.kvs.store.ScanCursor;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The commands that concern keys, not their values. Stateless. */
 final class KeyCommands {
@@ -126,7 +127,7 @@ final class KeyCommands {
     ScanCursor cursor =
         ScanCursor.parse(request.text(1), context.store().count())
             .orElseThrow(() -> new CommandException("ERR invalid cursor"));
-    Bytes pattern = Bytes.EMPTY;
+    Bytes pattern = Bytes.of("*");
     long examined = 10;
     boolean strings = true;
     for (int i = 2; i < request.size(); i += 2) {
@@ -143,7 +144,7 @@ final class KeyCommands {
     if (examined < 1) {
       throw CommandException.syntax();
     }
-    boolean shown = strings;
+    Predicate<Bytes> shown = strings ? KeyLists.filterFor(pattern) : _ -> false;
     var scan =
         new KeyScan(context.store(), pattern, (int) Math.min(examined, KeyScan.MAX_EXAMINED));
     return new CommandPlan.Alone(() -> KeyLists.next(scan, cursor, shown));

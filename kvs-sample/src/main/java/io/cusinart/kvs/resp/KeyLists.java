@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 
 /** Replies that list keys. Stateless. */
 final class KeyLists {
@@ -21,15 +22,20 @@ final class KeyLists {
   /**
    * Returns a cursor and some keys.
    *
-   * @param shown whether the keys are shown, or only the cursor
+   * @param shown selects the keys that are shown
    */
-  static CompletionStage<RespReply> next(KeyScan scan, ScanCursor cursor, boolean shown) {
+  static CompletionStage<RespReply> next(KeyScan scan, ScanCursor cursor, Predicate<Bytes> shown) {
     return scan.next(cursor)
         .thenApply(page ->
             new RespReply.Items(
                 List.of(
                     RespReply.bulk(page.next().toString()),
-                    toReply(shown ? page.keys() : List.of()))));
+                    toReply(page.keys().stream().filter(shown).toList()))));
+  }
+
+  /** Returns the filter for a scan: in Redis, an empty pattern matches only the empty key. */
+  static Predicate<Bytes> filterFor(Bytes pattern) {
+    return key -> pattern.length() > 0 || key.length() == 0;
   }
 
   private static RespReply toReply(List<Bytes> keys) {
@@ -39,21 +45,24 @@ final class KeyLists {
   /** Returns all keys that match a pattern, at most a million. */
   static CompletionStage<RespReply> all(StoreClient store, Bytes pattern) {
     return collect(
-        new KeyScan(store, pattern, KeyScan.MAX_EXAMINED), ScanCursor.START, new ArrayList<>());
+        new KeyScan(store, pattern, KeyScan.MAX_EXAMINED),
+        ScanCursor.START,
+        filterFor(pattern),
+        new ArrayList<>());
   }
 
   private static CompletionStage<RespReply> collect(
-      KeyScan scan, ScanCursor cursor, List<Bytes> found) {
+      KeyScan scan, ScanCursor cursor, Predicate<Bytes> shown, List<Bytes> found) {
     return scan.next(cursor)
         .thenCompose(page -> {
-          found.addAll(page.keys());
+          page.keys().stream().filter(shown).forEach(found::add);
           if (found.size() > MAX_FOUND) {
             throw new CommandException(
                 "ERR more than %d keys match; use SCAN".formatted(MAX_FOUND));
           }
           return page.next().isStart()
               ? CompletableFuture.completedStage(toReply(found))
-              : collect(scan, page.next(), found);
+              : collect(scan, page.next(), shown, found);
         });
   }
 

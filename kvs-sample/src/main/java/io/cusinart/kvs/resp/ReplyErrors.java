@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
 final class ReplyErrors {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplyErrors.class);
+  private static final String OUT_OF_MEMORY =
+      "OOM the store has reached its limit (cusinart.kvs.max-memory): delete keys or raise it";
 
   private ReplyErrors() {}
 
@@ -26,7 +28,8 @@ final class ReplyErrors {
     for (int i = 0; i < results.size(); i++) {
       String error = errorOf(operations.get(i), results.get(i).status());
       if (error != null) {
-        return new RespReply.Failure(error);
+        boolean partly = results.stream().anyMatch(OperationResult::done);
+        return new RespReply.Failure(partly ? error + "; some of the keys were set" : error);
       }
     }
     return toReply.apply(results);
@@ -41,8 +44,7 @@ final class ReplyErrors {
               : "ERR value is not an integer or out of range";
       case OVERFLOW -> "ERR increment or decrement would overflow";
       case TOO_LARGE -> "ERR value exceeds the limit (cusinart.kvs.max-value)";
-      case FULL ->
-          "OOM the store has reached its limit (cusinart.kvs.max-memory): delete keys or raise it";
+      case FULL -> OUT_OF_MEMORY;
     };
   }
 
@@ -50,6 +52,7 @@ final class ReplyErrors {
   static RespReply.@Nullable Failure errorOf(BatchReply.Status status) {
     return switch (status) {
       case DONE, CONFLICT -> null;
+      case FULL -> new RespReply.Failure(OUT_OF_MEMORY);
       case REPLY_TOO_LARGE ->
           new RespReply.Failure("ERR the reply to the transaction is too large; split it");
       case SEND_AS_COMMAND, UNKNOWN_OPERATION ->

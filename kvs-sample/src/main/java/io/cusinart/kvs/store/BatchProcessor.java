@@ -123,6 +123,7 @@ final class BatchProcessor {
       case Operation.Count count -> count(count);
       case Operation.Changes changes ->
           querying ? changes(changes) : OperationResult.of(OperationResult.Status.ABSENT);
+      case Operation.MemoryUsage _ -> OperationResult.number(keys.bytes());
       case Operation.Clear _ -> clear();
       case Operation.Export export ->
           querying
@@ -152,14 +153,17 @@ final class BatchProcessor {
   /** Lists changes as the log has them, so an expired key is there until a command removes it. */
   private OperationResult changes(Operation.Changes wanted) {
     long revisions = keys.revision() - wanted.after();
+    boolean known = keys.history().covers(revisions);
     List<Optional<StoredEntry>> entries =
-        keys.history().covers(revisions)
+        known
             ? keys.history().changesOf(wanted.key(), revisions)
             : List.of(Optional.ofNullable(keys.get(wanted.key())));
     var reply =
         new BatchReply(
             Status.DONE, entries.stream().map(each -> describe(each.orElse(null), true)).toList());
-    return OperationResult.number(keys.revision()).withValue(Bytes.of(BatchCodec.encode(reply)));
+    return OperationResult.number(keys.revision())
+        .withValue(Bytes.of(BatchCodec.encode(reply)))
+        .withVersion(known ? 0 : 1);
   }
 
   private OperationResult describe(@Nullable StoredEntry entry, boolean withValue) {
@@ -217,8 +221,7 @@ final class BatchProcessor {
     if (value.length() > limits.valueBytes()) {
       return OperationResult.of(OperationResult.Status.TOO_LARGE);
     }
-    long added = (long) Keyspace.ENTRY_BYTES + key.length() + value.length();
-    if (keys.bytes() + added > limits.storeBytes()) {
+    if (keys.bytes() + Keyspace.sizeOf(key, value) > limits.storeBytes()) {
       return OperationResult.of(OperationResult.Status.FULL);
     }
     return OperationResult.number(number).withVersion(keys.put(key, value, deadlineMillis));

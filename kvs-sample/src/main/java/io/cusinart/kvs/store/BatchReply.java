@@ -22,7 +22,9 @@ public record BatchReply(Status status, List<OperationResult> results) {
     /** The reply to an atomic batch would exceed the limit. Nothing was done. */
     REPLY_TOO_LARGE,
     /** The node that answered does not know one of the operations. Nothing was done. */
-    UNKNOWN_OPERATION
+    UNKNOWN_OPERATION,
+    /** An atomic batch does not fit into the memory of its shard. It was not sent. */
+    FULL
   }
 
   /** Copies the results. */

@@ -15,8 +15,11 @@ final class ExportViews {
   private static final int MAX_VIEWS = 2;
   private static final long UNUSED_MILLIS = 60_000;
 
+  /** The entries at one moment. Those that expire later belong to the copy. */
+  private record Moment(HashTrie.View entries, long timeMillis) {}
+
   private final Keyspace keys;
-  private final Map<Long, HashTrie.View> views = new LinkedHashMap<>();
+  private final Map<Long, Moment> views = new LinkedHashMap<>();
   private long lastUseMillis;
 
   ExportViews(Keyspace keys) {
@@ -35,15 +38,15 @@ final class ExportViews {
     long revision = export.revision() == 0 ? keys.revision() : export.revision();
     if (export.revision() == 0) {
       // An older view of this revision may have other deadlines.
-      views.put(revision, keys.view());
+      views.put(revision, new Moment(keys.view(), timeMillis));
       if (views.size() > MAX_VIEWS) {
         views.remove(views.keySet().iterator().next());
       }
     }
-    HashTrie.View view = views.get(revision);
+    Moment view = views.get(revision);
     return view == null
         ? OperationResult.of(OperationResult.Status.ABSENT)
-        : read(view, export.hash(), timeMillis).withVersion(revision);
+        : read(view.entries, export.hash(), view.timeMillis).withVersion(revision);
   }
 
   private static OperationResult read(HashTrie.View view, long hash, long timeMillis) {

@@ -92,6 +92,11 @@ final class Keyspace {
     }
   }
 
+  /** Returns the memory that an entry counts. */
+  static long sizeOf(Bytes key, Bytes value) {
+    return (long) ENTRY_BYTES + key.length() + value.length();
+  }
+
   private static long sizeOf(StoredEntry entry) {
     return ENTRY_BYTES + entry.key.length + (long) entry.value.length;
   }

@@ -87,11 +87,14 @@ public sealed interface Operation {
    * Reads the changes of a key after a revision of its shard. Only for queries. The result has the
    * present revision as its number, and as its value an encoded reply with the result of a {@link
    * Get} after each change. If the replica does not know the changes, that reply has the present
-   * state only.
+   * state only, and the result has the version 1.
    *
    * @param after the revision; negative for the present state
    */
   record Changes(Bytes key, long after) implements OnKey {}
+
+  /** Reads the memory that the entries of the shard take. Sent in queries only. */
+  record MemoryUsage() implements Operation {}
 
   /** Deletes all keys. */
   record Clear() implements Operation {}

@@ -37,6 +37,7 @@ final class OperationCodec {
   private static final int CLEAR = 10;
   private static final int EXPORT = 11;
   private static final int CHANGES = 12;
+  private static final int MEMORY_USAGE = 13;
 
   private int kind;
   private Bytes key = Bytes.EMPTY;
@@ -84,6 +85,7 @@ final class OperationCodec {
           target.number(KIND, COUNT).flag(ONLY_EXPIRING, count.onlyExpiring());
       case Operation.Changes changes ->
           start(CHANGES, changes, target).fixed(DELTA, changes.after());
+      case Operation.MemoryUsage _ -> target.number(KIND, MEMORY_USAGE);
       case Operation.Clear _ -> target.number(KIND, CLEAR);
       case Operation.Export export ->
           target
@@ -153,6 +155,7 @@ final class OperationCodec {
       case SCAN -> scan();
       case COUNT -> new Operation.Count(onlyExpiring);
       case CHANGES -> new Operation.Changes(key, delta);
+      case MEMORY_USAGE -> new Operation.MemoryUsage();
       case CLEAR -> new Operation.Clear();
       case EXPORT -> new Operation.Export(conditionVersion, delta);
       default ->

@@ -67,12 +67,33 @@ public record StoreBatch(
     return bytes;
   }
 
+  /** Returns the approximate memory that the operations add if all their keys are new. */
+  long addedBytes() {
+    return operations.stream().mapToLong(StoreBatch::addedBytes).sum();
+  }
+
+  private static long addedBytes(Operation operation) {
+    return switch (operation) {
+      case Operation.Put put -> Keyspace.sizeOf(put.key(), put.value());
+      case Operation.Append append -> Keyspace.sizeOf(append.key(), append.suffix());
+      case Operation.Increment increment -> Keyspace.sizeOf(increment.key(), Bytes.EMPTY);
+      case Operation.IncrementDecimal increment ->
+          Keyspace.sizeOf(increment.key(), increment.delta());
+      default -> 0;
+    };
+  }
+
+  StoreBatch withoutMemoryLimit() {
+    return new StoreBatch(
+        operations, watched, atomic, new Limits(limits.valueBytes(), Long.MAX_VALUE));
+  }
+
   private static boolean readOnly(Operation operation) {
     return switch (operation) {
       case Operation.Get _, Operation.Scan _, Operation.Count _, Operation.Export _ -> true;
       case Operation.Put _, Operation.Delete _, Operation.Increment _ -> false;
       case Operation.IncrementDecimal _, Operation.Append _, Operation.Expire _ -> false;
-      case Operation.Changes _ -> true;
+      case Operation.Changes _, Operation.MemoryUsage _ -> true;
       case Operation.Clear _ -> false;
     };
   }

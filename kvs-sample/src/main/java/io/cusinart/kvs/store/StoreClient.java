@@ -25,6 +25,9 @@ import java.util.stream.IntStream;
 public final class StoreClient {
 
   private static final Duration MAX_PAUSE = Duration.ofMillis(200);
+  private static final StoreBatch MEMORY_USAGE =
+      new StoreBatch(
+          List.of(new Operation.MemoryUsage()), List.of(), false, StoreBatch.Limits.NONE);
 
   private final ReplicatedShards shards;
   private final StoreBatch.Limits limits;
@@ -137,7 +140,7 @@ public final class StoreClient {
       if (closed) {
         throw new RuntimeFailure.Invalid("the client of the store is closed");
       }
-      request(shard, batch)
+      requestIfItFits(shard, batch)
           .whenComplete((result, failure) -> {
             if (failure == null) {
               reply.complete(result);
@@ -156,6 +159,27 @@ public final class StoreClient {
     closed = true;
     var failure = new RuntimeFailure.Indeterminate("the client was closed before the reply came");
     underWay.values().forEach(each -> each.completeExceptionally(failure));
+  }
+
+  /**
+   * Checks the memory limit once for a whole atomic batch, as Redis does: the shard would check
+   * each operation, and could refuse some of them. A leader of an earlier version, which does not
+   * report its memory, still does that.
+   */
+  private CompletionStage<BatchReply> requestIfItFits(int shard, StoreBatch batch) {
+    long limit = batch.limits().storeBytes();
+    if (!batch.atomic() || limit == Long.MAX_VALUE || batch.addedBytes() == 0) {
+      return request(shard, batch);
+    }
+    return request(shard, MEMORY_USAGE)
+        .thenCompose(usage -> {
+          if (usage.results().isEmpty()) {
+            return request(shard, batch);
+          }
+          return usage.results().getFirst().number() + batch.addedBytes() > limit
+              ? CompletableFuture.completedStage(BatchReply.of(BatchReply.Status.FULL))
+              : request(shard, batch.withoutMemoryLimit());
+        });
   }
 
   private CompletionStage<BatchReply> request(int shard, StoreBatch batch) {

@@ -351,4 +351,35 @@ final class RespServerTest {
       assertThat(client.readReply()).isEqualTo("-ERR Protocol error: too big inline request|");
     }
   }
+
+  @Test
+  void transactionThatDoesNotFitIntoMemoryChangesNothing() throws IOException {
+    server.close();
+    var small = TestScheduler.clientOf(shards, new StoreBatch.Limits(MAX_VALUE, 1_000));
+    server = RespServer.start(small, settings(), Optional.empty(), Map.of());
+    String large = "x".repeat(900);
+    try (var client = connect()) {
+      client.call("SET", "{u}old", "kept");
+      client.call("MULTI");
+      client.call("DEL", "{u}old");
+      client.call("SET", "{u}new", large);
+
+      assertThat(client.call("EXEC")).startsWith("-OOM");
+      assertThat(client.call("MSETNX", "{u}a", "1", "{u}b", large)).startsWith("-OOM");
+      assertThat(client.call("KEYS", "*")).isEqualTo("*1|$6|{u}old|");
+      assertThat(client.call("MSET", "{u}a", "1", "{u}b", large))
+          .endsWith("some of the keys were set|");
+    }
+  }
+
+  @Test
+  void emptyPatternMatchesOnlyTheEmptyKey() throws IOException {
+    try (var client = connect()) {
+      client.call("MSET", "", "1", "other", "2");
+
+      assertThat(client.call("KEYS", "")).isEqualTo("*1|$0||");
+      assertThat(client.call("SCAN", "0", "MATCH", "", "COUNT", "1000")).doesNotContain("other");
+      assertThat(client.call("KEYS", "*")).startsWith("*2|");
+    }
+  }
 }

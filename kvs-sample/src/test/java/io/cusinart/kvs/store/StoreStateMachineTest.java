@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -141,6 +142,18 @@ final class StoreStateMachineTest {
 
     apply(new Operation.Delete(KEY, Condition.NONE, false), limits);
     assertThat(apply(put(Bytes.of("b"), "1"), limits).done()).isTrue();
+  }
+
+  @Test
+  void backupContainsAKeyThatIsRenewedWhileItsShardIsCopied() {
+    apply(put(KEY, "session", Lifetime.ofMillis(100)));
+    OperationResult begun = query(new Operation.Export(0, 0)).results().getFirst();
+    apply(put(KEY, "session", Lifetime.ofMillis(10_000)));
+    time += 200;
+
+    OperationResult later = query(new Operation.Export(begun.version(), 0)).results().getFirst();
+
+    assertThat(later.keys()).hasSize(1).isEqualTo(begun.keys());
   }
 
   @Test
@@ -333,6 +346,7 @@ final class StoreStateMachineTest {
     samples.put("count", new Operation.Count(true));
     samples.put("clear", new Operation.Clear());
     samples.put("export", new Operation.Export(7, -2));
+    samples.put("memory-usage", new Operation.MemoryUsage());
     return samples;
   }
 
@@ -366,24 +380,8 @@ final class StoreStateMachineTest {
         "backup",
         BackupCodec.join(List.of(BackupCodec.encode(entry))).array(),
         bytes -> assertThat(BackupCodec.split(Bytes.of(bytes))).containsExactly(entry));
-    golden.checkNames(
-        Set.of(
-            "get",
-            "put",
-            "put-if-version",
-            "put-if-value",
-            "delete",
-            "increment",
-            "increment-decimal",
-            "append",
-            "expire",
-            "scan",
-            "count",
-            "clear",
-            "batch",
-            "reply",
-            "snapshot",
-            "export",
-            "backup"));
+    var names = new HashSet<>(samples().keySet());
+    names.addAll(Set.of("batch", "reply", "snapshot", "backup"));
+    golden.checkNames(names);
   }
 }
