@@ -1,9 +1,9 @@
 package io.cusinart.sharding.replication;
 
 /**
- * The epoch of a group: the upper half of its terms. It grows when the group is formed anew without
- * a majority. Logs of different epochs may disagree about committed entries, so a replica deletes
- * its data before it follows a later epoch. Stateless.
+ * The epoch of a Raft group, kept in the upper 32 bits of its term. It grows when the group is
+ * formed anew without a majority. Logs of different epochs may disagree about committed entries, so
+ * a replica deletes its data before it follows a later epoch. Stateless.
  */
 final class Epochs {
 

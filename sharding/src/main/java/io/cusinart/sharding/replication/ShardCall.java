@@ -27,7 +27,7 @@ final class ShardCall {
   private static final long PAUSE_STEP_MILLIS = 5;
   private static final long MAX_PAUSE_MILLIS = 200;
 
-  /** Attempts that follow the name of a leader without a pause. */
+  /** Maximum number of redirections to another leader that are followed without a pause. */
   private static final int MAX_REDIRECTIONS = 3;
 
   private record Attempt(long target) {}

@@ -5,12 +5,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's knowledge of the {@link ShardTable}. Also the entries of its log. Immutable.
+ * A node's knowledge of the {@link ShardTable}. It is sent to other nodes and stored in a log.
+ * Immutable.
  *
  * @param member number of the node's disk
  * @param accepted the table that the node has accepted last
  * @param agreed whether all members have accepted that table, so that it never changes again
- * @param report further news of the node; null in the log, and from earlier versions
+ * @param report the node's present condition; null in the log, and from earlier versions
  */
 record TableState(
     long member, @Nullable ShardTable accepted, boolean agreed, @Nullable MemberReport report) {
