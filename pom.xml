@@ -61,9 +61,9 @@
 
     <!-- Build -->
     <errorprone.version>2.50.0</errorprone.version>
-    <!-- More options for it, of one module. -->
-    <errorprone.more/>
-    <compiler.checks>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec ${errorprone.more}</compiler.checks>
+    <!-- Tests are analysed with -Plong only, because that takes four times as long as compiling them. -->
+    <errorprone.excluded>.*/(generated-sources|src/test)/.*</errorprone.excluded>
+    <compiler.checks>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec -XepExcludedPaths:${errorprone.excluded}</compiler.checks>
     <nullaway.version>0.13.8</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
@@ -321,6 +321,7 @@
           <forkCount>${test.forks}</forkCount>
           <systemPropertyVariables>
             <test.long-runs>${long.runs}</test.long-runs>
+            <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
           </systemPropertyVariables>
           <excludedGroups>${excluded.test.groups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
@@ -343,6 +344,7 @@
           <excludedGroups>${excluded.test.groups}</excludedGroups>
           <systemPropertyVariables>
             <test.long-runs>${long.runs}</test.long-runs>
+            <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
           </systemPropertyVariables>
           <skipTests>${skipTests}</skipTests>
           <failIfNoTests>${integration.tests.required}</failIfNoTests>
@@ -501,6 +503,7 @@
       <id>long</id>
       <properties>
         <excluded.test.groups/>
+        <errorprone.excluded>.*/generated-sources/.*</errorprone.excluded>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>
       </properties>
     </profile>

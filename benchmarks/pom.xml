@@ -13,8 +13,6 @@
 
   <properties>
     <integration.tests.required>true</integration.tests.required>
-    <!-- What JMH writes is not ours to keep to the rules. -->
-    <errorprone.more>-XepExcludedPaths:.*/generated-sources/.*</errorprone.more>
   </properties>
 
   <dependencies>

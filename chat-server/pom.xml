@@ -14,7 +14,7 @@
   <properties>
     <integration.tests.required>true</integration.tests.required>
     <module.name>io.cusinart.chat</module.name>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

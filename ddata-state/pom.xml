@@ -13,7 +13,7 @@
 
   <properties>
     <module.name>io.cusinart.state</module.name>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

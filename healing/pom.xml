@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.cusinart.healing</module.name>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

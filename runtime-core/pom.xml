@@ -13,9 +13,9 @@
 
   <properties>
     <module.name>io.cusinart.core</module.name>
-    <test.forks>2</test.forks>
-    <!-- Looks at every buffer. -->
-    <test.leak.detection>-Dio.netty.leakDetection.samplingInterval=1</test.leak.detection>
+    <test.forks>4</test.forks>
+    <!-- Looks at every buffer, while a test with the extension NoLeaks runs. -->
+    <test.leak.detection>-Dio.netty.leakDetection.samplingInterval=1 -Dio.netty.leakDetection.level=disabled</test.leak.detection>
   </properties>
 
   <dependencies>

@@ -14,6 +14,7 @@
   <properties>
     <module.name>io.cusinart.testkit</module.name>
     <integration.tests.required>true</integration.tests.required>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>
@@ -64,16 +65,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- Pays from some twenty nodes on: no other module starts as many. -->
-            <test.aot-caches>${project.build.directory}/aot-caches</test.aot-caches>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>

@@ -12,7 +12,7 @@
   <description>One idea, one main, one paragraph each.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

@@ -40,6 +40,7 @@ final class UpProcess implements AutoCloseable {
         group.start(
             JavaCommand.of(Main.class)
                 .quickJvm()
+                .withAotCache()
                 .plusJvmArgs(
                     Stream.ofNullable(System.getProperty(AOT_CACHES))
                         .map(folder -> "-D" + AOT_CACHES + "=" + folder)

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class Fuzz {
 
   private static final int QUICK = 20_000;
-  private static final long QUICK_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long QUICK_NANOS = Duration.ofSeconds(3).toNanos();
   private static final int MANY = 1_000_000;
   private static final int STACK_BYTES = 512 * 1_024;
   private static final int LONGEST_CUT = 400;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Timeout(150)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 final class ChannelFaultsIT {
 
   private static final String RELAYED = RelayedWorkers.RELAYED;
@@ -74,20 +75,17 @@ final class ChannelFaultsIT {
 
   // Fails if a single refused connection is proof of death: a living node would be removed.
   @Test
-  @Tag("long")
   void flappingChannelLosesNoTaskAndKeepsWithinTheRetryBudget() throws Exception {
     flap(10, SMALL_RESERVE);
   }
 
   @Test
-  @Tag("long")
   void minuteOfFlappingLosesNoTaskAndKeepsWithinTheRetryBudget() throws Exception {
     flap(60, SMALL_RESERVE);
   }
 
   // Shows that the test above fails without a retry budget.
   @Test
-  @Tag("long")
   void flappingWithoutARetryBudgetMovesTooManyTasks() {
     assertThatThrownBy(() -> flap(8, NO_LIMIT)).hasMessageContaining("moves on suspicion");
   }
@@ -140,7 +138,6 @@ final class ChannelFaultsIT {
 
   // Fails if silence does not close a channel: the node would be sent tasks and never reply.
   @Test
-  @Tag("long")
   void frozenChannelIsClosedAndItsTasksTravelAsActorMessages() throws Exception {
     try (ChannelScenario scenario = scenario()) {
       long relayed = scenario.incarnation(RELAYED);
@@ -168,7 +165,6 @@ final class ChannelFaultsIT {
   // Simulates a machine that loses its power or network: connections stay open but are silent. The
   // node is removed meanwhile, so its channels are closed when it is reachable again.
   @Test
-  @Tag("long")
   void tasksOfANodeThatIsSilentForTenSecondsCompleteElsewhere() throws Exception {
     try (ChannelScenario scenario = scenario()) {
       long victim = scenario.incarnation(RELAYED);

@@ -8,6 +8,7 @@ import io.cusinart.core.storage.PowerCutDisk;
 import io.cusinart.core.storage.SmallDisk;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.testkit.report.LongRuns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DiskFaultsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int RUNS = System.getProperty(LongRuns.FILE, "").isEmpty() ? 3 : 10;
 
   @TempDir private Path folder;
 
@@ -74,7 +76,7 @@ final class DiskFaultsIT {
   @Test
   void storedValuesSurviveAKilledProcess() throws Exception {
     var random = new Random();
-    for (int i = 0; i < 8; i++) {
+    for (int i = 0; i < RUNS; i++) {
       JavaProcess process = startAndAwait(folder, random);
       process.kill();
       process.awaitExit(TIMEOUT);
@@ -88,7 +90,7 @@ final class DiskFaultsIT {
     var random = new Random();
     try (PowerCutDisk disk = PowerCutDisk.mount(room.resolve("disk"), folder)) {
       Path data = Files.createDirectory(folder.resolve("data"));
-      for (int i = 0; i < 8; i++) {
+      for (int i = 0; i < RUNS; i++) {
         JavaProcess process = startAndAwait(data, random);
         disk.cutPower();
         process.kill();

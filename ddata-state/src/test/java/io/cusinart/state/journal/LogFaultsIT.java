@@ -8,6 +8,7 @@ import io.cusinart.core.storage.NodeStorage;
 import io.cusinart.core.storage.PowerCutDisk;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.testkit.report.LongRuns;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LogFaultsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final int RUNS = 5;
+  private static final int RUNS = System.getProperty(LongRuns.FILE, "").isEmpty() ? 3 : 10;
 
   @TempDir private Path folder;
 

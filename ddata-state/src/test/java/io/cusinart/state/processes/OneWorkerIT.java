@@ -41,6 +41,7 @@ final class OneWorkerIT {
     return group.start(
         JavaCommand.of(DurableWorkerProcess.class)
             .quickJvm()
+            .withAotCache()
             .plusJvmArgs("-Dcusinart.node.data=" + folder, heap)
             .withName("worker")
             .withArgs("worker", Integer.toString(port), Integer.toString(first)));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that acknowledged writes survive faults of the three workers that make them. Each test uses
  * its own names and leaves three running workers.
  */
+@Tag("long")
 final class StateProcessesIT {
 
   private static final int SOME = 50;
@@ -104,7 +105,6 @@ final class StateProcessesIT {
 
   /** Turns red when a replicator does not start with the state of its node. */
   @Test
-  @Tag("long")
   void writesOfBothSidesOfAPartitionReachAllWorkers() {
     startWriting(false, false);
 
@@ -139,7 +139,6 @@ final class StateProcessesIT {
 
   /** Turns red when the causal context of removed names is forgotten. */
   @Test
-  @Tag("long")
   void returningWorkerDoesNotResurrectDeletedNames() {
     startWriting(false, true);
     stopWriting();
@@ -164,7 +163,6 @@ final class StateProcessesIT {
 
   /** Turns red when a single remaining worker counts as a majority. */
   @Test
-  @Tag("long")
   void majorityOfThreeWorkersIsTwo() {
     startWriting(true, false);
 

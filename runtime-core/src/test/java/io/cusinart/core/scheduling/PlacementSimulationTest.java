@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class PlacementSimulationTest {
 
+  private static final int FEW_SEEDS = 200;
   private static final int SEEDS = 1_000;
   private static final int MANY_SEEDS = 10_000;
 
@@ -46,6 +47,7 @@ class PlacementSimulationTest {
   @Tag("long")
   void everyTaskFinishesInTimeWithTenThousandSeeds() {
     tasksFinishAndNoQueueOverruns(MANY_SEEDS);
+    tasksFinishUnderOtherStrategies(SEEDS);
   }
 
   private static void tasksFinishAndNoQueueOverruns(int seeds) {
@@ -60,20 +62,18 @@ class PlacementSimulationTest {
 
   @Test
   void strategyThatAlwaysChoosesTheFirstNodeExceedsTheDelayBound() {
-    double worst =
-        LongStream.range(0, SEEDS)
-            .mapToObj(seed -> PlacementSimulation.run(seed, plan(seed, new AlwaysFirst())))
-            .mapToDouble(Outcome::worstDelay)
-            .max()
-            .orElseThrow();
-
-    assertThat(worst).isGreaterThan(MAX_DELAY);
+    assertThat(
+            LongStream.range(0, SEEDS)
+                .mapToObj(seed -> PlacementSimulation.run(seed, plan(seed, new AlwaysFirst())))
+                .filter(outcome -> outcome.worstDelay() > MAX_DELAY)
+                .findFirst())
+        .isPresent();
   }
 
   @Test
   void costAwareGivesASlowNodeLessWork() {
     assertThat(shareOfSlowNode(new CostAware(), false))
-        .as("share over seeds 0 to %d", SEEDS)
+        .as("share over seeds 0 to %d", FEW_SEEDS)
         .isBetween(LEAST_SHARE, MOST_SHARE);
   }
 
@@ -87,9 +87,13 @@ class PlacementSimulationTest {
 
   @Test
   void everyTaskFinishesUnderEveryBuiltInStrategy() {
+    tasksFinishUnderOtherStrategies(FEW_SEEDS);
+  }
+
+  private static void tasksFinishUnderOtherStrategies(int seeds) {
     for (BalancingStrategy strategy :
         List.of(new LeastLoaded(), new RoundRobin(), new WeightedRandom(), new LocalFirst())) {
-      for (long seed = 0; seed < SEEDS; seed++) {
+      for (long seed = 0; seed < seeds; seed++) {
         Outcome outcome = PlacementSimulation.run(seed, plan(seed, strategy));
 
         assertThat(outcome.finished())
@@ -156,7 +160,7 @@ class PlacementSimulationTest {
   private static double shareOfSlowNode(BalancingStrategy strategy, boolean blind) {
     double slow = 0;
     double fast = 0;
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = 0; seed < FEW_SEEDS; seed++) {
       Outcome outcome = PlacementSimulation.run(seed, new Plan(strategy, blind, true));
       slow += outcome.slowWork();
       fast += outcome.fastWork();

@@ -26,10 +26,12 @@ final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void afterAll(ExtensionContext context) {
-    assertThat(takeLeaks()).isEmpty();
+    List<String> leaks = takeLeaks();
+    ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+    assertThat(leaks).isEmpty();
   }
 
-  static void startDetection() {
+  private static void startDetection() {
     // If every buffer is sampled (see the pom), SIMPLE finds as much as PARANOID and is faster.
     ResourceLeakDetector.setLevel(
         Integer.getInteger("io.netty.leakDetection.samplingInterval", 128) == 1
@@ -59,8 +61,8 @@ final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
       System.gc();
       ByteBufAllocator.DEFAULT.directBuffer(1).release();
     }
-    var takeLeaks = List.copyOf(LEAKS);
+    var leaks = List.copyOf(LEAKS);
     LEAKS.clear();
-    return takeLeaks;
+    return leaks;
   }
 }

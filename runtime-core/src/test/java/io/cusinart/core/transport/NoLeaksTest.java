@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufAllocator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Shows that the detection of leaked buffers works. */
+@ExtendWith(NoLeaks.class)
 final class NoLeaksTest {
 
   @Test
   void leakedBufferIsDetected() {
-    NoLeaks.startDetection();
     leakBuffer();
 
     assertThat(NoLeaks.takeLeaks()).anyMatch(each -> each.startsWith("LEAK:"));

@@ -1,12 +1,12 @@
 package io.cusinart.testkit.process;
 
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.partitioningBy;
 
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,13 +14,15 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * AOT caches of the JDK (JEP 514) for the nodes that a build's tests start, one for each list of
- * jars. The first process that needs a cache creates it, while others wait. If that fails, nodes
- * start without a cache, and more slowly. Thread-safe, also across processes.
+ * AOT caches of the JDK (JEP 514) for the nodes that a build's tests start. A cache serves every
+ * class path that contains its jars, so the modules of a build share one. The first process that
+ * needs a cache creates it, while others wait. If that fails, nodes start without a cache, and more
+ * slowly. Thread-safe, also across processes.
  */
 final class AotCaches {
 
@@ -30,58 +32,78 @@ final class AotCaches {
   private static final String TRAINING = "io.cusinart.testkit.junit.AotTraining";
   private static final Duration TRAINING_TIMEOUT = Duration.ofMinutes(2);
 
+  /** Jars that a node does not load, and in which the class paths of tests differ. */
+  private static final Pattern TEST_JARS =
+      Pattern.compile(
+          "junit|surefire|common-java|opentest4j|apiguardian|assertj|byte-buddy|awaitility|hamcrest|-tests");
+
+  /** Suffix of the file that lists the jars of a cache. */
+  private static final String LIST = ".jars";
+
   private AotCaches() {}
 
-  /**
-   * Returns the command with the cache of its jars. The JDK requires that these jars come first on
-   * the class path, so directories are moved behind them.
-   */
+  /** Returns the command with a cache. The JDK requires its jars first on the class path. */
   static JavaCommand speedUp(JavaCommand command, Path folder) {
-    Map<Boolean, List<String>> parts =
-        Stream.of(command.classPath().split(File.pathSeparator))
-            .collect(partitioningBy(part -> part.endsWith(".jar")));
-    String jars = String.join(File.pathSeparator, parts.getOrDefault(true, List.of()));
-    Path cache = folder.resolve(keyOf(command.java(), jars) + ".aot");
-    if (!ensureExists(cache, command.withClassPath(jars))) {
+    List<String> all = List.of(command.classPath().split(File.pathSeparator));
+    try {
+      List<String> cached = findOrCreate(command, folder, all);
+      Path cache = cacheOf(command, folder, cached);
+      String classPath =
+          Stream.concat(cached.stream(), all.stream())
+              .distinct()
+              .collect(joining(File.pathSeparator));
+      return Files.size(cache) == 0
+          ? command
+          : command.withClassPath(classPath).withAotCache(cache);
+    } catch (IOException | ProcessFailure _) {
       return command;
     }
-    return command
-        .withClassPath(
-            Stream.concat(Stream.of(jars), parts.getOrDefault(false, List.of()).stream())
-                .collect(joining(File.pathSeparator)))
-        .withAotCache(cache);
   }
 
-  /** Returns a key that changes with the list of jars and when one of them is rebuilt. */
-  private static String keyOf(Path java, String jars) {
+  /** Returns a file name that changes with the list of jars and when one of them is rebuilt. */
+  private static Path cacheOf(JavaCommand command, Path folder, List<String> jars) {
     String all =
-        Stream.of(jars.split(File.pathSeparator))
+        jars.stream()
             .map(File::new)
             .map(jar ->
                 String.format(Locale.ROOT, "%s %d %d", jar, jar.length(), jar.lastModified()))
-            .collect(joining("\n", java.toString(), ""));
-    return Integer.toHexString(all.hashCode());
+            .collect(joining("\n", command.java().toString(), ""));
+    return folder.resolve(Integer.toHexString(all.hashCode()) + ".aot");
   }
 
-  private static synchronized boolean ensureExists(Path cache, JavaCommand command) {
-    try {
+  /** Returns the jars of a cache for this class path. */
+  private static synchronized List<String> findOrCreate(
+      JavaCommand command, Path folder, List<String> classPath) throws IOException {
+    Path lock = Files.createDirectories(folder).resolve(".lock");
+    try (var channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock _ = channel.lock()) {
+      List<String> jars =
+          findCached(command, folder, classPath)
+              .orElseGet(() -> classPath.stream().filter(AotCaches::isJarOfNodes).toList());
+      Path cache = cacheOf(command, folder, jars);
       if (!Files.exists(cache)) {
-        Files.createDirectories(cache.resolveSibling("."));
-        try (FileChannel channel =
-                FileChannel.open(
-                    cache.resolveSibling(".lock"),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.WRITE);
-            FileLock _ = channel.lock()) {
-          if (!Files.exists(cache)) {
-            create(cache, command);
-          }
+        Files.write(Path.of(cache + LIST), jars);
+        create(cache, command.withClassPath(String.join(File.pathSeparator, jars)));
+      }
+      return jars;
+    }
+  }
+
+  private static boolean isJarOfNodes(String path) {
+    return path.endsWith(".jar") && !TEST_JARS.matcher(new File(path).getName()).find();
+  }
+
+  private static Optional<List<String>> findCached(
+      JavaCommand command, Path folder, List<String> classPath) throws IOException {
+    try (DirectoryStream<Path> lists = Files.newDirectoryStream(folder, "*" + LIST)) {
+      for (Path list : lists) {
+        List<String> jars = Files.readAllLines(list);
+        if (classPath.containsAll(jars) && cacheOf(command, folder, jars).toFile().length() > 0) {
+          return Optional.of(jars);
         }
       }
-      return Files.size(cache) > 0;
-    } catch (IOException | ProcessFailure _) {
-      return false;
     }
+    return Optional.empty();
   }
 
   /** Creates a cache. If that fails, an empty file prevents further attempts. */
