@@ -99,6 +99,9 @@ final class ForwardingListener {
         var server = new Socket();
         sockets.add(server);
         try {
+          // Nagle's algorithm would delay small messages by up to 40 ms.
+          client.setTcpNoDelay(true);
+          server.setTcpNoDelay(true);
           server.connect(target, 5_000);
           startForwarding(client, server, both.toServer());
           startForwarding(server, client, both.toClient());

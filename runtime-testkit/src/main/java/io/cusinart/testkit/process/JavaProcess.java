@@ -44,14 +44,15 @@ public final class JavaProcess {
     CompletableFuture<@Nullable Void> drained = new CompletableFuture<>();
     Thread.ofPlatform().daemon().name("output of " + command.name()).start(() -> read(drained));
     this.exit =
-        process
-            .onExit()
-            .thenCompose(ended ->
+        CompletableFuture.supplyAsync(
+                this::waitUninterruptibly,
+                Thread.ofPlatform().daemon().name("exit of " + command.name())::start)
+            .thenCompose(status ->
                 drained
                     .completeOnTimeout(null, DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .thenApply(_ -> {
                       output.end();
-                      return ended.exitValue();
+                      return status;
                     }));
   }
 
@@ -74,6 +75,17 @@ public final class JavaProcess {
       return new JavaProcess(command, builder.start());
     } catch (IOException e) {
       throw new ProcessFailure("cannot start %s: %s".formatted(command.name(), e.getMessage()), e);
+    }
+  }
+
+  // Process.onExit needs a thread of the common pool, all of which a test may keep busy.
+  private int waitUninterruptibly() {
+    while (true) {
+      try {
+        return process.waitFor();
+      } catch (InterruptedException _) {
+        // This thread has no other purpose, and ends with the process.
+      }
     }
   }
 

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,23 @@ final class JavaProcessTest {
     child.kill();
 
     assertThat(child.awaitExit(LONG)).isEqualTo(137);
+  }
+
+  @Test
+  void exitIsNoticedWhileTheCommonPoolIsBusy() {
+    JavaProcess child = ready(command("stay"));
+    var gate = new Semaphore(0);
+    int threads = ForkJoinPool.getCommonPoolParallelism();
+    try {
+      for (int i = 0; i < threads; i++) {
+        ForkJoinPool.commonPool().execute(gate::acquireUninterruptibly);
+      }
+      child.kill();
+
+      assertThat(child.awaitExit(LONG)).isEqualTo(137);
+    } finally {
+      gate.release(threads);
+    }
   }
 
   @Test
