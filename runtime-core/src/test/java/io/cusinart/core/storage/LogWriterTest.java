@@ -139,6 +139,7 @@ final class LogWriterTest {
   @Test
   void entriesAreRejectedWhenTooManyBytesWaitForTheDisk() throws Exception {
     AppendLog log = store.open("one");
+    assertThat(resultOf(sync(log))).as("the log's name no longer waits").isEmpty();
     disk.hold();
     byte[] large = new byte[LogRecord.MAX_ENTRY_BYTES / 2];
     assertThatThrownBy(
@@ -148,12 +149,12 @@ final class LogWriterTest {
               }
             })
         .isInstanceOf(RuntimeFailure.Unavailable.class)
-        .hasMessageContainingAll("56 MiB", "[test]");
-    assertThat(log.next()).isEqualTo(8);
+        .hasMessageContainingAll("64 MiB", "[test]");
+    assertThat(log.next()).isEqualTo(9);
     disk.release();
 
     assertThat(resultOf(sync(log))).isEmpty();
-    assertThat(log.append(large)).isEqualTo(8);
+    assertThat(log.append(large)).isEqualTo(9);
   }
 
   @Test
