@@ -93,7 +93,7 @@ final class KvsPartitionsIT {
       InspectedKvs.patiently()
           .until(() -> large.call("SET", "k" + key.incrementAndGet(), "new").equals("+OK|"));
       for (int i = 0; i < 6; i++) {
-        assertThat(small.call("GET", "k" + key)).startsWith("-clusterDOWN");
+        assertThat(small.call("GET", "k" + key)).startsWith("-CLUSTERDOWN");
       }
       assertThat(large.call("GET", "k" + key)).isEqualTo("$3|new|");
     }
