@@ -24,7 +24,6 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -84,6 +83,7 @@ final class OutsidersIT {
     scenario = client("client", WINDOW);
     incarnation = scenario.incarnation(VICTIM);
     scenario.awaitMoreOn(incarnation, 300);
+    before = memory("before");
   }
 
   private List<String> jvmArgs(String name) {
@@ -121,14 +121,9 @@ final class OutsidersIT {
         window);
   }
 
-  @BeforeEach
-  void measureMemory() {
-    before = memory("before");
-  }
-
   @AfterEach
   void verifyUnharmed() {
-    assertUnharmed("afterwards");
+    before = assertUnharmed("afterwards");
   }
 
   private NodeMemory memory(String when) {
@@ -137,7 +132,7 @@ final class OutsidersIT {
     return memory;
   }
 
-  private void assertUnharmed(String when) {
+  private NodeMemory assertUnharmed(String when) {
     NodeMemory now = memory(when);
     assertThat(now.heapMib())
         .as("MiB of heap, %s", when)
@@ -148,6 +143,7 @@ final class OutsidersIT {
     assertThat(scenario.stateOf(incarnation)).as(when).isEqualTo(NodeState.UP);
     scenario.awaitMoreOn(incarnation, 50);
     assertThat(workers.names()).allMatch(each -> workers.process(each).alive());
+    return now;
   }
 
   private UntrustedClient at(NodePort port) {

@@ -3,11 +3,13 @@ package io.cusinart.testkit.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The trace of a cluster of processes after a failed test, and its cleanup. */
+@Tag("long")
 @Timeout(180)
 class ProcessClusterTraceIT {
 

@@ -42,7 +42,7 @@ final class DriverRunTest {
     // depend on it.
     var plan =
         new DriverPlan(
-            Duration.ofMillis(25),
+            Duration.ofMillis(60),
             System.currentTimeMillis(),
             0,
             List.of(ProcessHandle.current().pid()));
