@@ -101,7 +101,7 @@ final class RejoinLoop {
 
   private Optional<Incarnation> tryToStart() throws InterruptedException {
     try {
-      rejoinState.countStart();
+      rejoinState.prepareNextStart();
       Incarnation next = Incarnation.start(rejoinState, TIMEOUTS);
       markStarted();
       return Optional.of(next);

@@ -252,8 +252,12 @@ final class RejoinState {
     }
   }
 
-  /** Records in the data directory that another incarnation is about to start. */
-  void countStart() {
+  /**
+   * Prepares the start of another incarnation: counts it in the data directory, and resets the
+   * registry, which a failed start has marked as leaving.
+   */
+  void prepareNextStart() {
+    nodes.removeAll();
     data.ifPresent(DataDirectory::startedAgain);
   }
 
