@@ -47,7 +47,7 @@ public final class ProcessNetwork implements AutoCloseable {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), target);
     relays
         .computeIfAbsent(place, _ -> new CopyOnWriteArrayList<>())
-        .add(new ForwardingListener(address, port, from -> linksOf(from, place)));
+        .add(new ForwardingListener(address, port, from -> linksOf(from, port, place)));
   }
 
   /** Sets the process that currently runs the node of this name. */
@@ -55,8 +55,8 @@ public final class ProcessNetwork implements AutoCloseable {
     processes.put(place, process);
   }
 
-  private ForwardingListener.Links linksOf(int port, String place) {
-    OptionalLong owner = SocketOwners.ownerOf(port, processes.values());
+  private ForwardingListener.Links linksOf(int port, int relayPort, String place) {
+    OptionalLong owner = SocketOwners.ownerOf(port, relayPort, processes.values());
     return processes.entrySet().stream()
         .filter(each -> owner.isPresent() && each.getValue() == owner.getAsLong())
         .map(Map.Entry::getKey)

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 final class SocketOwners {
 
   private static final int LOCAL_ADDRESS = 1;
+  private static final int REMOTE_ADDRESS = 2;
   private static final int INODE = 9;
 
   private SocketOwners() {}
@@ -22,9 +23,10 @@ final class SocketOwners {
    * given processes does.
    *
    * @param port the local port of a connected socket
+   * @param remotePort the port at its other end; sockets to other ports may share the local one
    */
-  static OptionalLong ownerOf(int port, Collection<Long> processes) {
-    Optional<String> inode = inodeOf(port);
+  static OptionalLong ownerOf(int port, int remotePort, Collection<Long> processes) {
+    Optional<String> inode = inodeOf(port, remotePort);
     return inode.isEmpty()
         ? OptionalLong.empty()
         : processes.stream()
@@ -33,12 +35,14 @@ final class SocketOwners {
             .findFirst();
   }
 
-  private static Optional<String> inodeOf(int port) {
+  private static Optional<String> inodeOf(int port, int remotePort) {
     String suffix = String.format(Locale.ROOT, ":%04X", port);
+    String remoteSuffix = String.format(Locale.ROOT, ":%04X", remotePort);
     return Stream.of("/proc/self/net/tcp", "/proc/self/net/tcp6")
         .flatMap(SocketOwners::lines)
         .map(line -> line.strip().split("\\s+", -1))
         .filter(fields -> fields.length > INODE && fields[LOCAL_ADDRESS].endsWith(suffix))
+        .filter(fields -> fields[REMOTE_ADDRESS].endsWith(remoteSuffix))
         .map(fields -> fields[INODE])
         .filter(inode -> !inode.equals("0"))
         .findFirst();
