@@ -13,7 +13,7 @@
 
   <properties>
     <module.name>io.cusinart.core</module.name>
-    <test.forks>4</test.forks>
+    <test.forks>3</test.forks>
     <!-- Looks at every buffer, while a test with the extension NoLeaks runs. -->
     <test.leak.detection>-Dio.netty.leakDetection.samplingInterval=1 -Dio.netty.leakDetection.level=disabled</test.leak.detection>
   </properties>

@@ -52,6 +52,7 @@ final class NestedTasksTest {
 
   private static final AtomicInteger RUNNING = new AtomicInteger();
   private static final ReentrantLock LOCK = new ReentrantLock();
+  private static volatile CountDownLatch allSubmitted = new CountDownLatch(0);
   private static CountDownLatch gate = new CountDownLatch(1);
 
   @BeforeAll
@@ -83,6 +84,29 @@ final class NestedTasksTest {
     return cluster.engine().submit(computation, input, Options.DEFAULT.withTimeout(TIMEOUT));
   }
 
+  /** Submits all parents before their nested tasks can use up the limit of tasks in flight. */
+  private static List<TaskHandle<Integer>> submitTogether(
+      int count, DistributedComputation<Integer, Integer> parent, int input) {
+    allSubmitted = new CountDownLatch(1);
+    var handles = Stream.generate(() -> submit(new Delayed(parent), input)).limit(count).toList();
+    allSubmitted.countDown();
+    return handles;
+  }
+
+  record Delayed(DistributedComputation<Integer, Integer> parent)
+      implements DistributedComputation<Integer, Integer> {
+    @Override
+    public Integer execute(Integer input, TaskContext context) throws Exception {
+      allSubmitted.await();
+      return parent.execute(input, context);
+    }
+
+    @Override
+    public ComputationCost estimateCost(Integer input) {
+      return parent.estimateCost(input);
+    }
+  }
+
   private static <O> void assertAllReturn(O expected, List<TaskHandle<O>> handles)
       throws Exception {
     for (TaskHandle<O> each : handles) {
@@ -105,7 +129,7 @@ final class NestedTasksTest {
       throws Exception {
     var tree = new NestedTaskWait.Tree(wait, blocking);
 
-    assertAllReturn(1 << DEPTH, Stream.generate(() -> submit(tree, DEPTH)).limit(20).toList());
+    assertAllReturn(1 << DEPTH, submitTogether(20, tree, DEPTH));
   }
 
   /** Waits for a nested task while it holds a lock that other tasks need. */
@@ -210,9 +234,7 @@ final class NestedTasksTest {
           return handles.stream().mapToInt(TaskHandle::join).sum();
         };
 
-    assertAllReturn(
-        4 * MAX_IN_FLIGHT,
-        Stream.generate(() -> submit(parent, 2 * MAX_IN_FLIGHT)).limit(4).toList());
+    assertAllReturn(4 * MAX_IN_FLIGHT, submitTogether(4, parent, 2 * MAX_IN_FLIGHT));
   }
 
   @ParameterizedTest
