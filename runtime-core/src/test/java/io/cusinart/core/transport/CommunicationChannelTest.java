@@ -291,8 +291,14 @@ final class CommunicationChannelTest extends ChannelFixture {
         });
     try (var raw = Peers.RawPeer.opened(quick.address())) {
       var stuck = accepted.getFirst();
-      await().pollInterval(Duration.ofMillis(1)).until(() -> !stuck.send(filled('x', MIB / 2)));
-      assertThat(stuck.queuedBytes()).isBetween(1L, 2L * MIB);
+      // A full queue may still empty into the buffers of the socket, until these are full too.
+      long queuedAtRefusal =
+          await()
+              .pollInterval(Duration.ofMillis(1))
+              .until(
+                  () -> stuck.send(filled('x', MIB / 2)) ? 0L : stuck.queuedBytes(),
+                  bytes -> bytes > 0);
+      assertThat(queuedAtRefusal).isLessThanOrEqualTo(2L * MIB);
 
       var other = Peers.open(resources.node(Peers.pool()), quick.address(), here);
       assertThat(resultOf(resultOf(other).request(new byte[] {5}, Duration.ofSeconds(5))))
