@@ -62,8 +62,12 @@ final class ReplicaDisk {
 
   /** Returns the directory of the logs; empty in memory and in a simulation. */
   Optional<Path> directory() {
+    return directoryOf(logs);
+  }
+
+  static Optional<Path> directoryOf(Storage storage) {
     try {
-      return Optional.of(logs.directory());
+      return Optional.of(storage.directory());
     } catch (UnsupportedOperationException _) {
       return Optional.empty();
     }

@@ -34,12 +34,14 @@ final class SnapshotStore {
 
   private final List<AppendLog> slots = new ArrayList<>();
   private final boolean[] inUse = new boolean[SLOTS];
+  private final boolean inMemory;
   private @Nullable SnapshotMetadata latest;
   private int latestSlot = -1;
   private boolean closed;
 
   /** Opens the snapshots of a shard. Blocks. */
   SnapshotStore(Storage storage, int shard) {
+    this.inMemory = ReplicaDisk.directoryOf(storage).isEmpty();
     for (int i = 0; i < SLOTS; i++) {
       AppendLog log = storage.log(nameOf(shard, i));
       slots.add(log);
@@ -212,6 +214,11 @@ final class SnapshotStore {
 
     long sizeBytes() {
       return sizeBytes;
+    }
+
+    /** Returns true if the storage has no files, so that a sync releases no memory. */
+    boolean isInMemory() {
+      return inMemory;
     }
 
     /** Adds a part. All but the last must have {@link #PART_BYTES}. */

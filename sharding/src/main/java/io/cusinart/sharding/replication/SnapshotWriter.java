@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Cuts a snapshot into parts. Waits for the disk when too much of it is under way; runs on a thread
- * of its own. Not thread-safe.
+ * of its own. Never waits for a storage in memory, such as that of a single-threaded simulation.
+ * Not thread-safe.
  */
 final class SnapshotWriter extends OutputStream {
 
@@ -45,7 +46,7 @@ final class SnapshotWriter extends OutputStream {
     target.append(part, length);
     length = 0;
     partsUnderWay++;
-    if (partsUnderWay == MAX_PARTS_UNDER_WAY) {
+    if (partsUnderWay == MAX_PARTS_UNDER_WAY && !target.isInMemory()) {
       partsUnderWay = 0;
       awaitDisk();
     }
