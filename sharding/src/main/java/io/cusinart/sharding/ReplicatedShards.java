@@ -1,6 +1,7 @@
 package io.cusinart.sharding;
 
 import io.cusinart.api.RuntimeFailure;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -27,6 +28,23 @@ public interface ReplicatedShards extends AutoCloseable {
 
   /** Answers a query from a state that includes all commands that ended before the call. */
   CompletionStage<byte[]> query(int shard, byte[] query);
+
+  /**
+   * Returns the highest version of the service's commands that all replicas are known to
+   * understand. It never decreases, but may be 0 until a starting node has heard from the others.
+   * Nodes learn of a new version at different times, so a state machine must not depend on it.
+   */
+  default int commonVersion() {
+    return 0;
+  }
+
+  /**
+   * Checks that all replicas understand a version of the service's commands. On a starting node the
+   * stage completes once that is known, or fails with {@link RuntimeFailure.Unavailable}.
+   */
+  default CompletionStage<Boolean> supports(int version) {
+    return CompletableFuture.completedStage(version <= commonVersion());
+  }
 
   /** Hands over the leadership of this node and stops its replicas. Blocks for at most 4 s. */
   @Override
