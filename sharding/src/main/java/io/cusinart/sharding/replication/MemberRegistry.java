@@ -36,6 +36,7 @@ final class MemberRegistry {
       List<Long> retired) {}
 
   private final StoredRecord<Saved> stored;
+  private final VersionGate versions;
   private final String origin;
   private final long firstGeneration;
   private final Map<Long, KnownMember> members = new TreeMap<>();
@@ -47,7 +48,8 @@ final class MemberRegistry {
   private volatile boolean verified;
 
   /** Continues with what is on the disk, in a new run. Blocks. */
-  MemberRegistry(ReplicaDisk disk, long nowMillis) {
+  MemberRegistry(ReplicaDisk disk, VersionGate versions, long nowMillis) {
+    this.versions = versions;
     this.stored = new StoredRecord<>(disk.logs().log("members"), CODEC);
     this.origin = disk.origin();
     this.saved =
@@ -73,6 +75,7 @@ final class MemberRegistry {
   synchronized void reset(ShardTable first) {
     table = PartitionTable.initial(first);
     addNames(first.members());
+    versions.reset();
   }
 
   synchronized void merge(IntFunction<PartitionTable.Row> rows) {
@@ -122,7 +125,7 @@ final class MemberRegistry {
     }
     members.put(
         member, new KnownMember(member, node, Math.max(seen, report.history().generation())));
-    return !retired.contains(member);
+    return versions.admit(member, node, report.versions()) && !retired.contains(member);
   }
 
   private void addNames(List<ShardTable.Member> names) {
@@ -143,7 +146,13 @@ final class MemberRegistry {
             .map(each -> new ShardTable.Member(each.id(), each.node()))
             .toList();
     return new MemberReport(
-        sequence, availability, durableHistory, table, names, List.copyOf(retired));
+        sequence,
+        availability,
+        durableHistory,
+        table,
+        names,
+        List.copyOf(retired),
+        versions.report());
   }
 
   /** Writes what has changed. A generation is reported only once it is durable. */

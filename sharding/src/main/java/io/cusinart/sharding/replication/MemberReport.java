@@ -1,6 +1,7 @@
 package io.cusinart.sharding.replication;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The news that a worker sends to the others whenever it changes. Immutable.
@@ -9,6 +10,7 @@ import java.util.List;
  * @param history the durable generations of its disk
  * @param names the node of each member that it knows
  * @param retired members whose disk was found to be restored from a backup
+ * @param versions the versions of the service's commands; null from earlier releases
  */
 record MemberReport(
     long sequence,
@@ -16,12 +18,19 @@ record MemberReport(
     DiskHistory history,
     PartitionTable table,
     List<ShardTable.Member> names,
-    List<Long> retired) {
+    List<Long> retired,
+    VersionGate.@Nullable Versions versions) {
 
   /** The report that is assumed of a node whose version sends none. */
   static final MemberReport NONE =
       new MemberReport(
-          0, Availability.SERVING, DiskHistory.EMPTY, PartitionTable.EMPTY, List.of(), List.of());
+          0,
+          Availability.SERVING,
+          DiskHistory.EMPTY,
+          PartitionTable.EMPTY,
+          List.of(),
+          List.of(),
+          null);
 
   /** The ability of a node to hold replicas. */
   enum Availability {

@@ -39,12 +39,31 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
       String name,
       ShardSettings settings,
       Supplier<ReplicatedStateMachine> machines) {
+    return open(node, name, settings, machines, 0);
+  }
+
+  /**
+   * Opens the shards of a service whose commands have changed between releases.
+   *
+   * @param version the highest version of the commands that the state machines understand, see
+   *     {@link #supports}
+   */
+  public static RaftShards open(
+      KernelServices node,
+      String name,
+      ShardSettings settings,
+      Supplier<ReplicatedStateMachine> machines,
+      int version) {
+    if (version < 0) {
+      throw new IllegalArgumentException("the version must be 0 or more but is " + version);
+    }
     if (!name.matches("[a-z][a-z0-9-]{0,24}")) {
       throw new IllegalArgumentException(
           "the name of shards must be 1 to 25 of a-z 0-9 - and begin with a letter but is [%s]"
               .formatted(name));
     }
-    var shards = new RaftShards(settings.space(), new ShardNode(node, name, settings, machines));
+    var shards =
+        new RaftShards(settings.space(), new ShardNode(node, name, settings, machines, version));
     shards.node.start(shards);
     return shards;
   }
@@ -67,6 +86,16 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
   @Override
   public CompletionStage<byte[]> query(int shard, byte[] query) {
     return node.clientOf(shard).query(query);
+  }
+
+  @Override
+  public int commonVersion() {
+    return node.versions().common();
+  }
+
+  @Override
+  public CompletionStage<Boolean> supports(int version) {
+    return node.versions().supports(version);
   }
 
   /**

@@ -46,6 +46,7 @@ final class ShardNode {
   private final KernelServices node;
   private final ReplicaContext context;
   private final TableAgreement agreement;
+  private final VersionGate versions;
   private final MemberRegistry registry;
   private final MemberDirectory directory;
   private final ShardAssignment assignment;
@@ -72,14 +73,16 @@ final class ShardNode {
       KernelServices node,
       String name,
       ShardSettings settings,
-      Supplier<ReplicatedStateMachine> machines) {
+      Supplier<ReplicatedStateMachine> machines,
+      int version) {
     this.node = node;
     var disk = new ReplicaDisk(node, name);
     this.context =
         new ReplicaContext(
             name, settings, disk, node.scheduler(), node.metrics(), this::sendRaft, this::onChange);
     this.agreement = new TableAgreement(node, settings.space(), disk.logs());
-    this.registry = new MemberRegistry(disk, node.scheduler().currentTimeMillis());
+    this.versions = new VersionGate(context, version);
+    this.registry = new MemberRegistry(disk, versions, node.scheduler().currentTimeMillis());
     this.directory = new MemberDirectory(node, name, agreement, registry, this::onChange);
     this.assignment = new ShardAssignment(directory, settings);
     this.replicas = new LocalReplicas(context, agreement, machines);
@@ -119,6 +122,10 @@ final class ShardNode {
 
   private void sendRaft(long to, ShardRequest.Raft message) {
     router.sendRaft(to, message);
+  }
+
+  VersionGate versions() {
+    return versions;
   }
 
   ShardClient clientOf(int shard) {
@@ -197,6 +204,7 @@ final class ShardNode {
       onChange();
     }
     directory.setAvailability(availability());
+    versions.update(directory.self(), registry.table(), directory.members());
     directory.exchange(view);
     Optional<ShardTable> first = agreement.agreed();
     if (first.isPresent() && view.joined() && router.findWrongSetting().isEmpty()) {
@@ -295,6 +303,7 @@ final class ShardNode {
     registrations.forEach(Registration::close);
     clients.forEach(ShardClient::close);
     directory.close();
+    versions.close();
     context.disk().close();
     return replicas.close();
   }

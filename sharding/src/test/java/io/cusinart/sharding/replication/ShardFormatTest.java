@@ -106,7 +106,13 @@ final class ShardFormatTest {
     var state = new TableState(1, first, true);
     var report =
         new MemberReport(
-            8, MemberReport.Availability.SERVING, history, table, first.members(), List.of(6L));
+            8,
+            MemberReport.Availability.SERVING,
+            history,
+            table,
+            first.members(),
+            List.of(6L),
+            null);
 
     check("TableState", TableState.CODEC, state);
     check("GetState", TableRequest.CODEC, new TableRequest.GetState(state.withReport(report)));
