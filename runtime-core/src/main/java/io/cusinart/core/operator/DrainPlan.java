@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The expected consequences of draining a node. Pure.
@@ -78,6 +79,11 @@ record DrainPlan(
   }
 
   Drain reply(String node, boolean begun) {
+    return reply(node, begun, List.of());
+  }
+
+  /** Returns the reply, with the notes of the services before the plan's own warnings. */
+  Drain reply(String node, boolean begun, List<String> notes) {
     return new Drain(
         node,
         begun,
@@ -86,6 +92,6 @@ record DrainPlan(
         submitted,
         estimatedTime().toMillis(),
         deadline.plus(LEAVING).toMillis(),
-        warnings());
+        Stream.concat(notes.stream(), warnings().stream()).toList());
   }
 }

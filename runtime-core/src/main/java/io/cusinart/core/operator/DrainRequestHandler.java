@@ -7,6 +7,7 @@ import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.settings.KernelSettings;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -39,11 +40,19 @@ public final class DrainRequestHandler implements OperatorService.RequestHandler
       Runnable startDrain) {}
 
   private final DrainContext context;
+  private final NodeHandover handover;
   private final OperatorService.RequestHandler next;
 
-  /** Creates a handler that passes all other requests to {@code next}. */
+  /** Creates a handler for a node without services. */
   public DrainRequestHandler(DrainContext context, OperatorService.RequestHandler next) {
+    this(context, new NodeHandover(new ServiceCommands()), next);
+  }
+
+  /** Creates a handler that passes all other requests to {@code next}. */
+  public DrainRequestHandler(
+      DrainContext context, NodeHandover handover, OperatorService.RequestHandler next) {
     this.context = context;
+    this.handover = handover;
     this.next = next;
   }
 
@@ -60,11 +69,30 @@ public final class DrainRequestHandler implements OperatorService.RequestHandler
           "%s is the only worker that is up; start another one first, or drain it anyway with --force"
               .formatted(node));
     }
+    Optional<String> objection = handover.findObjection();
+    if (objection.isPresent() && !request.force()) {
+      return OperatorService.refused("%s cannot be drained: %s".formatted(node, objection.get()));
+    }
+    List<String> notes =
+        objection
+            .map(each -> List.of("the node stops without a handover: " + each))
+            .orElseGet(handover::preview);
     if (!request.dryRun()) {
       LOG.info("Draining node [{}], as requested by [{}]", node, request.by());
-      context.startDrain().run();
+      drainAfterHandover(request.force());
     }
-    return CompletableFuture.completedStage(plan.reply(node, !request.dryRun()));
+    return CompletableFuture.completedStage(plan.reply(node, !request.dryRun(), notes));
+  }
+
+  private void drainAfterHandover(boolean force) {
+    var _ =
+        handover
+            .start()
+            .whenComplete((_, failed) -> {
+              if (failed == null || force) {
+                context.startDrain().run();
+              }
+            });
   }
 
   private DrainPlan plan() {

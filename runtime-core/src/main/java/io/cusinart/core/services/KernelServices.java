@@ -68,4 +68,25 @@ public interface KernelServices {
    * order and have 5 s together.
    */
   Registration beforeLeaving(Runnable action);
+
+  /**
+   * Adds a handover that must complete before {@code cusinart drain} or self-healing removes this
+   * node. It does not run when the node is only stopped.
+   */
+  default Registration beforeRemoval(Handover handover) {
+    return () -> {};
+  }
+
+  /**
+   * Returns the reason why this node must not create a service's initial state yet: nodes that are
+   * not in its view of the cluster may already have that state. Does not block.
+   */
+  default Optional<String> findFoundingObstacle() {
+    return Optional.empty();
+  }
+
+  /** Returns the maximum size of this node's heap. */
+  default long maxHeapBytes() {
+    return Runtime.getRuntime().maxMemory();
+  }
 }

@@ -10,6 +10,7 @@ import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class SimulatedNode {
   private final SimulatedClock clock;
   private final SimulatedFiles files;
   private PeerId peer;
+  private long maxHeapBytes = Runtime.getRuntime().maxMemory();
   private @Nullable SimulatedProcess process;
 
   SimulatedNode(
@@ -118,12 +120,42 @@ public final class SimulatedNode {
   }
 
   /**
-   * Ends the node in an orderly way: runs the actions before leaving, removes the node from the
+   * Starts the handover with which a drain begins, and leaves the node running. The stage fails
+   * with {@code RuntimeFailure.Invalid} if a service cannot do without the node.
+   */
+  public CompletionStage<Void> handOver() {
+    simulation.note(id, "hands over");
+    return running().handover().start();
+  }
+
+  /**
+   * Removes the node as {@code cusinart drain} does: {@link #handOver}, then {@link #shutDown}.
+   *
+   * @throws java.util.concurrent.CompletionException if the handover fails; the node then keeps
+   *     running
+   */
+  public void drain() {
+    CompletableFuture<Void> handedOver = handOver().toCompletableFuture();
+    simulation.await(handedOver);
+    handedOver.join();
+    shutDown();
+  }
+
+  /**
+   * Like {@link #drain}, but stops the node even if the handover fails, as {@code --force} does.
+   */
+  public void leave() {
+    simulation.await(handOver().toCompletableFuture());
+    shutDown();
+  }
+
+  /**
+   * Stops the node as SIGTERM does: runs the actions before leaving, removes the node from the
    * cluster and ends its process.
    *
    * @throws IllegalStateException if the actions take more than the 5 s that a node gives them
    */
-  public void leave() {
+  public void shutDown() {
     members.setState(peer, NodeState.DRAINING);
     long start = simulation.nowNanos();
     running().runBeforeLeaving();
@@ -214,6 +246,15 @@ public final class SimulatedNode {
   /** Sets by how much the clock of the node is ahead of the true time; negative if behind. */
   public void setClockAhead(Duration ahead) {
     clock.setAhead(ahead);
+  }
+
+  /** Sets the heap size that the node reports to its services; that of this JVM by default. */
+  public void setMaxHeapBytes(long bytes) {
+    maxHeapBytes = bytes;
+  }
+
+  long maxHeapBytes() {
+    return maxHeapBytes;
   }
 
   /** Returns the files of the node, which can be made to fail. */

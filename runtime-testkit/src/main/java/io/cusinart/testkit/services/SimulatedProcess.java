@@ -1,5 +1,7 @@
 package io.cusinart.testkit.services;
 
+import io.cusinart.core.operator.NodeHandover;
+import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.ObjectCodec;
@@ -30,6 +32,9 @@ final class SimulatedProcess implements KernelServices {
   private final Map<String, Supplier<Optional<HealthIssue>>> checks = new LinkedHashMap<>();
   private final Deque<Runnable> beforeLeaving = new ArrayDeque<>();
   private final Queue<Runnable> delayed = new ArrayDeque<>();
+  private final NodeHandover handover =
+      new NodeHandover(
+          admin, poll -> executeAfter(NodeHandover.POLL_INTERVAL.toNanos(), false, poll));
   private boolean paused;
   private boolean ended;
 
@@ -39,6 +44,10 @@ final class SimulatedProcess implements KernelServices {
     this.membership = new SimulatedMembership(this);
     this.peers = new SimulatedPeers(this, simulation, network);
     this.scheduler = new SimulatedScheduler(this, node.clock());
+  }
+
+  NodeHandover handover() {
+    return handover;
   }
 
   SimulatedNode node() {
@@ -181,6 +190,17 @@ final class SimulatedProcess implements KernelServices {
       throw new IllegalStateException("a health check [%s] is registered".formatted(name));
     }
     return () -> checks.remove(name, check);
+  }
+
+  @Override
+  public long maxHeapBytes() {
+    return node.maxHeapBytes();
+  }
+
+  @Override
+  public Registration beforeRemoval(Handover service) {
+    requireRunning();
+    return handover.add(service);
   }
 
   @Override
