@@ -70,7 +70,7 @@ public final class InfinispanPeer implements Peer {
     System.setProperty(
         "peers.hosts",
         address.addresses().stream()
-            .map(address -> address.replace(":", "[") + "]")
+            .map(member -> member.replace(":", "[") + "]")
             .collect(Collectors.joining(",")));
     var global = GlobalConfigurationBuilder.defaultClusteredBuilder();
     global

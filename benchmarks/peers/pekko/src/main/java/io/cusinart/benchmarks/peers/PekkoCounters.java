@@ -68,7 +68,7 @@ public final class PekkoCounters implements CounterPeer {
 
     @Override
     public void increment(AckLevel level) throws Exception {
-      Replicator.WriteConsistency level =
+      Replicator.WriteConsistency consistency =
           switch (level) {
             case HERE -> Replicator.writeLocal();
             case MAJORITY -> new Replicator.WriteMajority(TIMEOUT);
@@ -76,7 +76,10 @@ public final class PekkoCounters implements CounterPeer {
       Object answer =
           ask(
               new Replicator.Update<>(
-                  key(level), PNCounter.create(), level, counter -> counter.increment(self, 1)));
+                  key(level),
+                  PNCounter.create(),
+                  consistency,
+                  counter -> counter.increment(self, 1)));
       if (!(answer instanceof Replicator.UpdateSuccess<?>)) {
         throw new IllegalStateException(answer.toString());
       }
