@@ -2,6 +2,7 @@ package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,12 +17,12 @@ import picocli.CommandLine.Spec;
         "Measures ours, Hazelcast, Coherence, Infinispan, Ignite and raw Pekko back to back.")
 final class PeersCommand implements Callable<Integer> {
 
-  @Mixin private final PeersOptions options = new PeersOptions();
+  @Mixin private final PeersOptions options = new PeersOptions(3, 5);
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    return options.run(BenchmarkSuite.TASKS, spec);
+    return options.run(BenchmarkSuite.TASKS, List.of(), spec);
   }
 }

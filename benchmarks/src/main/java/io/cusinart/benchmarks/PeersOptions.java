@@ -1,6 +1,7 @@
 package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
+import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.peers.BenchmarkedSystem;
 import io.cusinart.benchmarks.peers.PeersBuild;
 import io.cusinart.benchmarks.peers.PeersPlan;
@@ -22,16 +23,14 @@ final class PeersOptions {
 
   @Option(
       names = "--rounds",
-      defaultValue = "3",
       description =
           "How often everything is measured, each time on new JVMs. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   @Option(
       names = "--seconds",
-      defaultValue = "5",
       description =
-          "Length of a measurement; bulk takes twice, idle four times as long."
+          "Length of a measurement or job; bulk takes twice, idle four times as long."
               + " Default: ${DEFAULT-VALUE}.")
   private double seconds;
 
@@ -47,13 +46,20 @@ final class PeersOptions {
   @Option(names = "--json", description = "Prints JSON in the place of the table.")
   private boolean json;
 
+  /** Creates the options with the defaults of a command. */
+  PeersOptions(int rounds, double seconds) {
+    this.rounds = rounds;
+    this.seconds = seconds;
+  }
+
   /** Measures, prints and saves the results, and returns the exit status. Blocks. */
-  int run(BenchmarkSuite suite, CommandSpec spec) throws InterruptedException, IOException {
+  int run(BenchmarkSuite suite, List<JobScenario> scenarios, CommandSpec spec)
+      throws InterruptedException, IOException {
     Path home = ResultsFile.home();
     Duration length = Duration.ofNanos(Math.round(seconds * 1e9));
     List<BenchmarkedSystem> systems =
         only == null ? BenchmarkedSystem.of(suite) : BenchmarkedSystem.parse(suite, only);
-    var plan = new PeersPlan(suite, home, systems, rounds, length);
+    var plan = new PeersPlan(suite, home, systems, rounds, length, scenarios);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     var environment = new ArrayList<>(Machine.lines());
@@ -62,9 +68,8 @@ final class PeersOptions {
     PeersResults results = new PeersRun(plan, err::println).run();
     print(plan, environment, results, out);
     if (!ResultsFile.NONE.equals(directory)) {
-      String name = suite == BenchmarkSuite.STATE ? "state" : "peers";
       List<String> lines = PeersReport.markdown(plan, environment, results);
-      err.println("written: " + ResultsFile.write(directory, name, lines));
+      err.println("written: " + ResultsFile.write(directory, spec.name(), lines));
     }
     return results.failed() ? 1 : 0;
   }

@@ -76,6 +76,15 @@ final class BenchCommandLineTest {
   }
 
   @Test
+  void jobsBenchmarkRefusesUnknownScenariosAndSystems() {
+    assertThat(run("jobs", "--scenarios", "equal,fast")).isEqualTo(2);
+    assertThat(run("jobs", "--only", "pekko")).isEqualTo(2);
+    assertThat(err.toString())
+        .hasLineCount(2)
+        .contains("list of equal, slow,", "[fast]", "cusinart, hazelcast, ignite", "[pekko]");
+  }
+
+  @Test
   void placementOfZeroSecondsIsRefused() {
     assertThat(run("placement", "--seconds", "0")).isEqualTo(2);
     assertThat(err)

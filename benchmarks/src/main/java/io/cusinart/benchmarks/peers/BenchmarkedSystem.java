@@ -39,6 +39,7 @@ public enum BenchmarkedSystem {
       "Ignite",
       List.of(
           "-DIGNITE_UPDATE_NOTIFIER=false",
+          "-DIGNITE_LOCAL_HOST=127.0.0.1",
           "-DIGNITE_QUIET=true",
           "-DIGNITE_NO_ASCII=true",
           "--add-opens=java.base/jdk.internal.access=ALL-UNNAMED",
@@ -109,9 +110,11 @@ public enum BenchmarkedSystem {
 
   /** Returns the systems that take part in a suite. */
   public static List<BenchmarkedSystem> of(BenchmarkSuite suite) {
-    return Arrays.stream(values())
-        .filter(each -> suite == BenchmarkSuite.TASKS || each != COHERENCE)
-        .toList();
+    return switch (suite) {
+      case TASKS -> List.of(values());
+      case STATE -> List.of(CUSINART, HAZELCAST, INFINISPAN, IGNITE, PEKKO);
+      case JOBS -> List.of(CUSINART, HAZELCAST, IGNITE);
+    };
   }
 
   /** Returns true for all systems but this project. */

@@ -1,6 +1,7 @@
 package io.cusinart.benchmarks.peers;
 
 import io.cusinart.benchmarks.harness.DriverMessage;
+import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.benchmarks.harness.TaskKind;
 import io.cusinart.testkit.process.FreePorts;
@@ -62,18 +63,49 @@ final class PeersJvms implements AutoCloseable {
    *     members
    */
   void run(int victim, Consumer<DriverMessage> listener) {
-    String ports = join(FreePorts.pick(1 + PeersPlan.MEMBERS));
     JavaProcess measuring =
         switch (plan.suite()) {
-          case TASKS -> startDriver(ports, victim);
-          case STATE -> startCounters(ports);
+          case TASKS -> startDriver(pickPorts(), victim);
+          case STATE -> startCounters(pickPorts());
+          case JOBS -> startJobs();
         };
     measuring.onLine(line -> DriverMessage.parse(line).ifPresent(listener));
+    Duration timeout =
+        plan.scenarios().stream()
+            .map(scenario -> scenario.timeout(plan.length()))
+            .reduce(TIMEOUT, Duration::plus);
     try {
-      measuring.awaitLine(new DriverMessage.Over().line()::equals, "its last message", TIMEOUT);
+      measuring.awaitLine(new DriverMessage.Over().line()::equals, "its last message", timeout);
     } catch (ProcessFailure failed) {
       throw new ProcessFailure(failed.getMessage() + lastLinesOfMembers(), failed);
     }
+  }
+
+  private static String pickPorts() {
+    return join(FreePorts.pick(1 + PeersPlan.MEMBERS));
+  }
+
+  /** Starts the workers and then the driver, which submits the jobs. */
+  private JavaProcess startJobs() {
+    int nodes = 1 + JobScenario.WORKERS;
+    List<Integer> free = FreePorts.pick(nodes + JobScenario.MAX_SUBMITTERS);
+    String ports = join(free.subList(0, nodes));
+    for (int i = 1; i <= JobScenario.WORKERS; i++) {
+      String number = Integer.toString(i);
+      members.add(start("worker-" + i, false, own -> List.of("worker", number, ports, own)));
+    }
+    return start(
+        "driver",
+        true,
+        own ->
+            List.of(
+                "jobs",
+                ports,
+                own,
+                join(plan.scenarios()),
+                Long.toString(plan.length().toNanos()),
+                join(free.subList(nodes, free.size())),
+                Long.toString(members.getLast().pid())));
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.cusinart.benchmarks.peers;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
+import io.cusinart.benchmarks.harness.JobScenario;
+import io.cusinart.benchmarks.harness.Metric;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,9 +13,15 @@ import java.util.Locale;
  *
  * @param home the project's directory, in which the other systems are built
  * @param length duration of a measurement; bulk takes twice, idle four times as long
+ * @param scenarios the scenarios of the jobs suite; empty for the other suites
  */
 public record PeersPlan(
-    BenchmarkSuite suite, Path home, List<BenchmarkedSystem> systems, int rounds, Duration length) {
+    BenchmarkSuite suite,
+    Path home,
+    List<BenchmarkedSystem> systems,
+    int rounds,
+    Duration length,
+    List<JobScenario> scenarios) {
 
   /** Members of each system, in addition to the driver. */
   static final int MEMBERS = 3;
@@ -25,6 +33,7 @@ public record PeersPlan(
   /** Checks the ranges. */
   public PeersPlan {
     systems = List.copyOf(systems);
+    scenarios = List.copyOf(scenarios);
     if (rounds < 1 || rounds > MAX_ROUNDS) {
       throw new IllegalArgumentException(
           "--rounds must be 1 to %d but is %d".formatted(MAX_ROUNDS, rounds));
@@ -33,6 +42,13 @@ public record PeersPlan(
       throw new IllegalArgumentException(
           "--seconds must be 0.1 to 60 but is %s".formatted(length.toNanos() / 1e9));
     }
+  }
+
+  /** Returns the rows of the results. */
+  List<Metric> metrics() {
+    return suite == BenchmarkSuite.JOBS
+        ? scenarios.stream().map(JobScenario::metric).toList()
+        : List.copyOf(suite.metrics());
   }
 
   /**
@@ -67,6 +83,12 @@ public record PeersPlan(
       case STATE ->
           String.format(
               Locale.ROOT, "%d members, of which one runs the program that counts", MEMBERS);
+      case JOBS ->
+          String.format(
+              Locale.ROOT,
+              "%d workers with %d task threads each, and a driver that hosts the submitters",
+              JobScenario.WORKERS,
+              JobScenario.THREADS);
     };
   }
 
@@ -93,6 +115,12 @@ public record PeersPlan(
                   2 * seconds)
               + String.format(
                   Locale.ROOT, " %.1f s, each after %.1f s of the same load", seconds, seconds / 3);
+      case JOBS ->
+          String.format(
+              Locale.ROOT,
+              "a job has %d tasks and new submitters; the event time is %.1f s after its start",
+              JobScenario.EQUAL.taskMillis(length).size(),
+              seconds / 5);
     };
   }
 }

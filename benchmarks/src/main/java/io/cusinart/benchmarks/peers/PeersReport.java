@@ -47,10 +47,14 @@ public final class PeersReport {
       lines.add("");
       bullets(lines, table.notes());
     }
-    section(lines, "Ours beside the best peer");
+    if (!results.figures().notes().isEmpty()) {
+      section(lines, "Measurements");
+      bullets(lines, results.figures().notes());
+    }
+    section(lines, "Targets");
     bullets(lines, PerformanceTarget.lines(plan.suite(), results.figures()));
     section(lines, "What the rows mean");
-    for (Metric metric : plan.suite().metrics()) {
+    for (Metric metric : plan.metrics()) {
       lines.add("* **%s**: %s.".formatted(metric.title().strip(), metric.meaning()));
     }
     section(lines, "The systems");
@@ -81,7 +85,7 @@ public final class PeersReport {
     ObjectNode root = MAPPER.createObjectNode();
     environment.forEach(root.putArray("made")::add);
     ObjectNode rows = root.putObject("rows");
-    for (Metric metric : plan.suite().metrics()) {
+    for (Metric metric : plan.metrics()) {
       ObjectNode row = rows.putObject(metric.name());
       row.put("title", metric.title().strip()).put("unit", metric.unit());
       for (BenchmarkedSystem system : plan.systems()) {

@@ -63,7 +63,7 @@ public final class PeersRun {
     step.accept("starting");
     Queue<DriverMessage> messages = new ConcurrentLinkedQueue<>();
     Optional<String> failure = runProcesses(round, system, messages, step);
-    Set<Metric> missing = EnumSet.copyOf(plan.suite().metrics());
+    Set<Metric> missing = EnumSet.copyOf(plan.metrics());
     messages.forEach(message -> addResult(system, message, missing));
     if (!missing.isEmpty()) {
       results.fail();
@@ -81,6 +81,8 @@ public final class PeersRun {
           message -> {
             messages.add(message);
             if (message instanceof DriverMessage.Step(String text)) {
+              step.accept(text);
+            } else if (message instanceof DriverMessage.Note(String text)) {
               step.accept(text);
             }
           });
@@ -106,6 +108,7 @@ public final class PeersRun {
           results.fail();
         }
       }
+      case DriverMessage.Note(String text) -> results.figures().note(system.title() + ", " + text);
       case DriverMessage.Version(String text) -> results.version(system, text);
       case DriverMessage.Setting(String text) -> results.setting(system, text);
       case DriverMessage.Step _, DriverMessage.Over _ -> {}

@@ -29,7 +29,7 @@ final class PeersTable {
     var head = new ArrayList<>(List.of("", "unit"));
     systems.forEach(system -> head.add(system.title()));
     grid.add(head);
-    for (Metric metric : plan.suite().metrics()) {
+    for (Metric metric : plan.metrics()) {
       var row = new ArrayList<>(List.of(metric.title(), metric.unit()));
       systems.forEach(system -> row.add(cell(metric, system)));
       grid.add(row);
@@ -40,17 +40,23 @@ final class PeersTable {
     List<Double> rounds = figures.figures(metric, system);
     String text =
         figures.median(metric, system).stream()
-            .mapToObj(Table::number)
+            .mapToObj(value -> number(metric, value))
             .collect(Collectors.joining());
     if (rounds.size() > 1) {
       text +=
           " (%s–%s)"
               .formatted(
-                  Table.number(Collections.min(rounds)), Table.number(Collections.max(rounds)));
+                  number(metric, Collections.min(rounds)), number(metric, Collections.max(rounds)));
     }
     String note = figures.missing(metric, system).map(this::footnote).orElse("");
     String cell = (text + " " + note).strip();
     return cell.isEmpty() ? "-" : cell;
+  }
+
+  private static String number(Metric metric, double value) {
+    return metric.unit().equals(Metric.RATIO)
+        ? String.format(Locale.ROOT, "%.2f", value)
+        : Table.number(value);
   }
 
   private String footnote(Cell.Missing missing) {

@@ -25,6 +25,8 @@ record PerformanceTarget(Metric metric, boolean lowerLimit, double factor, boole
 
   private static final double MAX_EXTRA_IDLE_MB = 30;
   private static final double MAX_IDLE_CPU_MILLIS = 10;
+  private static final double MAX_JOB_RATIO = 1.05;
+  private static final double MAX_DECLARED_JOB_RATIO = 0.95;
 
   private static final List<PerformanceTarget> TARGETS =
       List.of(
@@ -64,7 +66,25 @@ record PerformanceTarget(Metric metric, boolean lowerLimit, double factor, boole
       lines.add(idleMemory(figures));
       lines.add(idleCpu(figures));
     }
+    for (Metric metric : suite.metrics()) {
+      if (metric.unit().equals(Metric.RATIO)) {
+        figures
+            .median(metric, BenchmarkedSystem.CUSINART)
+            .ifPresent(ratio -> lines.add(jobLine(metric, ratio)));
+      }
+    }
     return lines;
+  }
+
+  private static String jobLine(Metric metric, double ratio) {
+    double limit = metric == Metric.JOB_DECLARED ? MAX_DECLARED_JOB_RATIO : MAX_JOB_RATIO;
+    return String.format(
+        Locale.ROOT,
+        "%s: ours %.3f times the ideal queue, target at most %.2f: %s",
+        name(metric),
+        ratio,
+        limit,
+        verdict(ratio <= limit));
   }
 
   private record Best(BenchmarkedSystem system, double value) {}

@@ -15,7 +15,7 @@ final class PeersPlanTest {
       BenchmarkedSystem.parse(BenchmarkSuite.TASKS, "pekko, cusinart");
 
   private static PeersPlan plan(int rounds, Duration length) {
-    return new PeersPlan(BenchmarkSuite.TASKS, Path.of(""), TWO, rounds, length);
+    return new PeersPlan(BenchmarkSuite.TASKS, Path.of(""), TWO, rounds, length, List.of());
   }
 
   @Test

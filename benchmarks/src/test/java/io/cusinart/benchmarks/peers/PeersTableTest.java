@@ -18,7 +18,8 @@ final class PeersTableTest {
   private PeersTable table(BenchmarkedSystem... systems) {
     var length = Duration.ofSeconds(1);
     return new PeersTable(
-        figures, new PeersPlan(BenchmarkSuite.TASKS, Path.of(""), List.of(systems), 1, length));
+        figures,
+        new PeersPlan(BenchmarkSuite.TASKS, Path.of(""), List.of(systems), 1, length, List.of()));
   }
 
   private List<String> lines() {

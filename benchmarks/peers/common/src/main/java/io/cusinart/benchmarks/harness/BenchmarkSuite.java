@@ -8,7 +8,9 @@ public enum BenchmarkSuite {
   /** Tasks that run on other members. */
   TASKS(Metric.FORMED, Metric.KILL_DUPLICATES),
   /** Replicated counters. */
-  STATE(Metric.HERE_1, Metric.MAJORITY_64);
+  STATE(Metric.HERE_1, Metric.MAJORITY_64),
+  /** Whole jobs of many tasks. */
+  JOBS(Metric.JOB_EQUAL, Metric.JOB_KILL);
 
   private final Metric first;
   private final Metric last;

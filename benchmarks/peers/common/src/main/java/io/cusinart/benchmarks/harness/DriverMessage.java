@@ -14,6 +14,9 @@ public sealed interface DriverMessage {
   /** The current step. */
   record Step(String what) implements DriverMessage {}
 
+  /** The measurements behind a figure, for the report. */
+  record Note(String text) implements DriverMessage {}
+
   /** A setting of the system, for the report. */
   record Setting(String text) implements DriverMessage {}
 
@@ -37,6 +40,7 @@ public sealed interface DriverMessage {
           case Missing(Metric metric, String kind, String reason) ->
               "missing %s %s %s".formatted(metric, kind, oneLine(reason));
           case Step(String what) -> "step " + oneLine(what);
+          case Note(String what) -> "note " + oneLine(what);
           case Setting(String what) -> "setting " + oneLine(what);
           case Version(String what) -> "version " + oneLine(what);
           case Over() -> "over ";
@@ -59,6 +63,7 @@ public sealed interface DriverMessage {
           case "figure" -> figure(words[1].split(" ", 2));
           case "missing" -> missing(words[1].split(" ", 3));
           case "step" -> new Step(words[1]);
+          case "note" -> new Note(words[1]);
           case "setting" -> new Setting(words[1]);
           case "version" -> new Version(words[1]);
           case "over" -> new Over();

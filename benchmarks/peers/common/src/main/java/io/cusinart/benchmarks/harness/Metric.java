@@ -78,7 +78,50 @@ public enum Metric {
       "1/s",
       "the same with another counter, acknowledged when two of three members have the increment"),
   MAJORITY_16("acknowledged by a majority, 16 in flight", "1/s", "the same by 16 threads"),
-  MAJORITY_64("acknowledged by a majority, 64 in flight", "1/s", "the same by 64 threads");
+  MAJORITY_64("acknowledged by a majority, 64 in flight", "1/s", "the same by 64 threads"),
+  JOB_EQUAL(
+      "equal workers",
+      Metric.RATIO,
+      "the duration of a job of tasks of 150 to 250 ms, divided by its computed duration with one"
+          + " shared FIFO queue that has no overhead; tasks hold a thread but use no CPU"),
+  JOB_SLOW(
+      "one worker is 4 times slower",
+      Metric.RATIO,
+      "the same; tasks take four times as long on the last worker"),
+  JOB_SLOWDOWN(
+      "one worker becomes slow",
+      Metric.RATIO,
+      "the same, but only for tasks that start after the event time"),
+  JOB_UNDECLARED(
+      "log-normal costs, undeclared",
+      Metric.RATIO,
+      "three quarters as many tasks, with log-normal durations (median 150 ms, sigma 1)"),
+  JOB_DECLARED(
+      "log-normal costs, declared",
+      Metric.RATIO,
+      "the same tasks; a system that accepts cost estimates is given the durations"),
+  JOB_SUBMITTERS(
+      "three submitters",
+      Metric.RATIO,
+      "three submitters start a third of the tasks each at the same time; the last to end counts"),
+  JOB_NOOP(
+      "another submitter's no-op",
+      "ms",
+      "the median latency of five empty tasks that a second submitter sends during the job"),
+  JOB_LONG("long job", Metric.RATIO, "a job 36 times as long, of tasks of 750 to 1,250 ms"),
+  JOB_JOIN(
+      "one worker, three more join",
+      Metric.RATIO,
+      "three workers start their nodes in running JVMs at the event time; the ideal queue uses each"
+          + " from the moment the submitter lists it"),
+  JOB_KILL(
+      "one worker is killed",
+      Metric.RATIO,
+      "the last worker gets SIGKILL at the event time; the ideal queue requeues its running tasks"
+          + " immediately");
+
+  /** The unit of a job's duration relative to the ideal queue. */
+  public static final String RATIO = "x ideal";
 
   private final String title;
   private final String unit;

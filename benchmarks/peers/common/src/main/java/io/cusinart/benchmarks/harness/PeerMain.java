@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 /**
  * The processes of a measured system: a member, {@code member INDEX PORTS DIRECTORY}; the driver,
  * {@code driver PORTS DIRECTORY LENGTH-NANOS FORKED-MILLIS VICTIM PIDS}; or a member that runs the
- * counter program, {@code counter INDEX PORTS DIRECTORY LENGTH-NANOS}. Lists are comma-separated.
+ * counter program, {@code counter INDEX PORTS DIRECTORY LENGTH-NANOS}. Jobs have workers, {@code
+ * worker INDEX PORTS DIRECTORY}, and a driver of their own, {@code jobs PORTS DIRECTORY SCENARIOS
+ * LENGTH-NANOS SUBMITTER-PORTS VICTIM-PID}. Lists are comma-separated.
  */
 public final class PeerMain {
 
@@ -35,6 +37,10 @@ public final class PeerMain {
         }
         case "driver" -> runDriver(loadService(Peer.class), args);
         case "counter" -> runCounter(loadService(CounterPeer.class), args);
+        case "worker" ->
+            new JobWorkers(parseAddress(Integer.parseInt(args[1]), args[2], args[3]))
+                .serve(loadService(JobPeer.class));
+        case "jobs" -> runJobs(loadService(JobPeer.class), args);
         default -> throw new IllegalArgumentException(String.join(" ", args));
       }
     } catch (Exception failed) {
@@ -68,6 +74,17 @@ public final class PeerMain {
             Integer.parseInt(args[5]),
             splitList(args[6]).map(Long::valueOf).toList());
     new DriverRun(peer, address, plan, PeerMain::send).run();
+    finish();
+  }
+
+  private static void runJobs(JobPeer peer, String[] args) throws Exception {
+    var plan =
+        new JobsRun.Plan(
+            JobScenario.parse(args[3]),
+            Duration.ofNanos(Long.parseLong(args[4])),
+            splitList(args[5]).map(Integer::valueOf).toList(),
+            Long.parseLong(args[6]));
+    new JobsRun(peer, parseAddress(0, args[1], args[2]), plan, PeerMain::send).run();
     finish();
   }
 

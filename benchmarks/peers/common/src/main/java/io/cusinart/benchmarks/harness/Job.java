@@ -1,0 +1,75 @@
+package io.cusinart.benchmarks.harness;
+
+import java.io.IOException;
+import java.nio.channels.Selector;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Independent tasks that are submitted together. Immutable.
+ *
+ * @param millis the duration of each task
+ * @param declared true if the scheduler may be given the durations
+ * @param slowFrom when the last worker becomes slow, in milliseconds since 1970, or {@link #NEVER}
+ */
+public record Job(List<Integer> millis, boolean declared, long slowFrom) {
+
+  /** The time of an event that does not occur. */
+  static final long NEVER = Long.MAX_VALUE;
+
+  /** The factor by which a task takes longer on a slow worker. */
+  static final int SLOWDOWN = 4;
+
+  /** System property with the number of the worker in this JVM, from 1. */
+  static final String WORKER = "peers.worker";
+
+  /** Makes a defensive copy of the list. */
+  public Job {
+    millis = List.copyOf(millis);
+  }
+
+  /**
+   * Occupies the calling thread without using the CPU, so that two cores can stand in for eight.
+   * Waits in a selector, because a pool may add a thread when one of its threads sleeps.
+   *
+   * @return the index of the task and the number of this worker
+   */
+  public static int[] runTask(int index, int millis, long slowFrom)
+      throws IOException, InterruptedException {
+    int worker = Integer.parseInt(System.getProperty(WORKER, "0"));
+    boolean slow = worker == JobScenario.WORKERS && System.currentTimeMillis() >= slowFrom;
+    if (millis > 0) {
+      try (Selector selector = Selector.open()) {
+        selector.select(slow ? (long) SLOWDOWN * millis : millis);
+      }
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return new int[] {index, worker};
+  }
+
+  /** Returns the indexes of the tasks. */
+  public IntStream indexes() {
+    return IntStream.range(0, millis.size());
+  }
+
+  /**
+   * Returns the number of the worker that produced each result.
+   *
+   * @throws MeasurementFailure unless each task has exactly one result, computed on a worker
+   */
+  List<Integer> workersOf(List<int[]> results) {
+    List<Integer> answered = results.stream().map(result -> result[0]).sorted().toList();
+    if (!answered.equals(indexes().boxed().toList())) {
+      throw new MeasurementFailure(
+          "%d tasks returned %d results, %d of them distinct"
+              .formatted(millis.size(), results.size(), answered.stream().distinct().count()));
+    }
+    List<Integer> workers = results.stream().map(result -> result[1]).toList();
+    if (workers.contains(0)) {
+      throw new MeasurementFailure("a task ran on the submitter");
+    }
+    return workers;
+  }
+}

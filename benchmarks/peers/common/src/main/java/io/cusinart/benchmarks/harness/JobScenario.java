@@ -1,0 +1,110 @@
+package io.cusinart.benchmarks.harness;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A job and the events during it, as its {@link Metric} describes. Scenarios share one cluster and
+ * run in this order, so the one that kills a worker comes last.
+ */
+public enum JobScenario {
+  EQUAL(Metric.JOB_EQUAL),
+  SLOW(Metric.JOB_SLOW),
+  SLOWDOWN(Metric.JOB_SLOWDOWN),
+  UNDECLARED(Metric.JOB_UNDECLARED),
+  DECLARED(Metric.JOB_DECLARED),
+  SUBMITTERS(Metric.JOB_SUBMITTERS),
+  NOOP(Metric.JOB_NOOP),
+  LONG(Metric.JOB_LONG),
+  JOIN(Metric.JOB_JOIN),
+  KILL(Metric.JOB_KILL);
+
+  /** The number of workers. */
+  public static final int WORKERS = 4;
+
+  /** The number of task threads of each worker. */
+  public static final int THREADS = 2;
+
+  /** The largest number of submitters in a scenario. */
+  public static final int MAX_SUBMITTERS = 3;
+
+  /**
+   * Selected so that the order of the log-normal tasks matters: starting the longest first takes
+   * 0.92 times as long as FIFO order. Over seeds 1 to 201 the median is 0.94.
+   */
+  private static final long SEED = 4;
+
+  private final Metric metric;
+
+  JobScenario(Metric metric) {
+    this.metric = metric;
+  }
+
+  /** Returns the row of the results. */
+  public Metric metric() {
+    return metric;
+  }
+
+  /** Returns the name on the command line. */
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns all scenarios except the long one. */
+  public static List<JobScenario> defaults() {
+    return Stream.of(values()).filter(each -> each != LONG).toList();
+  }
+
+  /**
+   * Parses a comma-separated list, and returns the scenarios in the order in which they run.
+   *
+   * @throws IllegalArgumentException if a name is unknown
+   */
+  public static List<JobScenario> parse(String list) {
+    return Stream.of(list.split(",", -1)).map(JobScenario::named).distinct().sorted().toList();
+  }
+
+  private static JobScenario named(String word) {
+    List<String> words = Stream.of(values()).map(JobScenario::word).toList();
+    if (!words.contains(word.strip().toLowerCase(Locale.ROOT))) {
+      throw new IllegalArgumentException(
+          "--scenarios must be a comma-separated list of %s but has [%s]"
+              .formatted(String.join(", ", words), word));
+    }
+    return valueOf(word.strip().toUpperCase(Locale.ROOT));
+  }
+
+  /** Returns the number of submitters. */
+  int submitters() {
+    return this == SUBMITTERS ? MAX_SUBMITTERS : this == NOOP ? 2 : 1;
+  }
+
+  /**
+   * Returns the duration of each task in milliseconds, the same in every run.
+   *
+   * @param length the approximate duration of an ordinary job on all workers
+   */
+  public List<Integer> taskMillis(Duration length) {
+    var random = new Random(SEED);
+    return switch (this) {
+      case UNDECLARED, DECLARED ->
+          draw(30, length, () -> (int) Math.ceil(150 * Math.exp(random.nextGaussian())));
+      case LONG -> draw(288, length, () -> 750 + random.nextInt(501));
+      default -> draw(40, length, () -> 150 + random.nextInt(101));
+    };
+  }
+
+  private static List<Integer> draw(int perSecond, Duration length, IntSupplier millis) {
+    return IntStream.generate(millis).limit(perSecond * length.toMillis() / 1000).boxed().toList();
+  }
+
+  /** Returns the time limit: a minute, plus twice the job's duration under static placement. */
+  public Duration timeout(Duration length) {
+    return length.multipliedBy(this == LONG ? 72 : 2 * Job.SLOWDOWN).plusMinutes(1);
+  }
+}

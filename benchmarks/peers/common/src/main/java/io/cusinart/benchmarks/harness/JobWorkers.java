@@ -1,0 +1,72 @@
+package io.cusinart.benchmarks.harness;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets the driver remove workers from the cluster and add them again, through files in the parent
+ * of their directories. Their JVMs keep running, so that a job does not compete with three cold
+ * starts for the CPU. Immutable.
+ *
+ * @param address the address of this process
+ */
+record JobWorkers(MemberAddress address) {
+
+  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  /** Runs a worker in this JVM until the process is killed. */
+  void serve(JobPeer peer) throws IOException, InterruptedException {
+    System.setProperty(Job.WORKER, Integer.toString(address.index()));
+    while (true) {
+      try (var _ = peer.startWorker(address)) {
+        while (address.index() == 1 || !Files.exists(leaveRequest())) {
+          Thread.sleep(POLL);
+        }
+      }
+      Path left = Files.write(leftMarker(address.index()), List.of());
+      while (Files.exists(leaveRequest())) {
+        Thread.sleep(POLL);
+      }
+      Files.delete(left);
+    }
+  }
+
+  /** Removes all workers except the first, and waits until they have left. */
+  void shrink() throws IOException, InterruptedException {
+    Files.createFile(leaveRequest());
+    for (int worker = 2; worker <= address.members(); worker++) {
+      Path left = leftMarker(worker);
+      await("worker " + worker + " to leave", () -> Files.exists(left));
+    }
+  }
+
+  /** Lets the removed workers, if any, join again. Returns immediately. */
+  void grow() throws IOException {
+    Files.deleteIfExists(leaveRequest());
+  }
+
+  /** Waits for a change of membership. */
+  static void await(String what, BooleanSupplier condition) throws InterruptedException {
+    long start = System.nanoTime();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+        throw new MeasurementFailure(
+            "timed out after %d s waiting for %s".formatted(TIMEOUT.toSeconds(), what));
+      }
+      Thread.sleep(POLL);
+    }
+  }
+
+  private Path leaveRequest() {
+    return address.directory().resolveSibling("leave");
+  }
+
+  private Path leftMarker(int worker) {
+    return address.directory().resolveSibling("left-" + worker);
+  }
+}

@@ -1,0 +1,31 @@
+package io.cusinart.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs short jobs on real workers. The figures are not checked. */
+@Tag("long")
+@Timeout(600)
+final class JobsBenchIT {
+
+  @Test
+  void selectedScenariosShareOneClusterAndTheKillComesLast() {
+    var out = new StringWriter();
+    var err = new StringWriter();
+    String command = "jobs --only cusinart --seconds 5 --scenarios kill,join,noop --results none";
+
+    int status = Main.run(command.split(" ", -1), new PrintWriter(out), new PrintWriter(err));
+
+    assertThat(status).as("%s%n%s", err, out).isZero();
+    assertThat(err.toString()).containsSubsequence("no-ops [", "joined at [", "kill: ");
+    assertThat(out.toString())
+        .containsPattern("one worker is killed +x ideal +[0-9]+\\.[0-9]{2}\n")
+        .doesNotContain("equal workers");
+    assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive)).isEmpty();
+  }
+}
