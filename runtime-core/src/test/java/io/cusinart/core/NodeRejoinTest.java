@@ -12,6 +12,7 @@ import io.cusinart.api.Target;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskHandle;
 import io.cusinart.core.node.IncarnationListener;
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.Serializable;
 import java.time.Duration;
@@ -148,6 +149,20 @@ final class NodeRejoinTest {
         awaitNextIncarnation(before.get(i), cluster.nodes().get(i));
       }
       awaitFullMembership(cluster);
+    }
+  }
+
+  @Test
+  void stoppedWorkerThatReturnsWithoutSeedsOrDataIsInvitedBack() {
+    try (Cusinart survivor = Cusinart.start(NodeSettings.defaults().withName("a"))) {
+      NodeSettings bare = NodeSettings.defaults().withName("b");
+      int port;
+      try (Cusinart stopped = Cusinart.start(bare.withSeeds(List.of(survivor.self().address())))) {
+        port = HostPort.of(stopped.self().address()).port();
+      }
+      try (Cusinart returned = Cusinart.start(bare.withPort(port))) {
+        await().atMost(TIMEOUT).until(() -> countUp(returned) == 2 && countUp(survivor) == 2);
+      }
     }
   }
 

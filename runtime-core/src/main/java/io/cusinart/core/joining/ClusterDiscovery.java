@@ -128,6 +128,7 @@ public final class ClusterDiscovery implements AutoCloseable {
 
   private void storeMembers(RejoinSeeds members, List<NodeInfo> seen) {
     if (nodes.isCurrent()) {
+      reunion.onMembers(seen);
       otherMembers = members.update(seen, System.nanoTime());
       data.ifPresent(directory -> directory.members().others(otherMembers));
     }

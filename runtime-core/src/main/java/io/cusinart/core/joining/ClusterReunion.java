@@ -9,9 +9,12 @@ import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.operator.OperatorRequest.Invite;
 import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.settings.HostPort;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,11 +35,17 @@ import org.slf4j.LoggerFactory;
  * <p>A member periodically asks the seeds and lost nodes outside its cluster for their
  * introduction. If one of them is a member of another cluster of the same name, it gets an
  * invitation. It accepts if it is alone: it leaves its cluster and joins that of the inviting node.
+ *
+ * <p>A process can restart before the failure detector notices its crash, so a member's address is
+ * also probed as soon as the connection to it has closed.
  */
 final class ClusterReunion implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterReunion.class);
-  private static final Duration INTERVAL = Duration.ofSeconds(3);
+
+  /** A node without history waits several of these intervals before it founds a store. */
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
   /** Runs DNS lookups, which may take long. */
@@ -76,6 +85,15 @@ final class ClusterReunion implements AutoCloseable {
     }
   }
 
+  /** The incarnation that answered a probe, and the resolved address at which it did. */
+  private record Sighting(InetSocketAddress address, long incarnation) {}
+
+  private final KnownWorkers knownWorkers = new KnownWorkers();
+  private final Map<HostPort, Sighting> sightings = new ConcurrentHashMap<>();
+
+  /** Addresses with a probe in flight. */
+  private final Set<HostPort> probing = ConcurrentHashMap.newKeySet();
+
   private final LocalNode localNode;
   private final NodeClient client;
   private volatile boolean closed;
@@ -108,6 +126,11 @@ final class ClusterReunion implements AutoCloseable {
     memberSinceNanos = System.nanoTime();
   }
 
+  /** Records the current members. */
+  void onMembers(List<NodeInfo> members) {
+    knownWorkers.update(members);
+  }
+
   private void scheduleSearch() {
     CompletableFuture.delayedExecutor(
             INTERVAL.toMillis(), TimeUnit.MILLISECONDS, ON_VIRTUAL_THREADS)
@@ -122,34 +145,80 @@ final class ClusterReunion implements AutoCloseable {
       localNode.self().get().filter(Introduction::member).ifPresent(this::search);
     } catch (RuntimeException failed) {
       LOG.debug("The node left its cluster while it searched for other clusters", failed);
+    } finally {
+      scheduleSearch();
     }
-    scheduleSearch();
   }
 
   private void search(Introduction self) {
-    List<String> members = localNode.nodes().get().stream().map(NodeInfo::address).toList();
-    localNode.known().get().stream()
-        .distinct()
-        .filter(each -> !each.equals(localNode.address()) && !members.contains(each.toString()))
-        .forEach(each -> search(self, each));
+    if (!isWorker(self) && ownSide().workers() > 0) {
+      // Only workers invite: a client's outdated view must not make a worker leave its cluster.
+      return;
+    }
+    Set<HostPort> addresses = new HashSet<>(localNode.known().get());
+    addresses.addAll(knownWorkers.addresses());
+    addresses.remove(localNode.address());
+    sightings.keySet().retainAll(addresses);
+    for (HostPort address : addresses) {
+      if (!isConnectedMember(address) && probing.add(address)) {
+        probe(self, address);
+      }
+    }
   }
 
-  private void search(Introduction self, HostPort address) {
+  private boolean isWorker(Introduction self) {
+    return localNode.nodes().get().stream()
+        .anyMatch(each -> each.worker() && each.incarnation() == self.incarnation());
+  }
+
+  private boolean isConnectedMember(HostPort address) {
+    Sighting last = sightings.get(address);
+    return last != null
+        && client.isConnectedTo(last.address())
+        && localNode.nodes().get().stream()
+            .anyMatch(
+                each -> each.incarnation() == last.incarnation() && each.state() == NodeState.UP);
+  }
+
+  private void probe(Introduction self, HostPort address) {
+    sightings.remove(address);
     var _ =
-        ask(address, new OperatorRequest.Introduce())
-            .thenAccept(reply -> {
-              if (reply instanceof Introduction other && isInOtherCluster(self, other)) {
-                invite(self, address, other);
+        CompletableFuture.supplyAsync(() -> NodeClient.resolve(address), ON_VIRTUAL_THREADS)
+            .thenCompose(resolved ->
+                client
+                    .ask(resolved, Optional.empty(), new OperatorRequest.Introduce(), REPLY_TIMEOUT)
+                    .thenAccept(reply -> {
+                      if (reply instanceof Introduction other) {
+                        sightings.put(address, new Sighting(resolved, other.incarnation()));
+                        onIntroduced(self, address, other);
+                      }
+                    }))
+            .whenComplete((_, failed) -> {
+              probing.remove(address);
+              if (failed != null) {
+                LOG.trace("No introduction from [{}]: [{}]", address, failed.toString());
               }
-            })
-            .exceptionally(failed -> {
-              LOG.debug("No introduction from [{}]: [{}]", address, failed.toString());
-              return null;
             });
   }
 
+  private void onIntroduced(Introduction self, HostPort address, Introduction other) {
+    // An unrelated node may have taken over the address of a worker that left.
+    boolean expected =
+        localNode.known().get().contains(address) || knownWorkers.contains(address, other.node());
+    // The reply may arrive after the incarnation that asked has ended.
+    boolean current =
+        localNode
+            .self()
+            .get()
+            .filter(now -> now.member() && now.incarnation() == self.incarnation())
+            .isPresent();
+    if (expected && current && isInOtherCluster(self, other)) {
+      invite(self, address, other);
+    }
+  }
+
   private CompletionStage<OperatorReply> ask(HostPort address, OperatorRequest request) {
-    return CompletableFuture.supplyAsync(() -> NodeClient.resolve(address), Runnable::run)
+    return CompletableFuture.supplyAsync(() -> NodeClient.resolve(address), ON_VIRTUAL_THREADS)
         .thenCompose(at -> client.ask(at, Optional.empty(), request, REPLY_TIMEOUT));
   }
 

@@ -70,6 +70,11 @@ public final class NodeClient {
                 .whenComplete((_, _) -> channel.close()));
   }
 
+  /** Returns whether a connection to the node at this address is open. */
+  public boolean isConnectedTo(InetSocketAddress node) {
+    return streams.isConnectedTo(node);
+  }
+
   /** Returns the failure of a request, which tells whether it may have been sent. */
   private static RuntimeException describe(Throwable failed) {
     return switch (failed) {

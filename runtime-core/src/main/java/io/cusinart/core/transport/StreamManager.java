@@ -305,6 +305,11 @@ public final class StreamManager implements AutoCloseable {
     return connections.size();
   }
 
+  /** Returns whether a connection that this manager opened to the peer is still open. */
+  public boolean isConnectedTo(InetSocketAddress peer) {
+    return pooledCount(peer) > 0;
+  }
+
   /** Returns the number of pooled connections to this peer. */
   int pooledCount(InetSocketAddress peer) {
     return pools.size(peer);
