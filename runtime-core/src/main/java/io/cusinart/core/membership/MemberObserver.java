@@ -3,6 +3,9 @@ package io.cusinart.core.membership;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.serialization.LocalMessage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.Behavior;
@@ -13,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.Reachability;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Subscribe;
@@ -36,6 +40,8 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
 
   private final Cluster cluster;
   private final NodeManager nodes;
+  private final Map<Long, Member> members = new HashMap<>();
+  private Reachability reachability = Reachability.empty();
 
   /**
    * Creates the observer, which first receives the current membership. It restarts immediately and
@@ -68,19 +74,46 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
 
   private Behavior<Command> onMembershipEvent(ClusterDomainEvent event) {
     switch (event) {
-      case ClusterEvent.MemberRemoved removed -> nodes.forget(incarnation(removed.member()));
+      case ClusterEvent.MemberRemoved removed -> {
+        members.remove(incarnation(removed.member()));
+        nodes.forget(incarnation(removed.member()));
+      }
       // The events after this one report all members as removed, although only this node is.
       case ClusterEvent.ClusterShuttingDown$ _ -> nodes.markLeaving();
       case ClusterEvent.MemberEvent changed -> onChanged(changed.member());
-      case ClusterEvent.UnreachableMember lost ->
-          nodes.suspect(incarnation(lost.member()), Suspicion.UNREACHABLE);
-      case ClusterEvent.ReachableMember found ->
-          nodes.trust(incarnation(found.member()), Suspicion.UNREACHABLE);
+      case ClusterEvent.ReachabilityChanged changed -> {
+        reachability = changed.reachability();
+        updateSuspicions();
+      }
       // The trait is not sealed, and events about leader, roles and convergence are not needed
       // here.
       default -> getContext().getLog().debug("Ignored [{}]", event);
     }
     return this;
+  }
+
+  /**
+   * Suspects the members that this node or a worker cannot reach. Reports of other clients are
+   * ignored, so that a client's bad network does not take workers out of service.
+   */
+  private void updateSuspicions() {
+    Member self = cluster.selfMember();
+    List<Member> observers =
+        members.values().stream()
+            .filter(each ->
+                each.equals(self)
+                    || (each.hasRole(MemberRoles.WORKER) && state(each) != NodeState.DOWN))
+            .toList();
+    for (Member subject : members.values()) {
+      if (subject.equals(self)
+          || observers.stream()
+              .allMatch(each ->
+                  reachability.isReachable(each.uniqueAddress(), subject.uniqueAddress()))) {
+        nodes.trust(incarnation(subject), Suspicion.UNREACHABLE);
+      } else {
+        nodes.suspect(incarnation(subject), Suspicion.UNREACHABLE);
+      }
+    }
   }
 
   /**
@@ -90,6 +123,8 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
   private void onChanged(Member member) {
     NodeInfo node = describe(member);
     nodes.register(node, actorsOf(member.address()));
+    members.put(node.incarnation(), member);
+    updateSuspicions();
     for (Member other : cluster.state().getMembers()) {
       if (succeeds(member, other)) {
         getContext()

@@ -14,6 +14,9 @@ public final class MemberRoles {
   /** Role of every worker. Only members with this role vote when a partition is resolved. */
   public static final String WORKER = "cusinart-worker";
 
+  /** Role of members that run a {@link PartitionResolver}, which earlier releases do not. */
+  static final String RESOLVER = "cusinart-resolver";
+
   private static final String NAME = "cusinart-name-";
   private static final String LABEL = "cusinart-label-";
   private static final String PORT = "cusinart-port-";

@@ -14,6 +14,7 @@ import io.cusinart.core.health.WorkerPoolLoad;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.routing.SubmitterActor;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.serialization.LocalMessage;
@@ -149,6 +150,7 @@ final class NodeGuardian {
     Cluster cluster = Cluster.get(context.getSystem());
     NodeInfo self = MemberObserver.describe(cluster.selfMember());
     context.spawn(MemberObserver.create(nodes), MemberObserver.NAME);
+    context.spawn(PartitionResolver.create(), PartitionResolver.NAME);
     ActorRef<DeathWitness.Command> witness = startWitness(self);
     Optional<WorkerPools> pools =
         self.worker() ? Optional.of(createWorkerPools(self)) : Optional.empty();

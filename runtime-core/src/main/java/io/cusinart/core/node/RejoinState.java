@@ -14,6 +14,7 @@ import io.cusinart.core.membership.ClusterMembership;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.operator.DrainRequestHandler;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.NodeRequestHandler;
@@ -300,7 +301,8 @@ final class RejoinState {
   ActorSystem<NodeGuardian.Command> createSystem(NodeGuardian.Progress progress) {
     try {
       Config config =
-          NodeConfig.of(settings, dependencies.identity(), streams.advertised().getPort());
+          PartitionResolver.configure(
+              NodeConfig.of(settings, dependencies.identity(), streams.advertised().getPort()));
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(
               NodeGuardian.create(

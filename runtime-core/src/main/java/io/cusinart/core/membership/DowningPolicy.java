@@ -1,0 +1,182 @@
+package io.cusinart.core.membership;
+
+import io.cusinart.core.membership.ReachabilityGraph.Vertex;
+import io.cusinart.core.membership.ReachabilityGraph.Vote;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides which members one node marks as down. Pure; not thread-safe.
+ *
+ * <p>A clean partition is resolved by the keep-majority rule, with the same result as in Pekko's
+ * split-brain resolver. Unlike there, a bad link removes only one of its ends, and reports by or
+ * about clients have no effect on workers.
+ *
+ * <p>A node removes other workers and stays a member only if it reaches a majority directly. Two
+ * such nodes have a neighbor in common that relays their gossip, so they remain one cluster. A
+ * decision takes effect after it has been unchanged for long enough that all reports have arrived.
+ */
+final class DowningPolicy {
+
+  /** Limits the time counted between two calls, because a paused process has an outdated view. */
+  private static final Duration MAX_STEP = Duration.ofSeconds(1);
+
+  /** The reason for a decision, with its delay as a percentage of {@code stable-after}. */
+  enum Reason {
+    UNREACHABLE(100, "unreachable from the majority of workers"),
+    MINORITY(100, "partitioned from the majority of workers"),
+    /** Precedes Pekko's resolver on nodes of earlier releases, which would remove both ends. */
+    BAD_LINK(65, "one end of a bad link; check the network"),
+    /** The silent end may have crashed, which the other workers are about to report. */
+    ONE_WAY_LINK(200, "one end of a link that only one side reports as bad; check the network"),
+    /** Leaves time for a better connected worker to resolve the fault. */
+    NO_DIRECT_MAJORITY(200, "no direct connection to a majority of workers"),
+    CLIENT_LINK(100, "a client without a connection to another member"),
+    /** Workers of earlier releases leave all decisions to the leader, even if it is a client. */
+    FOR_WORKERS(100, "reported as unreachable by workers");
+
+    private final int delayPercent;
+    private final String text;
+
+    Reason(int delayPercent, String text) {
+      this.delayPercent = delayPercent;
+      this.text = text;
+    }
+
+    String text() {
+      return text;
+    }
+  }
+
+  /** The members to mark as down. */
+  record Decision(Set<Vertex> members, Reason reason) {}
+
+  private final Duration stableAfter;
+  private Map<Decision, Duration> pending = Map.of();
+
+  DowningPolicy(Duration stableAfter) {
+    this.stableAfter = stableAfter;
+  }
+
+  /**
+   * Returns the decisions that are due.
+   *
+   * @param leader whether this node is the leader, and all reachable workers are of an earlier
+   *     release and wait for its decision
+   * @param elapsed time since the previous call
+   */
+  List<Decision> update(ReachabilityGraph graph, Vertex self, boolean leader, Duration elapsed) {
+    Duration step = elapsed.compareTo(MAX_STEP) < 0 ? elapsed : MAX_STEP;
+    var due = new ArrayList<Decision>();
+    var next = new HashMap<Decision, Duration>();
+    for (Decision decision : decide(graph, self, leader)) {
+      Duration before = pending.get(decision);
+      Duration age = before == null ? Duration.ZERO : before.plus(step);
+      if (age.multipliedBy(100).compareTo(stableAfter.multipliedBy(decision.reason().delayPercent))
+              >= 0
+          && !isDeferred(decision, graph)) {
+        due.add(decision);
+      } else {
+        next.put(decision, age);
+      }
+    }
+    pending = next;
+    return due;
+  }
+
+  /** Faults between workers are resolved first, since they may explain a client's bad links. */
+  private static boolean isDeferred(Decision decision, ReachabilityGraph graph) {
+    return decision.reason() != Reason.MINORITY
+        && decision.members().stream().noneMatch(Vertex::isWorker)
+        && !graph.retain(Vertex::isWorker).reports().isEmpty();
+  }
+
+  private static List<Decision> decide(ReachabilityGraph graph, Vertex self, boolean leader) {
+    if (graph.reports().isEmpty()) {
+      return List.of();
+    }
+    if (!self.isWorker()) {
+      return decideAsClient(graph, self, leader);
+    }
+    return Stream.concat(
+            decideAboutWorkers(graph.retain(Vertex::isWorker), self).stream(),
+            decideAboutClients(graph, self).stream())
+        .toList();
+  }
+
+  private static List<Decision> decideAboutWorkers(ReachabilityGraph workers, Vertex self) {
+    if (workers.reports().isEmpty()) {
+      return List.of();
+    }
+    Set<Vertex> neighbors = workers.select(each -> !workers.hasReport(self, each));
+    Set<Vertex> silent = silentMembers(workers, self);
+    if (!workers.isMajority(neighbors::contains)) {
+      var leave = new Decision(Set.of(self), Reason.NO_DIRECT_MAJORITY);
+      boolean cleanPartition = neighbors.size() + silent.size() == workers.members().size();
+      return cleanPartition
+          ? List.of(new Decision(neighbors, Reason.MINORITY), leave)
+          : List.of(leave);
+    }
+    if (!silent.isEmpty()) {
+      return List.of(new Decision(silent, Reason.UNREACHABLE));
+    }
+    Reason reason = workers.isSymmetric() ? Reason.BAD_LINK : Reason.ONE_WAY_LINK;
+    return List.of(new Decision(workers.coverBadLinks(), reason));
+  }
+
+  /**
+   * Returns the members that neither this node nor any worker that it reaches can reach. Joining
+   * workers are not consulted, because their failure detectors have only just started.
+   */
+  private static Set<Vertex> silentMembers(ReachabilityGraph graph, Vertex self) {
+    Set<Vertex> observers =
+        graph.select(each ->
+            each.equals(self)
+                || (each.isWorker()
+                    && each.vote() != Vote.JOINING
+                    && !graph.hasReport(self, each)));
+    return graph.select(
+        subject -> observers.stream().allMatch(each -> graph.hasReport(each, subject)));
+  }
+
+  /** A worker judges its own links to clients, and links between two clients. */
+  private static List<Decision> decideAboutClients(ReachabilityGraph graph, Vertex self) {
+    var decisions = new ArrayList<Decision>();
+    for (Vertex client : graph.select(each -> !each.isWorker() && graph.hasBadLink(self, each))) {
+      boolean mutual = graph.hasReport(self, client) && graph.hasReport(client, self);
+      decisions.add(new Decision(Set.of(client), mutual ? Reason.BAD_LINK : Reason.CLIENT_LINK));
+    }
+    Set<Vertex> workers = graph.select(Vertex::isWorker);
+    graph
+        .retain(each ->
+            !each.isWorker()
+                && workers.stream().noneMatch(worker -> graph.hasBadLink(worker, each)))
+        .coverBadLinks()
+        .forEach(client -> decisions.add(new Decision(Set.of(client), Reason.CLIENT_LINK)));
+    return decisions;
+  }
+
+  private static List<Decision> decideAsClient(
+      ReachabilityGraph graph, Vertex self, boolean leader) {
+    if (!graph.isMajority(each -> !graph.hasReport(self, each))) {
+      return List.of(new Decision(Set.of(self), Reason.MINORITY));
+    }
+    if (!leader) {
+      return List.of();
+    }
+    Set<Vertex> silent = silentMembers(graph, self);
+    Set<Vertex> lost = silent.isEmpty() ? graph.retain(Vertex::isWorker).coverBadLinks() : silent;
+    Set<Vertex> down =
+        lost.isEmpty()
+            ? graph.select(each ->
+                !each.isWorker()
+                    && graph.members().stream().anyMatch(other -> graph.hasBadLink(each, other)))
+            : lost;
+    return List.of(new Decision(down, Reason.FOR_WORKERS));
+  }
+}

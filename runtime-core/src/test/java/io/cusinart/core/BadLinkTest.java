@@ -1,0 +1,120 @@
+package io.cusinart.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.settings.NodeSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Three workers and a client, between which Artery's test mode drops messages. */
+@Tag("long")
+@Timeout(120)
+final class BadLinkTest {
+
+  private static final String TEST_MODE = "pekko.remote.artery.advanced.test-mode";
+  private static final int CLIENT = 3;
+
+  @BeforeAll
+  static void enableTestMode() {
+    System.setProperty(TEST_MODE, "on");
+    ConfigFactory.invalidateCaches();
+  }
+
+  @AfterAll
+  static void disableTestMode() {
+    System.clearProperty(TEST_MODE);
+    ConfigFactory.invalidateCaches();
+  }
+
+  @Test
+  void badLinkBetweenWorkersRemovesOneOfThem() throws Exception {
+    assertThat(removedByCutting(1, 2)).hasSize(1).isSubsetOf(1, 2);
+  }
+
+  @Test
+  void workerThatOnlyTheClientReachesIsRemovedAlone() throws Exception {
+    assertThat(removedByCutting(0, 1, 2)).containsExactly(0);
+  }
+
+  @Test
+  void clientWithBadLinksRemovesNoWorker() throws Exception {
+    assertThat(removedByCutting(CLIENT, 1, 2)).containsExactly(CLIENT);
+  }
+
+  /** Cuts links, and returns the nodes that have a new incarnation once all are members again. */
+  private static List<Integer> removedByCutting(int one, int... others) throws Exception {
+    try (LocalCluster cluster = Cusinart.local(3);
+        Cusinart client =
+            Cusinart.start(
+                NodeSettings.defaults()
+                    .withName("client")
+                    .asClient()
+                    .withSeeds(List.of(cluster.nodes().getFirst().self().address())))) {
+      List<Cusinart> nodes = Stream.concat(cluster.nodes().stream(), Stream.of(client)).toList();
+      List<Long> before = incarnations(nodes);
+      for (int other : others) {
+        dropMessages(nodes.get(one), nodes.get(other));
+      }
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> !incarnations(nodes).equals(before) && allAreUp(nodes));
+      List<Long> after = incarnations(nodes);
+      return IntStream.range(0, nodes.size())
+          .filter(i -> !before.get(i).equals(after.get(i)))
+          .boxed()
+          .toList();
+    }
+  }
+
+  private static List<Long> incarnations(List<Cusinart> nodes) {
+    return nodes.stream().map(each -> each.self().incarnation()).toList();
+  }
+
+  private static boolean allAreUp(List<Cusinart> nodes) {
+    return nodes.stream()
+        .allMatch(node ->
+            node.nodes().nodes().stream()
+                .filter(each -> each.state() == NodeState.UP)
+                .map(NodeInfo::incarnation)
+                .toList()
+                .containsAll(incarnations(nodes)));
+  }
+
+  @SuppressWarnings("deprecation") // Artery's test mode takes the commands of classic remoting.
+  private static void dropMessages(Cusinart one, Cusinart other) throws Exception {
+    // Java source cannot name this nested Scala object.
+    var both =
+        (ThrottlerTransportAdapter.Direction)
+            Class.forName(ThrottlerTransportAdapter.Direction.class.getName() + "$Both$")
+                .getField("MODULE$")
+                .get(null);
+    var command =
+        new ThrottlerTransportAdapter.SetThrottle(
+            clusterOf(other).selfAddress(),
+            both,
+            ThrottlerTransportAdapter.blackholeThrottleMode());
+    var _ =
+        ((RemoteActorRefProvider) clusterOf(one).system().provider())
+            .transport()
+            .managementCommand(command);
+  }
+
+  private static Cluster clusterOf(Cusinart node) {
+    return Cluster.get(ActorAccess.of(node.services()).actors());
+  }
+}
