@@ -113,6 +113,11 @@ public final class ClusterDiscovery implements AutoCloseable {
         .startJoining(timeout);
   }
 
+  /** Returns whether the node has accepted an invitation and has not joined that cluster yet. */
+  public boolean isInvited() {
+    return invitation.isPresent();
+  }
+
   /** Records that an incarnation has started, so that it can be introduced to other nodes. */
   public void onStarted(Cluster cluster) {
     ownIntroduction = () -> Optional.of(introduction(cluster));

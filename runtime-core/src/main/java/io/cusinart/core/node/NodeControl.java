@@ -28,6 +28,14 @@ public interface NodeControl {
    */
   void rejectTasks();
 
+  /**
+   * Starts or continues the handover that precedes this node's removal, and returns why the node
+   * must not stop yet.
+   */
+  default Optional<String> handOver() {
+    return Optional.empty();
+  }
+
   /** Starts to close the node and returns. */
   void startClosing();
 }

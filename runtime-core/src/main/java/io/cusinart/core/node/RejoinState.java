@@ -17,6 +17,7 @@ import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.operator.DrainRequestHandler;
 import io.cusinart.core.operator.NodeClient;
+import io.cusinart.core.operator.NodeHandover;
 import io.cusinart.core.operator.NodeRequestHandler;
 import io.cusinart.core.operator.NodeStatusView;
 import io.cusinart.core.operator.OperatorReply;
@@ -59,6 +60,7 @@ final class RejoinState {
   private final Optional<DataDirectory> data;
   private final StreamManager streams;
   private final OperatorService operators;
+  private final NodeHandover handover;
   private final HostPort address;
   private final NodeDiagnostics diagnostics;
   private final AtomicReference<Runnable> drain = new AtomicReference<>(() -> {});
@@ -88,6 +90,7 @@ final class RejoinState {
       throw failed;
     }
     this.operators = OperatorService.create(streams);
+    this.handover = new NodeHandover(operators.admin());
     try {
       this.diagnostics =
           new NodeDiagnostics(
@@ -172,6 +175,14 @@ final class RejoinState {
   private StreamManager startStreams(int port) {
     return StreamManager.start(
         settings.kernel().transport(), settings.host(), port, dependencies.identity());
+  }
+
+  ClusterDiscovery discovery() {
+    return discovery;
+  }
+
+  NodeHandover handover() {
+    return handover;
   }
 
   NodeDiagnostics diagnostics() {
@@ -346,6 +357,7 @@ final class RejoinState {
                 components.pools(),
                 dependencies.live()::kernel,
                 () -> drain.get().run()),
+            handover,
             requests);
     diagnostics.attach(
         () -> MemberObserver.describe(cluster.selfMember()).state(),

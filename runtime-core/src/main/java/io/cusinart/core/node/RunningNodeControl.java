@@ -38,6 +38,11 @@ record RunningNodeControl(RejoinState state, Supplier<Incarnation> current, Node
   }
 
   @Override
+  public Optional<String> handOver() {
+    return state.handover().proceed();
+  }
+
+  @Override
   public void startClosing() {
     Thread.ofPlatform().daemon(false).name("cusinart-close").start(shutdown::close);
   }
