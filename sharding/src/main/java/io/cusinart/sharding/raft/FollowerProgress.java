@@ -46,6 +46,9 @@ final class FollowerProgress {
   /** True while the member has the whole snapshot and installs it. */
   boolean snapshotArrived;
 
+  /** True from a reply that shows missing entries until the member has all committed ones. */
+  boolean catchingUp;
+
   FollowerProgress(long member, long nextIndex, long now) {
     this.member = member;
     this.nextIndex = nextIndex;

@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leader {
 
+  /** Time for which a follower that is catching up may be silent before its entries are dropped. */
+  private static final long MAX_CATCH_UP_SILENCE_MILLIS = 600_000;
+
+  /** Window for entries that are read from the disk, which take memory while they are in flight. */
+  private static final int MAX_STORED_APPENDS_IN_FLIGHT = 2;
+
   private final RaftState state;
   private final RaftLog log;
   private final RaftHost host;
@@ -67,7 +73,13 @@ final class Leader {
   }
 
   boolean isSendingSnapshot() {
-    return followers.values().stream().anyMatch(each -> each.snapshot != null && isLive(each));
+    return followers.values().stream().anyMatch(each -> each.snapshot != null && needsLog(each));
+  }
+
+  /** A follower does not reply while it restores a snapshot or applies a long log. */
+  private boolean needsLog(FollowerProgress follower) {
+    return isLive(follower)
+        || (follower.catchingUp && state.now - follower.lastContact <= MAX_CATCH_UP_SILENCE_MILLIS);
   }
 
   private boolean isLive(FollowerProgress follower) {
@@ -87,7 +99,7 @@ final class Leader {
 
   long leastLiveMatchIndex() {
     return followers.values().stream()
-        .filter(this::isLive)
+        .filter(this::needsLog)
         .mapToLong(FollowerProgress::matchIndex)
         .min()
         .orElse(log.lastIndex());
@@ -224,6 +236,9 @@ final class Leader {
   /** Sends entries that the follower lacks, as far as its window allows. */
   private void replicate(FollowerProgress follower) {
     int window = follower.probing ? 1 : state.settings.maxAppendsInFlight();
+    if (!log.isCached(follower.nextIndex)) {
+      window = Math.min(window, MAX_STORED_APPENDS_IN_FLIGHT);
+    }
     while (follower.inFlight() < window) {
       if (follower.nextIndex <= log.baseIndex()) {
         if (!follower.snapshotArrived) {
@@ -294,7 +309,7 @@ final class Leader {
     } else if (reply.round() >= follower.firstRound) {
       long next = Math.clamp(reply.index(), 1, log.lastIndex() + 1);
       follower.matchIndex = Math.min(follower.matchIndex, next - 1); // Its log may be deleted.
-
+      follower.catchingUp = true;
       follower.restartFrom(next, round + 1);
     }
     continueWith(follower);
@@ -306,7 +321,7 @@ final class Leader {
       follower.snapshot = null;
     }
     follower.nextIndex = Math.max(follower.nextIndex, follower.matchIndex + 1);
-
+    follower.catchingUp &= follower.matchIndex < state.commitIndex;
     advanceCommitIndex();
   }
 
@@ -317,6 +332,7 @@ final class Leader {
     }
     var _ = follower.onReply(reply.round(), state.now);
     if (follower.snapshot != null && follower.snapshot.index() == reply.index()) {
+      follower.catchingUp = true;
       follower.snapshotOffset = reply.offset();
       follower.snapshotArrived = reply.offset() >= follower.snapshot.sizeBytes();
     }

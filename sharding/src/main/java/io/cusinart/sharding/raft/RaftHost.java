@@ -24,6 +24,19 @@ public interface RaftHost {
   /** Writes entries to the log. */
   void append(long firstIndex, List<LogEntry> entries);
 
+  /**
+   * Returns the size of the newest entries that the member keeps in memory. A host that sets a
+   * limit must implement {@link #read}.
+   */
+  default long maxCachedBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Reads entries back, durable or not: at least one, then as many as fit into the size. */
+  default List<LogEntry> read(long firstIndex, int maxBytes) {
+    throw new UnsupportedOperationException("all entries are kept in memory");
+  }
+
   /** Removes the entries from this index on. */
   void truncateFrom(long index);
 
@@ -47,6 +60,11 @@ public interface RaftHost {
 
   /** Replaces the state of the state machine by that of a durable snapshot. */
   void restore(SnapshotMetadata snapshot);
+
+  /** Returns false while the member must not lead. It still votes and stores entries. */
+  default boolean mayLead() {
+    return true;
+  }
 
   /** Notes that the member leads no longer, so that its open proposals may or may not succeed. */
   void onLeadershipLost();

@@ -65,7 +65,7 @@ public final class RaftMember {
       RaftSettings settings,
       RandomGenerator random,
       long nowMillis) {
-    this.state = new RaftState(id, host, settings, new RaftLog(initial));
+    this.state = new RaftState(id, host, settings, new RaftLog(initial, host));
     this.host = host;
     this.timer = new ElectionTimer(state, random);
     this.follower = new Follower(state);
@@ -130,7 +130,7 @@ public final class RaftMember {
     return leader != null && leader.isFollowedBy(member);
   }
 
-  /** Returns the last index that no member that replies needs from this one. */
+  /** Returns the last index that no member that replies or is catching up needs from this one. */
   public long leastLiveMatchIndex() {
     return leader == null ? lastIndex() : leader.leastLiveMatchIndex();
   }
@@ -200,7 +200,9 @@ public final class RaftMember {
   /** Acts on the passage of time. To be called every few hundredths of a second. */
   public void tick(long nowMillis) {
     state.now = nowMillis;
-    if (leader != null) {
+    if (leader != null && !host.mayLead()) {
+      becomeFollower(state.currentTerm, NOBODY);
+    } else if (leader != null) {
       leader.tick();
     } else if (timer.isExpired()) {
       leaderId = NOBODY;
@@ -211,7 +213,7 @@ public final class RaftMember {
   }
 
   private boolean mayCampaign() {
-    return state.isVoter() && !isBehindTombstone();
+    return state.isVoter() && !isBehindTombstone() && host.mayLead();
   }
 
   /**

@@ -40,8 +40,9 @@ final class RaftState {
   void commitThrough(long index) {
     commitIndex = index;
     while (lastApplied < commitIndex) {
-      lastApplied++;
-      host.apply(lastApplied, log.entry(lastApplied));
+      for (LogEntry each : log.read(lastApplied + 1, commitIndex)) {
+        host.apply(++lastApplied, each);
+      }
     }
   }
 

@@ -71,6 +71,16 @@ final class SimulatedDisk {
     writes.add(new Appended(firstIndex, entries));
   }
 
+  /** Returns the entry that was written last at an index. */
+  List<LogEntry> read(long index) {
+    for (Write each : writes.reversed()) {
+      if (each instanceof Appended(long first, List<LogEntry> entries) && first <= index) {
+        return List.of(entries.get((int) (index - first)));
+      }
+    }
+    throw new AssertionError("the log has no entry " + index);
+  }
+
   void truncateFrom(long index) {
     writes.add(new TruncatedFrom(index));
   }

@@ -132,6 +132,17 @@ final class SimulatedMember implements RaftHost {
     disk.append(firstIndex, entries);
   }
 
+  /** Lets every other member read most entries back from its disk. */
+  @Override
+  public long maxCachedBytes() {
+    return id % 2 == 0 ? 150 : Long.MAX_VALUE;
+  }
+
+  @Override
+  public List<LogEntry> read(long firstIndex, int maxBytes) {
+    return disk.read(firstIndex);
+  }
+
   @Override
   public void truncateFrom(long index) {
     if (recovered && raft.isLeader()) {
