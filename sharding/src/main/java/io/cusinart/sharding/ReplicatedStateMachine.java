@@ -40,6 +40,25 @@ public interface ReplicatedStateMachine {
   }
 
   /**
+   * Returns the command that the leader logs in place of this one. It may add a few bytes of input
+   * on which replicas would otherwise disagree, such as the wall-clock time. Called for due
+   * commands too. Must not throw, modify the argument or depend on the state, which may lag the
+   * log.
+   */
+  default byte[] prepare(byte[] command) {
+    return command;
+  }
+
+  /**
+   * Returns the approximate size of the state in the heap: 0 only if it holds no data, negative if
+   * unknown. Must be cheap. The size is used to place replicas, and to free disk space after the
+   * state has shrunk.
+   */
+  default long sizeBytes() {
+    return -1;
+  }
+
+  /**
    * Returns a view of the current state that is not affected by later commands. Another thread
    * writes it while this state machine goes on.
    */

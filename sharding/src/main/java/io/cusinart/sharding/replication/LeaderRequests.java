@@ -69,7 +69,7 @@ final class LeaderRequests {
     if (command.data().length > SizeLimits.MAX_REQUEST_BYTES) {
       reply.completeExceptionally(SizeLimits.requestTooLarge(command.data()));
     } else {
-      proposals.add(command, reply);
+      proposals.add(machine.prepare(command), reply);
     }
   }
 

@@ -8,7 +8,7 @@ import io.cusinart.sharding.raft.LogPosition;
 import io.cusinart.sharding.raft.RaftMember;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftJournal {
 
   private static final int HEADER_BYTES = Long.BYTES + 1;
-  private static final int READ_BYTES = 4 << 20;
+  private static final int READ_BYTES = 256 * 1_024;
 
   /** Number of terms after which the earlier ones are removed. */
   private static final int MAX_TERMS = 64;
@@ -35,6 +35,7 @@ final class RaftJournal {
   private final AppendLog terms;
 
   private boolean truncationRequested;
+  private long lastCommandIndex;
   private long term;
   private long votedFor = RaftMember.NOBODY;
   private LogPosition tombstone = LogPosition.ZERO;
@@ -89,13 +90,31 @@ final class RaftJournal {
   /** Gives a new member what is on the disk. Blocks. */
   void recover(RaftMember member, @Nullable SnapshotMetadata snapshot) {
     member.setTombstone(tombstone);
-    var log = new ArrayList<LogEntry>();
-    for (long next = entries.first(); next < entries.next(); ) {
-      List<byte[]> part = entries.read(next, READ_BYTES);
-      part.forEach(each -> log.add(decode(each)));
-      next += part.size();
+    member.recover(term, votedFor, snapshot, entries.first(), new StoredEntries());
+  }
+
+  /** Reads at least one entry, then as many as fit into the size. May block. */
+  List<LogEntry> read(long firstIndex, int maxBytes) {
+    return entries.read(firstIndex, maxBytes).stream().map(RaftJournal::decode).toList();
+  }
+
+  /** Returns an index after which the log has no command. */
+  long lastCommandIndex() {
+    return Math.min(lastCommandIndex, entries.next() - 1);
+  }
+
+  /** Returns false for entries that the state machine never sees. */
+  static boolean hasCommands(LogEntry entry) {
+    return entry.kind() == LogEntry.Kind.COMMANDS
+        && entry.data().length >= Long.BYTES + CommandBatch.OVERHEAD_BYTES;
+  }
+
+  private void noteCommands(long firstIndex, List<LogEntry> added) {
+    for (int i = 0; i < added.size(); i++) {
+      if (hasCommands(added.get(i))) {
+        lastCommandIndex = firstIndex + i;
+      }
     }
-    member.recover(term, votedFor, snapshot, entries.first(), log);
   }
 
   void saveTerm(long newTerm, long newVote) {
@@ -126,6 +145,7 @@ final class RaftJournal {
       }
       throw diskIsFull;
     }
+    noteCommands(firstIndex, added);
   }
 
   void truncateFrom(long index) {
@@ -168,5 +188,29 @@ final class RaftJournal {
     byte[] data = new byte[source.remaining()];
     source.get(data);
     return new LogEntry(term, kind, data);
+  }
+
+  /** A view of the entries for sequential access, of which only one block is in memory. */
+  private final class StoredEntries extends AbstractList<LogEntry> {
+
+    private final long firstIndex = entries.first();
+    private final int size = Math.toIntExact(entries.next() - firstIndex);
+    private List<LogEntry> block = List.of();
+    private int blockOffset;
+
+    @Override
+    public LogEntry get(int offset) {
+      if (offset < blockOffset || offset >= blockOffset + block.size()) {
+        block = read(firstIndex + offset, READ_BYTES);
+        blockOffset = offset;
+        noteCommands(firstIndex + offset, block);
+      }
+      return block.get(offset - blockOffset);
+    }
+
+    @Override
+    public int size() {
+      return size;
+    }
   }
 }

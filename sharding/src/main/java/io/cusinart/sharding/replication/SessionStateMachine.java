@@ -99,6 +99,16 @@ final class SessionStateMachine {
     }
   }
 
+  Command prepare(Command command) {
+    return command.session() == CommandBatch.NEW_SESSION
+        ? command
+        : command.withData(machine.prepare(command.data()));
+  }
+
+  long sizeBytes() {
+    return machine.sizeBytes();
+  }
+
   Optional<byte[]> dueCommand(long nowMillis) {
     return machine.dueCommand(Math.max(timeMillis, nowMillis));
   }

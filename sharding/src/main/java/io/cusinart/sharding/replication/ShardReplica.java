@@ -15,8 +15,6 @@ import io.cusinart.sharding.raft.RaftMessage.SnapshotReply;
 import io.cusinart.sharding.raft.RaftSettings;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import io.cusinart.sharding.replication.CommandBatch.Command;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +45,7 @@ final class ShardReplica implements RaftHost {
   private final RaftJournal journal;
   private final SnapshotStore snapshots;
   private final SnapshotTransfer transfer;
-  private final CompactionPolicy compaction;
-  private final SessionStateMachine machine;
+  private final ReplicaState state;
   private final @Nullable PassiveStateMachine passive;
   private final GroupClock clock;
   private final RaftMember raft;
@@ -56,11 +53,13 @@ final class ShardReplica implements RaftHost {
   private final ReplicaMetrics metrics;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  private long appliedIndex;
-  private long appliedTerm;
   private boolean hadLeader;
 
+  /** The last command that {@link #stateBytes} accounts for. */
+  private long measuredIndex;
+
   private volatile ReplicaStatus status = ReplicaStatus.NONE;
+  private volatile long stateBytes = 1;
   private volatile @Nullable Throwable failure;
   private volatile OptionalLong obsolete = OptionalLong.empty();
 
@@ -86,14 +85,13 @@ final class ShardReplica implements RaftHost {
     this.transfer =
         new SnapshotTransfer(
             snapshots, context.scheduler()::execute, failed -> submit(() -> fail(failed)));
-    this.compaction = new CompactionPolicy(context.settings(), Runtime.getRuntime().maxMemory());
-    this.machine = new SessionStateMachine(user);
+    this.state = new ReplicaState(context, journal, snapshots, user);
     this.passive = user instanceof PassiveStateMachine primary ? primary : null;
     this.clock = new GroupClock(context.scheduler());
     this.raft =
         new RaftMember(
             member, initial, this, RaftSettings.DEFAULT, new Random(member + shard), nowMillis());
-    this.requests = new LeaderRequests(raft, machine, clock, context.settings().batching());
+    this.requests = new LeaderRequests(raft, state.machine(), clock, context.settings().batching());
     this.metrics = new ReplicaMetrics(context, shard, this::status);
     guard(() -> {
       journal.recover(raft, snapshots.latest());
@@ -126,6 +124,14 @@ final class ShardReplica implements RaftHost {
   /** Returns the state of the replica at its latest tick or change of the leader. */
   ReplicaStatus status() {
     return status;
+  }
+
+  /**
+   * Returns {@link ReplicaState#sizeBytes} as of the latest status; at least 1 if the replica has
+   * stopped after further commands.
+   */
+  long stateBytes() {
+    return stateBytes;
   }
 
   /**
@@ -176,6 +182,7 @@ final class ShardReplica implements RaftHost {
 
   private void stop(Throwable reason) {
     failure = reason;
+    stateBytes = Math.max(stateBytes, journal.lastCommandIndex() > measuredIndex ? 1 : 0);
     status = ReplicaStatus.NONE;
     requests.onLeadershipLost(RaftMember.NOBODY);
     context.onLeaderChange().run();
@@ -226,7 +233,7 @@ final class ShardReplica implements RaftHost {
     submit(() -> {
       raft.tick(nowMillis());
       requests.addDueCommand();
-      compact();
+      state.compact(raft, transfer);
       updateStatus();
     });
   }
@@ -306,7 +313,7 @@ final class ShardReplica implements RaftHost {
   }
 
   private void finishBatch() {
-    requests.flush(!(transfer.isWriting() && compaction.outrunsSnapshot()));
+    requests.flush(!(transfer.isWriting() && state.compaction().outrunsSnapshot()));
     if (raft.leaderId() != status.leader() || requests.leads() != status.leads()) {
       updateStatus();
     }
@@ -315,26 +322,12 @@ final class ShardReplica implements RaftHost {
   private void updateStatus() {
     ReplicaStatus before = status;
     status = ReplicaStatus.of(raft, requests.leads());
+    stateBytes = state.sizeBytes();
+    measuredIndex = journal.lastCommandIndex();
     metrics.countElections(raft.elections());
     if (before.leader() != raft.leaderId()) {
       hadLeader = true;
       context.onLeaderChange().run();
-    }
-  }
-
-  private void compact() {
-    SnapshotMetadata latest = snapshots.latest();
-    if (latest != null && latest.index() <= appliedIndex) {
-      raft.compact(compaction.compactionIndex(raft, latest));
-    }
-    long latestBytes = latest == null ? 0 : latest.sizeBytes();
-    if (!transfer.isWriting()
-        && compaction.isSnapshotDue(raft, latestBytes, journal.takeTruncationRequest())) {
-      compaction.onSnapshot();
-      context.disk().onWritten();
-      transfer.write(
-          new SnapshotMetadata(appliedIndex, appliedTerm, raft.configurationAt(appliedIndex), 0),
-          machine.snapshot());
     }
   }
 
@@ -363,6 +356,16 @@ final class ShardReplica implements RaftHost {
   }
 
   @Override
+  public long maxCachedBytes() {
+    return state.compaction().maxCachedBytes();
+  }
+
+  @Override
+  public List<LogEntry> read(long firstIndex, int maxBytes) {
+    return journal.read(firstIndex, maxBytes);
+  }
+
+  @Override
   public void truncateFrom(long index) {
     journal.truncateFrom(index);
   }
@@ -383,19 +386,9 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void apply(long index, LogEntry entry) {
-    appliedIndex = index;
-    appliedTerm = entry.term();
-    compaction.onApplied(entry);
-    switch (entry.kind()) {
-      case COMMANDS ->
-          requests.onApplied(
-              index, machine.apply(index, entry.term(), CommandBatch.decode(entry.data())));
-      case NO_OP -> {
-        if (raft.isLeader() && entry.term() == raft.term()) {
-          requests.onLeadershipGained();
-        }
-      }
-      case CONFIGURATION -> {} // the Raft member follows it from the moment it is appended
+    requests.onApplied(index, state.apply(index, entry));
+    if (!requests.leads() && raft.isLeader() && entry.term() == raft.term()) {
+      requests.onLeadershipGained();
     }
   }
 
@@ -421,13 +414,6 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void restore(SnapshotMetadata snapshot) {
-    try (var content = snapshots.open(snapshot)) {
-      machine.restore(content);
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-    appliedIndex = snapshot.index();
-    appliedTerm = snapshot.term();
-    compaction.onSnapshot();
+    state.restore(snapshot);
   }
 }
