@@ -53,7 +53,7 @@ final class ServerBinding {
     ChannelFuture done = bootstrap.bind(wanted).awaitUninterruptibly();
     if (!done.isSuccess()) {
       throw new RuntimeFailure.Invalid(
-          "cannot listen on %s:%d: %s; choose another cusinart.node.port, or 0 for a free one"
+          "cannot listen on %s:%d: %s; choose another cusinart.node.port, or 0 for a free one (--node-port; for `cusinart node`, --port)"
               .formatted(
                   wanted.getHostString(),
                   wanted.getPort(),
