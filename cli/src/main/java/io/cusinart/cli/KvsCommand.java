@@ -10,6 +10,7 @@ import io.cusinart.cli.kvs.KvsStore.CompareAndSetResult;
 import io.cusinart.cli.kvs.KvsStore.VersionedValue;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.sharding.BackupFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,7 +49,8 @@ import picocli.CommandLine.Spec;
       "  restore FILE           sets all keys of such a copy; other keys stay",
       "  shell FILE             stores the words of a text and looks up the word after another",
       "",
-      "VALUE may be - for stdin, or @FILE. `get --json` shows the version."
+      "VALUE may be - for stdin, or @FILE. `get --json` shows the version.",
+      "The FILE of a backup may be a pipe, or - for stdout or stdin."
     })
 final class KvsCommand implements Callable<Integer> {
 
@@ -146,9 +148,16 @@ final class KvsCommand implements Callable<Integer> {
       case DELETE -> delete(store, first);
       case SCAN -> store.scan(first, key -> println(json ? text(key) : printable(key)));
       case WATCH -> watch(store, first);
-      case BACKUP -> printBytes(KvsBackupFile.write(store, Path.of(first)), "written");
+      case BACKUP -> backup(store, Path.of(first));
       case RESTORE -> printBytes(KvsBackupFile.restore(Path.of(first), store), "restored");
       case SHELL -> runShell(store, first);
+    }
+  }
+
+  private void backup(KvsStore store, Path file) {
+    long bytes = KvsBackupFile.write(store, file);
+    if (!BackupFile.isStandardOutput(file)) {
+      printBytes(bytes, "written");
     }
   }
 

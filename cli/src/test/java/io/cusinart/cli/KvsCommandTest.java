@@ -205,4 +205,67 @@ final class KvsCommandTest extends CommandFixture {
     assertThat(kvs("cas", "lock", "0", "ada", "--ttl", "30")).isEqualTo(2);
     assertThat(err).contains("cas cannot set --ttl");
   }
+
+  @Test
+  void backupFollowsASymbolicLinkEvenIfItsTargetIsMissing() throws IOException {
+    Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("copy"));
+    for (String value : List.of("first", "second")) {
+      server.client().asMap().put("greeting", value);
+      assertThat(kvs("backup", link.toString())).as(err).isZero();
+      assertThat(link).isSymbolicLink();
+      assertThat(file).content(StandardCharsets.ISO_8859_1).contains(value);
+    }
+    expectError("it is a directory", "backup", directory.toString());
+  }
+
+  @Test
+  void backupIsWrittenToAndRestoredFromANamedPipe() throws IOException, InterruptedException {
+    String pipe = directory.resolve("pipe").toString();
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    expectOutput("created", "put", "greeting", "hello");
+
+    runWhileCopying(pipe, file.toString(), "backup", pipe);
+    expectOutput("deleted", "delete", "greeting");
+    runWhileCopying(file.toString(), pipe, "restore", pipe);
+
+    assertThat(Files.isRegularFile(Path.of(pipe))).isFalse();
+    expectOutput("hello", "get", "greeting");
+  }
+
+  private void runWhileCopying(String from, String to, String... words)
+      throws IOException, InterruptedException {
+    Process copy = new ProcessBuilder("cp", from, to).start();
+    try {
+      assertThat(kvs(words)).as(err).isZero();
+      assertThat(copy.waitFor(Duration.ofSeconds(60))).isTrue();
+    } finally {
+      copy.destroyForcibly();
+    }
+  }
+
+  @Test
+  void minusRestoresFromStandardInput() throws IOException {
+    expectOutput("created", "put", "greeting", "hello");
+    assertThat(kvs("backup", file.toString())).as(err).isZero();
+    expectOutput("deleted", "delete", "greeting");
+    byte[] whole = Files.readAllBytes(file);
+    InputStream stdin = System.in;
+    try {
+      System.setIn(new ByteArrayInputStream(whole, 0, whole.length - 1));
+      expectError("nothing was restored", "restore", "-");
+      assertThat(server.client().asMap()).isEmpty();
+      System.setIn(new ByteArrayInputStream(whole));
+      expectOutput(whole.length + " bytes restored", "restore", "-");
+    } finally {
+      System.setIn(stdin);
+    }
+    expectOutput("hello", "get", "greeting");
+  }
+
+  @Test
+  void messageForAnOccupiedNodePortNamesItsOption() {
+    String port = address().substring(address().lastIndexOf(':') + 1);
+    assertThat(run("kvs-server", "--memory", "--resp-port", "0", "--node-port", port)).isEqualTo(1);
+    assertThat(err).contains("cannot listen", "--node-port");
+  }
 }

@@ -36,7 +36,12 @@ final class KvsBackup {
    *
    * @param cursor cursor for the next piece; empty after the last
    */
-  record Piece(Bytes data, String cursor) {}
+  record Piece(Bytes data, String cursor) {
+
+    boolean endsShard() {
+      return Place.parse(cursor).revision() == 0;
+    }
+  }
 
   /**
    * A place in the backup.

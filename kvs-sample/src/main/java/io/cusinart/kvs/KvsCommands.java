@@ -71,7 +71,8 @@ final class KvsCommands implements Admin.Handler {
                   .thenApply(piece ->
                       JSON.createObjectNode()
                           .put("data", base64(piece.data()))
-                          .put("cursor", piece.cursor()));
+                          .put("cursor", piece.cursor())
+                          .put("endsShard", piece.endsShard()));
           case "restore" ->
               backup
                   .restore(bytes(parameters, "data"))

@@ -8,6 +8,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.kvs.store.BackupCodec;
 import io.cusinart.kvs.store.Bytes;
+import io.cusinart.sharding.BackupFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ public final class KvsStore {
   private static final String SERVICE = "kvs";
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+  private static final int MAX_SHARD_ATTEMPTS = 6;
   private static final int PIECE_BYTES = 64 * 1_024;
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
@@ -153,13 +155,41 @@ public final class KvsStore {
   }
 
   /** Passes on a copy of the store in pieces for {@link #restore}. Each shard is consistent. */
-  void backup(Consumer<byte[]> pieces) {
+  void backup(BackupFile.Pieces pieces) {
     String cursor = "";
     do {
-      JsonNode page = query("backup", JSON.createObjectNode().put("cursor", cursor), Duration.ZERO);
-      pieces.accept(bytes(page.path("data")));
-      cursor = page.path("cursor").asText();
+      cursor = backupShard(cursor, pieces);
     } while (!cursor.isEmpty());
+  }
+
+  /**
+   * Copies one shard and returns the cursor of the next. Only the leader that began a copy can
+   * continue it, so the shard is started over after a failure.
+   */
+  private String backupShard(String start, BackupFile.Pieces pieces) {
+    pieces.mark();
+    String cursor = start;
+    int failures = 0;
+    while (true) {
+      try {
+        JsonNode page =
+            query("backup", JSON.createObjectNode().put("cursor", cursor), Duration.ZERO);
+        pieces.accept(bytes(page.path("data")));
+        cursor = page.path("cursor").asText();
+        if (cursor.isEmpty() || page.path("endsShard").asBoolean()) {
+          return cursor;
+        }
+      } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failure) {
+        boolean neverAnswered = cursor.isEmpty() && failures == 0;
+        failures++;
+        if (neverAnswered || failures == MAX_SHARD_ATTEMPTS) {
+          throw failure;
+        }
+        pieces.reset();
+        cursor = start;
+        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      }
+    }
   }
 
   /** Sets many keys with few requests. */
