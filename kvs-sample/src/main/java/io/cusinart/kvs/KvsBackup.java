@@ -124,7 +124,7 @@ final class KvsBackup {
     return next == client.shards() ? "" : new Place(next, 0, 0, 0).toString();
   }
 
-  /** Stores the entries of a piece and returns their number. */
+  /** Stores the entries of a piece that have not expired, and returns their number. */
   CompletionStage<Integer> restore(Bytes data) {
     List<BackupEntry> entries;
     try {
@@ -133,7 +133,11 @@ final class KvsBackup {
       return KvsCommands.invalid("this is no backup of a store: " + malformed.getMessage());
     }
     var stored = new ArrayList<CompletableFuture<?>>();
+    long nowMillis = client.store().scheduler().currentTimeMillis();
     for (BackupEntry each : entries) {
+      if (each.expiresAtMillis() != 0 && each.expiresAtMillis() <= nowMillis) {
+        continue;
+      }
       stored.add(
           (each.continued() ? append(each) : client.run(toOperation(each))).toCompletableFuture());
     }
@@ -159,10 +163,15 @@ final class KvsBackup {
   }
 
   private static Operation.OnKey toOperation(BackupEntry entry) {
-    Lifetime lifetime =
-        entry.remainingMillis() < 0
-            ? Lifetime.UNLIMITED
-            : Lifetime.ofMillis(entry.remainingMillis());
-    return new Operation.Put(entry.key(), entry.value(), Condition.NONE, lifetime, false);
+    return new Operation.Put(entry.key(), entry.value(), Condition.NONE, lifetimeOf(entry), false);
+  }
+
+  private static Lifetime lifetimeOf(BackupEntry entry) {
+    if (entry.expiresAtMillis() != 0) {
+      return Lifetime.until(entry.expiresAtMillis());
+    }
+    return entry.remainingMillis() < 0
+        ? Lifetime.UNLIMITED
+        : Lifetime.ofMillis(entry.remainingMillis());
   }
 }

@@ -95,7 +95,9 @@ public final class KvsClient implements AutoCloseable {
         ShardSettings.DEFAULT
             .withSpace(new HashSpace(described.shards(), described.replicas()))
             .withTimeout(patience);
-    var shards = RaftShards.open(node, KvsServer.NAME, settings, StoreStateMachine::new);
+    var shards =
+        RaftShards.open(
+            node, KvsServer.NAME, settings, StoreStateMachine::new, StoreStateMachine.VERSION);
     var store =
         new StoreClient(
             shards, described.limits(), node.scheduler(), patience, Thread::startVirtualThread);
@@ -264,6 +266,10 @@ public final class KvsClient implements AutoCloseable {
             () -> new RuntimeFailure.Invalid("[%s] is no cursor of this store".formatted(text)));
   }
 
+  StoreClient store() {
+    return store;
+  }
+
   int shards() {
     return store.count();
   }
@@ -311,8 +317,7 @@ public final class KvsClient implements AutoCloseable {
                   .formatted(operation.key(), store.limits().valueBytes()));
       case FULL ->
           throw new RuntimeFailure.Unavailable(
-              "the store has reached its limit (cusinart.kvs.max-memory): delete keys or raise it",
-              FULL_RETRY);
+              store.describeFull(store.shardOf(operation.key())), FULL_RETRY);
     }
   }
 }

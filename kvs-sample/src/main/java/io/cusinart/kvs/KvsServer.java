@@ -3,12 +3,15 @@ package io.cusinart.kvs;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
 import io.cusinart.kvs.resp.RespServer;
 import io.cusinart.kvs.resp.RespSettings;
 import io.cusinart.kvs.resp.ServerFigures;
 import io.cusinart.kvs.store.StoreClient;
+import io.cusinart.kvs.store.StoreMemory;
+import io.cusinart.kvs.store.StoreStateMachine;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ShardSettings;
@@ -37,6 +40,8 @@ public final class KvsServer implements AutoCloseable {
 
   /** The size of the logs of all shards together, which are in the heap until a snapshot. */
   private static final long LOG_BYTES = Math.min(192L << 20, Runtime.getRuntime().maxMemory() / 14);
+
+  private static final String MEMORY_CHECK = "kvs";
 
   private final ReplicatedShards shards;
   private final KvsClient client;
@@ -97,10 +102,25 @@ public final class KvsServer implements AutoCloseable {
             .withSnapshotBytes(Math.clamp(LOG_BYTES / placement.shards(), 64 << 10, 64 << 20))
             .withTimeout(settings.patience());
     var replicas = new ReplicaGauges();
-    KvsServer server =
-        start(node, RaftShards.open(node, NAME, shards, replicas::newStateMachine), settings);
+    var clock = new ClusterWallClock(node);
+    var opened =
+        RaftShards.open(
+            node, NAME, shards, () -> replicas.newStateMachine(clock), StoreStateMachine.VERSION);
+    KvsServer server = start(node, opened, settings);
     server.registrations.addAll(replicas.register(node.metrics()));
+    server.registrations.add(
+        node.addHealthCheck(MEMORY_CHECK, () -> checkMemory(server.client.store(), replicas)));
     return server;
+  }
+
+  /** Queries the leaders only if a local replica is nearly full. */
+  private static Optional<HealthIssue> checkMemory(StoreClient store, ReplicaGauges replicas) {
+    if (!StoreMemory.isNearlyFull(replicas.largestBytes(), store.limits().storeBytes())) {
+      return Optional.empty();
+    }
+    return BlockingKvsClient.await(store.memory())
+        .warning()
+        .map(text -> HealthIssue.warns(MEMORY_CHECK, text));
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /** The gauges for the keys in the replicas of one node. Thread-safe. */
@@ -15,8 +16,8 @@ final class ReplicaGauges {
   private final Set<StoreStateMachine> machines = Collections.newSetFromMap(new WeakHashMap<>());
 
   /** Creates the state machine of a replica and counts it from now on. */
-  synchronized StoreStateMachine newStateMachine() {
-    var machine = new StoreStateMachine();
+  synchronized StoreStateMachine newStateMachine(LongSupplier wallClock) {
+    var machine = new StoreStateMachine(wallClock);
     machines.add(machine);
     return machine;
   }
@@ -31,6 +32,10 @@ final class ReplicaGauges {
             "cusinart_kvs_bytes",
             "Bytes of these keys that count towards kvs.max-memory.",
             () -> sum(StoreStateMachine::bytes)));
+  }
+
+  synchronized long largestBytes() {
+    return machines.stream().mapToLong(StoreStateMachine::bytes).max().orElse(0);
   }
 
   private synchronized double sum(ToDoubleFunction<StoreStateMachine> figure) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.resp.RawClient;
 import io.cusinart.kvs.store.Bytes;
@@ -16,8 +17,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +130,27 @@ final class KvsServerTest {
       }
 
       assertThat(server.client().asMap()).containsEntry("greeting", "hello");
+    }
+  }
+
+  @Test
+  void healthCheckWarnsBeforeAShardIsFull() {
+    var settings =
+        SETTINGS
+            .withPlacement(new KvsSettings.Placement(2, 1))
+            .withLimits(new KvsSettings.Limits(100, 1 << 20, 2 << 20));
+    try (LocalCluster cluster = Cusinart.local(1);
+        KvsServer server = KvsServer.start(cluster.nodes().getFirst().services(), settings);
+        var operator =
+            OperatorClient.of(
+                cluster.nodes().getFirst().self().address(), NodeSettings.defaults())) {
+      server.client().asMap().put("key", "x".repeat(900_000));
+
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(60))
+          .untilAsserted(() ->
+              assertThat(operator.status().toString())
+                  .contains("uses 85 % of its share of 1048576 bytes"));
     }
   }
 

@@ -31,17 +31,24 @@ final class CommandArguments {
   static Lifetime lifetime(String command, String unit, Bytes text, long nowMillis) {
     long amount = integer(text);
     boolean seconds = unit.startsWith("EX");
-    if (seconds && Math.abs(amount) > MAX_SECONDS) {
+    if (seconds && (amount > MAX_SECONDS || amount < -MAX_SECONDS)) {
       throw invalidExpireTime(command);
     }
     long millis = seconds ? amount * 1_000 : amount;
     if (unit.endsWith("AT")) {
-      return Lifetime.ofMillis(Math.max(0, millis) - nowMillis);
+      return Lifetime.until(millis);
     }
     if (millis > Long.MAX_VALUE - nowMillis) {
       throw invalidExpireTime(command);
     }
     return Lifetime.ofMillis(millis);
+  }
+
+  /** Checks that a database index is 0, the only one. */
+  static void requireDatabase(Bytes index) {
+    if (integer(index) != 0) {
+      throw CommandException.unsupported("ERR DB index is out of range");
+    }
   }
 
   static boolean isTimeUnit(String option) {

@@ -1,6 +1,7 @@
 package io.cusinart.kvs.resp;
 
 import io.cusinart.kvs.store.Bytes;
+import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.StoreClient;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -33,10 +34,24 @@ record CommandContext(
    */
   int shardOf(Bytes key) {
     if (key.length() > settings.maxKeyBytes()) {
-      throw new CommandException(
+      throw CommandException.unsupported(
           "ERR key of %d bytes exceeds the limit of %d (cusinart.kvs.max-key)"
               .formatted(key.length(), settings.maxKeyBytes()));
     }
     return store.shardOf(key);
+  }
+
+  /**
+   * Returns the shard of all keys of an operation.
+   *
+   * @throws CommandException if a key is too long, or the keys are in several shards
+   */
+  int shardOf(Operation.OnKey operation) {
+    int shard = shardOf(operation.key());
+    if (operation instanceof Operation.OnSeveralKeys several
+        && several.keys().stream().anyMatch(key -> shardOf(key) != shard)) {
+      throw TransactionPlan.crossSlot();
+    }
+    return shard;
   }
 }

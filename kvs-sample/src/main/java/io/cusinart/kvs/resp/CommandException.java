@@ -5,8 +5,24 @@ final class CommandException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
+  private final boolean unsupported;
+
   CommandException(String message) {
+    this(message, false);
+  }
+
+  private CommandException(String message, boolean unsupported) {
     super(message, null, false, false);
+    this.unsupported = unsupported;
+  }
+
+  /** Returns an error for a request that Redis might run. It discards a whole transaction. */
+  static CommandException unsupported(String message) {
+    return new CommandException(message, true);
+  }
+
+  boolean isUnsupported() {
+    return unsupported;
   }
 
   static CommandException syntax() {

@@ -8,6 +8,7 @@ import io.cusinart.kvs.resp.RespReply.Pairs;
 import io.cusinart.kvs.resp.RespReply.Status;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.Operation;
+import io.cusinart.kvs.store.StoreBatch;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -167,9 +168,7 @@ final class ConnectionCommands {
   }
 
   private static CommandPlan select(RespRequest request) {
-    if (CommandArguments.integer(request.get(1)) != 0) {
-      throw new CommandException("ERR DB index is out of range");
-    }
+    CommandArguments.requireDatabase(request.get(1));
     return new Answer(RespReply.OK);
   }
 
@@ -189,7 +188,7 @@ final class ConnectionCommands {
           case "info" -> new RespReply.Text(describe(session));
           case "no-evict", "no-touch" -> RespReply.OK;
           default ->
-              throw new CommandException(
+              throw CommandException.unsupported(
                   "ERR unknown subcommand '%s'. Try CLIENT HELP.".formatted(request.text(1)));
         });
   }
@@ -265,7 +264,8 @@ final class ConnectionCommands {
               .thenCombine(
                   all,
                   (result, ok) -> {
-                    session.watched.putIfAbsent(key, result.version());
+                    session.watched.putIfAbsent(
+                        key, new StoreBatch.Watched(key, result.version(), result.expiryChanges()));
                     return ok;
                   });
     }

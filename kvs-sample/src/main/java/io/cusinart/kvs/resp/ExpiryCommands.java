@@ -35,20 +35,27 @@ final class ExpiryCommands {
 
   private static CommandPlan remaining(
       CommandContext context, RespSession session, RespRequest request) {
-    long since = request.name().endsWith("expiretime") ? context.clock().getAsLong() : 0;
-    int unitMillis = inMillis(request) ? 1 : 1_000;
-    return KeyCommands.look(request, result -> remaining(result, since, unitMillis));
+    return KeyCommands.look(
+        request, result -> new RespReply.Int64(remaining(context, request, result)));
   }
 
-  /** Returns the remaining time, or the end of it if {@code since} is the present time. */
-  private static RespReply remaining(OperationResult result, long since, int unitMillis) {
+  /** Returns the time to live, or the time of expiry if the request asks for that. */
+  private static long remaining(
+      CommandContext context, RespRequest request, OperationResult result) {
     if (!result.done()) {
-      return new RespReply.Int64(-2);
+      return -2;
     }
-    return new RespReply.Int64(
-        result.remainingMillis() < 0
-            ? -1
-            : (since + result.remainingMillis() + unitMillis / 2) / unitMillis);
+    long millis = result.remainingMillis();
+    if (millis < 0) {
+      return -1;
+    }
+    if (request.name().endsWith("expiretime")) {
+      millis =
+          result.expiresAtMillis() != 0
+              ? result.expiresAtMillis()
+              : context.clock().getAsLong() + millis;
+    }
+    return inMillis(request) ? millis : (millis + 500) / 1_000;
   }
 
   private static CommandPlan expire(

@@ -28,6 +28,9 @@ final class KeyCommands {
             true,
             1,
             (_, _, request) -> deleteOne(request.get(1), Condition.valueIs(request.get(2)))),
+        new RedisCommand("rename", 3, true, 2, KeyCommands::rename),
+        new RedisCommand("renamenx", 3, true, 2, KeyCommands::rename),
+        new RedisCommand("copy", -3, true, 2, KeyCommands::copy),
         new RedisCommand("exists", -2, false, -1, KeyCommands::countExisting),
         new RedisCommand("touch", -2, false, -1, KeyCommands::countExisting),
         new RedisCommand(
@@ -90,6 +93,39 @@ final class KeyCommands {
   private static CommandPlan deleteOne(Bytes key, Condition condition) {
     return CommandPlan.onKey(
         new Operation.Delete(key, condition, false), result -> RespReply.flag(result.done()));
+  }
+
+  private static CommandPlan rename(
+      CommandContext context, RespSession session, RespRequest request) {
+    boolean replaces = request.name().equals("rename");
+    return CommandPlan.onKey(
+        new Operation.Copy(request.get(1), request.get(2), replaces, true),
+        result -> {
+          if (result.status() == OperationResult.Status.ABSENT) {
+            return new RespReply.Failure("ERR no such key");
+          }
+          return replaces ? RespReply.OK : RespReply.flag(result.done());
+        });
+  }
+
+  private static CommandPlan copy(
+      CommandContext context, RespSession session, RespRequest request) {
+    boolean replaces = false;
+    for (int i = 3; i < request.size(); i++) {
+      if (request.option(i).equals("REPLACE")) {
+        replaces = true;
+      } else if (request.option(i).equals("DB") && i + 1 < request.size()) {
+        CommandArguments.requireDatabase(request.get(++i));
+      } else {
+        throw CommandException.syntax();
+      }
+    }
+    if (request.get(1).equals(request.get(2))) {
+      throw new CommandException("ERR source and destination objects are the same");
+    }
+    return CommandPlan.onKey(
+        new Operation.Copy(request.get(1), request.get(2), replaces, false),
+        result -> RespReply.flag(result.done()));
   }
 
   private static CommandPlan countExisting(

@@ -7,6 +7,7 @@ import io.cusinart.kvs.store.BatchReply;
 import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.OperationResult;
 import io.cusinart.kvs.store.StoreBatch;
+import io.cusinart.kvs.store.StoreClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -50,15 +51,40 @@ final class PendingReply {
 
   /** Returns a pending reply that is made when all steps have ended. */
   static PendingReply of(
-      int version, List<Step> steps, Function<List<BatchReply>, RespReply> toReply) {
-    return new PendingReply(version, false, steps, toReply, null);
+      int version,
+      StoreClient store,
+      List<Step> steps,
+      Function<List<BatchReply>, RespReply> toReply) {
+    return new PendingReply(
+        version,
+        false,
+        steps,
+        replies -> {
+          RespReply refusal = firstRefusal(store, steps);
+          return refusal == null ? toReply.apply(replies) : refusal;
+        },
+        null);
+  }
+
+  private static @Nullable RespReply firstRefusal(StoreClient store, List<Step> steps) {
+    for (Step each : steps) {
+      RespReply error = ReplyErrors.errorOf(store, each.shard, replyOf(each).status());
+      if (error != null) {
+        return error;
+      }
+    }
+    return null;
   }
 
   /** Returns a pending reply for steps of one operation each. */
   static PendingReply ofResults(
-      int version, List<Step> steps, Function<List<OperationResult>, RespReply> toReply) {
+      int version,
+      StoreClient store,
+      List<Step> steps,
+      Function<List<OperationResult>, RespReply> toReply) {
     return of(
         version,
+        store,
         steps,
         replies -> {
           var operations = new ArrayList<Operation>(steps.size());
@@ -67,7 +93,7 @@ final class PendingReply {
             operations.add(steps.get(i).batch.operations().getFirst());
             results.add(replies.get(i).results().getFirst());
           }
-          return ReplyErrors.toReply(operations, results, toReply);
+          return ReplyErrors.toReply(store, operations, results, toReply);
         });
   }
 
@@ -103,12 +129,6 @@ final class PendingReply {
     }
     var replies = new ArrayList<BatchReply>(steps.size());
     steps.forEach(each -> replies.add(replyOf(each)));
-    for (BatchReply each : replies) {
-      RespReply error = ReplyErrors.errorOf(each.status());
-      if (error != null) {
-        return error;
-      }
-    }
     return toReply.apply(replies);
   }
 
@@ -125,6 +145,8 @@ final class PendingReply {
 
   /** Returns a step of one operation. */
   static Step step(int shard, Operation operation, StoreBatch.Limits limits) {
-    return new Step(shard, new StoreBatch(List.of(operation), List.of(), false, limits));
+    // An atomic step is sent alone, so its refusal during an upgrade affects no other step.
+    boolean atomic = operation instanceof Operation.OnSeveralKeys;
+    return new Step(shard, new StoreBatch(List.of(operation), List.of(), atomic, limits));
   }
 }

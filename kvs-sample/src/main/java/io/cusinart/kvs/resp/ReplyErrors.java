@@ -15,18 +15,19 @@ import org.slf4j.LoggerFactory;
 final class ReplyErrors {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplyErrors.class);
-  private static final String OUT_OF_MEMORY =
-      "OOM the store has reached its limit (cusinart.kvs.max-memory): delete keys or raise it";
+  private static final String VALUE_TOO_LARGE =
+      "ERR value exceeds the limit (cusinart.kvs.max-value)";
 
   private ReplyErrors() {}
 
   /** Returns the reply to a request, or the first error among its results. */
   static RespReply toReply(
+      StoreClient store,
       List<? extends Operation> operations,
       List<OperationResult> results,
       Function<List<OperationResult>, RespReply> toReply) {
     for (int i = 0; i < results.size(); i++) {
-      String error = errorOf(operations.get(i), results.get(i).status());
+      String error = errorOf(store, operations.get(i), results.get(i).status());
       if (error != null) {
         boolean partly = results.stream().anyMatch(OperationResult::done);
         return new RespReply.Failure(partly ? error + "; some of the keys were set" : error);
@@ -35,7 +36,8 @@ final class ReplyErrors {
     return toReply.apply(results);
   }
 
-  private static @Nullable String errorOf(Operation operation, OperationResult.Status status) {
+  private static @Nullable String errorOf(
+      StoreClient store, Operation operation, OperationResult.Status status) {
     return switch (status) {
       case DONE, ABSENT, REFUSED -> null;
       case NOT_A_NUMBER ->
@@ -43,16 +45,18 @@ final class ReplyErrors {
               ? "ERR value is not a valid float"
               : "ERR value is not an integer or out of range";
       case OVERFLOW -> "ERR increment or decrement would overflow";
-      case TOO_LARGE -> "ERR value exceeds the limit (cusinart.kvs.max-value)";
-      case FULL -> OUT_OF_MEMORY;
+      case TOO_LARGE -> VALUE_TOO_LARGE;
+      case FULL -> "OOM " + store.describeFull(store.shardOf(((Operation.OnKey) operation).key()));
     };
   }
 
   /** Returns the error for a batch that was not carried out, or null if it was. */
-  static RespReply.@Nullable Failure errorOf(BatchReply.Status status) {
+  static RespReply.@Nullable Failure errorOf(
+      StoreClient store, int shard, BatchReply.Status status) {
     return switch (status) {
       case DONE, CONFLICT -> null;
-      case FULL -> new RespReply.Failure(OUT_OF_MEMORY);
+      case FULL -> new RespReply.Failure("OOM " + store.describeFull(shard));
+      case VALUE_TOO_LARGE -> new RespReply.Failure(VALUE_TOO_LARGE + "; nothing was changed");
       case REPLY_TOO_LARGE ->
           new RespReply.Failure("ERR the reply to the transaction is too large; split it");
       case SEND_AS_COMMAND, UNKNOWN_OPERATION ->

@@ -4,7 +4,6 @@ import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
 import io.cusinart.kvs.resp.ShardLanes.Step;
 import io.cusinart.kvs.store.BatchReply;
-import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.StoreClient;
@@ -20,7 +19,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -197,13 +195,13 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
       }
       case CommandPlan.OnKeys(var operations, var toReply) -> {
         var steps = new ArrayList<Step>(operations.size());
-        operations.forEach(each -> steps.add(step(context.shardOf(each.key()), each)));
-        yield addSteps(steps, PendingReply.ofResults(session.version, steps, toReply));
+        operations.forEach(each -> steps.add(step(context.shardOf(each), each)));
+        yield addSteps(steps, PendingReply.ofResults(session.version, store, steps, toReply));
       }
       case CommandPlan.OnAllShards(Operation operation, var toReply) -> {
         List<Step> steps =
             IntStream.range(0, store.count()).mapToObj(shard -> step(shard, operation)).toList();
-        yield addSteps(steps, PendingReply.ofResults(session.version, steps, toReply));
+        yield addSteps(steps, PendingReply.ofResults(session.version, store, steps, toReply));
       }
       case CommandPlan.IfAllAbsent(List<Operation.Put> puts) -> putIfAllAbsent(puts);
       case CommandPlan.Alone later -> runAlone(later);
@@ -238,12 +236,13 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
         List.of(step),
         PendingReply.of(
             session.version,
+            store,
             List.of(step),
             replies ->
                 replies.getFirst().status() == BatchReply.Status.CONFLICT
                     ? RespReply.flag(false)
                     : ReplyErrors.toReply(
-                        puts, replies.getFirst().results(), _ -> RespReply.flag(true))));
+                        store, puts, replies.getFirst().results(), _ -> RespReply.flag(true))));
   }
 
   private PendingReply runAlone(CommandPlan.Alone later) {
@@ -262,7 +261,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
 
   private PendingReply execute() {
     List<RespRequest> requests = session.takeTransaction();
-    Map<Bytes, Long> watched = Map.copyOf(session.watched);
+    List<StoreBatch.Watched> watched = List.copyOf(session.watched.values());
     session.watched.clear();
     var transaction = new TransactionPlan(context, session);
     requests.forEach(transaction::add);
@@ -273,7 +272,10 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
     return addSteps(
         List.of(step),
         PendingReply.of(
-            session.version, List.of(step), replies -> transaction.toReply(replies.getFirst())));
+            session.version,
+            store,
+            List.of(step),
+            replies -> transaction.toReply(replies.getFirst())));
   }
 
   /** Returns whether the client owes the rest of a request, or has not read its replies. */

@@ -1,6 +1,7 @@
 package io.cusinart.kvs.resp;
 
 import io.cusinart.kvs.store.Bytes;
+import io.cusinart.kvs.store.StoreBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ final class RespSession {
   String libraryVersion = "";
 
   /** Versions of the watched keys when they were first watched. Set by the threads of replies. */
-  final Map<Bytes, Long> watched = new ConcurrentHashMap<>();
+  final Map<Bytes, StoreBatch.Watched> watched = new ConcurrentHashMap<>();
 
   private final RequestMemory memory;
   private final List<RespRequest> queued = new ArrayList<>();

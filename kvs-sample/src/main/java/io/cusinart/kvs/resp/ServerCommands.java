@@ -59,10 +59,10 @@ final class ServerCommands {
       case "GET" -> new Answer(configured(context, request));
       case "RESETSTAT" -> new Answer(RespReply.OK);
       case "SET" ->
-          throw new CommandException(
+          throw CommandException.unsupported(
               "ERR CONFIG SET failed - settings are in cluster.toml, section kvs");
       default ->
-          throw new CommandException(
+          throw CommandException.unsupported(
               "ERR unknown subcommand '%s'. Try CONFIG HELP.".formatted(request.text(1)));
     };
   }
@@ -81,6 +81,8 @@ final class ServerCommands {
                 "1",
                 "maxclients",
                 Integer.toString(settings.maxConnections()),
+                "maxmemory",
+                Long.toString(context.store().maxMemoryBytes()),
                 "maxmemory-policy",
                 "noeviction",
                 "port",
@@ -131,7 +133,7 @@ final class ServerCommands {
                           .map(name -> describe(name.toString().toLowerCase(Locale.ROOT)))
                           .toList());
           default ->
-              throw new CommandException(
+              throw CommandException.unsupported(
                   "ERR unknown subcommand '%s'. Try COMMAND HELP.".formatted(request.text(1)));
         });
   }
@@ -165,18 +167,26 @@ final class ServerCommands {
   private static CompletionStage<RespReply> info(CommandContext context, RespRequest request) {
     String wanted = request.size() == 1 ? "all" : request.text(1).toLowerCase(Locale.ROOT);
     boolean all = List.of("all", "default", "everything").contains(wanted);
-    if (!all && !wanted.equals("keyspace")) {
-      return CompletableFuture.completedStage(
-          new RespReply.Text(ServerReport.of(context, wanted, "")));
-    }
-    return count(context.store(), false)
-        .thenCombine(count(context.store(), true), ServerCommands::keyspace)
+    StoreClient store = context.store();
+    CompletionStage<String> omitted = CompletableFuture.completedStage("");
+    CompletionStage<String> keyspace = all || wanted.equals("keyspace") ? keyspace(store) : omitted;
+    CompletionStage<String> memory =
+        all || wanted.equals("memory")
+            ? store.memory().thenApply(usage -> ServerReport.memory(usage, store.maxMemoryBytes()))
+            : omitted;
+    return keyspace.thenCombine(
+        memory,
+        (keys, bytes) ->
+            new RespReply.Text(ServerReport.of(context, all ? "all" : wanted, keys, bytes)));
+  }
+
+  private static CompletionStage<String> keyspace(StoreClient store) {
+    return count(store, false)
+        .thenCombine(count(store, true), ServerCommands::keyspace)
         // Clients and monitors need the other sections while a shard has no leader, too.
         .toCompletableFuture()
         .orTimeout(2, TimeUnit.SECONDS)
-        .exceptionally(_ -> "")
-        .thenApply(keyspace ->
-            new RespReply.Text(ServerReport.of(context, all ? "all" : wanted, keyspace)));
+        .exceptionally(_ -> "");
   }
 
   private static String keyspace(long keys, long expiring) {

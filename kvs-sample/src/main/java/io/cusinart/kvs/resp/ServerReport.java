@@ -1,5 +1,6 @@
 package io.cusinart.kvs.resp;
 
+import io.cusinart.kvs.store.StoreMemory;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -14,8 +15,9 @@ final class ServerReport {
    *
    * @param wanted name of a section in lower case, or {@code all}
    * @param keyspace lines of the section about keys
+   * @param memory lines of the section about memory
    */
-  static String of(CommandContext context, String wanted, String keyspace) {
+  static String of(CommandContext context, String wanted, String keyspace, String memory) {
     var sections = new LinkedHashMap<String, String>();
     ServerFigures figures = context.figures();
     sections.put(
@@ -39,7 +41,7 @@ final class ServerReport {
             "connected_clients", figures.connections(),
             "maxclients", context.settings().maxConnections(),
             "blocked_clients", 0));
-    sections.put("Memory", memory());
+    sections.put("Memory", memory);
     sections.put("Persistence", lines("loading", 0, "aof_enabled", figures.durable() ? 1 : 0));
     sections.put(
         "Stats",
@@ -57,18 +59,28 @@ final class ServerReport {
     return join(sections, wanted);
   }
 
-  private static String memory() {
+  static String memory(StoreMemory usage, long maxBytes) {
     Runtime runtime = Runtime.getRuntime();
-    long used = runtime.totalMemory() - runtime.freeMemory();
+    long used = usage.usedBytes();
     return lines(
         "used_memory",
         used,
         "used_memory_human",
         String.format(Locale.ROOT, "%.2fM", used / 1_048_576.0),
         "maxmemory",
-        runtime.maxMemory(),
+        maxBytes,
         "maxmemory_policy",
-        "noeviction");
+        "noeviction",
+        "shard_maxmemory",
+        maxBytes / usage.shardBytes().size(),
+        "fullest_shard",
+        usage.fullestShard(),
+        "fullest_shard_used_memory",
+        usage.shardBytes().get(usage.fullestShard()),
+        "heap_used",
+        runtime.totalMemory() - runtime.freeMemory(),
+        "heap_max",
+        runtime.maxMemory());
   }
 
   private static String join(Map<String, String> sections, String wanted) {

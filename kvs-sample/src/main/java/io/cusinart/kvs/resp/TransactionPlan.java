@@ -8,13 +8,13 @@ import io.cusinart.kvs.store.OperationResult;
 import io.cusinart.kvs.store.StoreBatch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
  * The requests between {@code MULTI} and {@code EXEC} as one atomic batch. A request that is wrong
- * gets its error among the replies, as in Redis. Not thread-safe.
+ * gets its error among the replies, as in Redis. One that this store does not support discards the
+ * whole transaction. Not thread-safe.
  */
 final class TransactionPlan {
 
@@ -33,6 +33,9 @@ final class TransactionPlan {
     try {
       add(request, CommandTable.find(request).planner().plan(context, session, request));
     } catch (CommandException wrong) {
+      if (wrong.isUnsupported()) {
+        throw new CommandException("EXECABORT Transaction discarded because of: " + wrong.text());
+      }
       replies.add(_ -> new RespReply.Failure(wrong.text()));
     }
   }
@@ -41,9 +44,14 @@ final class TransactionPlan {
     switch (plan) {
       case CommandPlan.Answer(RespReply reply) -> replies.add(_ -> reply);
       case CommandPlan.OnKeys(var onKeys, var toReply) -> {
-        onKeys.forEach(each -> shards.add(context.shardOf(each.key())));
+        onKeys.forEach(this::addShards);
         add(onKeys, toReply);
       }
+      case CommandPlan.IfAllAbsent(var puts) ->
+          add(
+              request,
+              CommandPlan.onKey(
+                  new Operation.PutIfAllAbsent(puts), result -> RespReply.flag(result.done())));
       case CommandPlan.OnAllShards(Operation operation, var toReply) -> {
         for (int i = 0; i < context.store().count(); i++) {
           shards.add(i);
@@ -51,7 +59,7 @@ final class TransactionPlan {
         add(List.of(operation), toReply);
       }
       default ->
-          throw new CommandException(
+          throw CommandException.unsupported(
               "ERR '%s' cannot be part of a transaction here".formatted(request.name()));
     }
   }
@@ -61,7 +69,16 @@ final class TransactionPlan {
     int from = operations.size();
     int to = from + added.size();
     operations.addAll(added);
-    replies.add(results -> ReplyErrors.toReply(added, results.subList(from, to), toReply));
+    replies.add(
+        results -> ReplyErrors.toReply(context.store(), added, results.subList(from, to), toReply));
+  }
+
+  private void addShards(Operation.OnKey operation) {
+    List<Bytes> keys =
+        operation instanceof Operation.OnSeveralKeys several
+            ? several.keys()
+            : List.of(operation.key());
+    keys.forEach(key -> shards.add(context.shardOf(key)));
   }
 
   /**
@@ -70,17 +87,14 @@ final class TransactionPlan {
    * @param watched versions that keys must still have
    * @throws CommandException if its keys are on several shards
    */
-  Step toStep(Map<Bytes, Long> watched) {
-    watched.keySet().forEach(key -> shards.add(context.store().shardOf(key)));
+  Step toStep(List<StoreBatch.Watched> watched) {
+    watched.forEach(each -> shards.add(context.store().shardOf(each.key())));
     if (shards.size() > 1) {
       throw crossSlot();
     }
-    List<StoreBatch.Watched> versions =
-        watched.entrySet().stream()
-            .map(each -> new StoreBatch.Watched(each.getKey(), each.getValue()))
-            .toList();
+
     int shard = shards.isEmpty() ? 0 : shards.getFirst();
-    return new Step(shard, new StoreBatch(operations, versions, true, context.store().limits()));
+    return new Step(shard, new StoreBatch(operations, watched, true, context.store().limits()));
   }
 
   static CommandException crossSlot() {

@@ -20,6 +20,7 @@ public final class BackupCodec {
   private static final int VALUE = 2;
   private static final int REMAINING = 3;
   private static final int CONTINUED = 4;
+  private static final int EXPIRES_AT = 5;
 
   private BackupCodec() {}
 
@@ -28,8 +29,11 @@ public final class BackupCodec {
    *
    * @param remainingMillis remaining time to live; -1 if the key does not expire
    * @param continued whether the value is appended to that of the entry before
+   * @param expiresAtMillis expiry in milliseconds since 1970; 0 if there is none, and in older
+   *     backups
    */
-  public record BackupEntry(Bytes key, Bytes value, long remainingMillis, boolean continued) {
+  public record BackupEntry(
+      Bytes key, Bytes value, long remainingMillis, boolean continued, long expiresAtMillis) {
 
     /** Checks the parts. */
     public BackupEntry {
@@ -37,10 +41,15 @@ public final class BackupCodec {
       requireNonNull(value, "value");
     }
 
+    /** Creates an entry whose time to live begins when it is restored. */
+    public BackupEntry(Bytes key, Bytes value, long remainingMillis, boolean continued) {
+      this(key, value, remainingMillis, continued, 0);
+    }
+
     /** Returns the entry with a part of the value. */
     public BackupEntry part(int from, int to) {
       Bytes part = Bytes.of(Arrays.copyOfRange(value.array(), from, to));
-      return new BackupEntry(key, part, remainingMillis, from > 0);
+      return new BackupEntry(key, part, remainingMillis, from > 0, expiresAtMillis);
     }
   }
 
@@ -52,7 +61,8 @@ public final class BackupCodec {
         .bytes(KEY, entry.key().array())
         .bytes(VALUE, entry.value().array())
         .number(REMAINING, entry.remainingMillis() + 2)
-        .flag(CONTINUED, entry.continued());
+        .flag(CONTINUED, entry.continued())
+        .number(EXPIRES_AT, entry.expiresAtMillis());
     return Bytes.of(ByteBufUtil.getBytes(target));
   }
 
@@ -70,16 +80,18 @@ public final class BackupCodec {
     Bytes value = Bytes.EMPTY;
     long remainingMillis = -1;
     boolean continued = false;
+    long expiresAtMillis = 0;
     for (int field; (field = source.next()) != 0; ) {
       switch (field) {
         case KEY -> key = Bytes.of(source.bytes());
         case VALUE -> value = Bytes.of(source.bytes());
         case REMAINING -> remainingMillis = source.number() - 2;
         case CONTINUED -> continued = source.flag();
+        case EXPIRES_AT -> expiresAtMillis = source.number();
         default -> source.skip();
       }
     }
-    return new BackupEntry(key, value, remainingMillis, continued);
+    return new BackupEntry(key, value, remainingMillis, continued, expiresAtMillis);
   }
 
   /** Joins encoded entries. Joined pieces can be joined again by writing one after the other. */

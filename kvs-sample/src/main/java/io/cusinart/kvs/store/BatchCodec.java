@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Encodes batches and their replies in the Protocol Buffers encoding. Stateless.
  *
  * <p>Commands are in the logs of replicas that may run different versions, and all must apply them
- * alike. So the meaning of a field never changes, and a new one is only sent with a new kind of
- * operation, at which older replicas stop.
+ * alike. So the meaning of a field never changes, and a new one has no effect until all replicas
+ * know it; see {@link StoreStateMachine#VERSION}.
  */
 public final class BatchCodec {
 
@@ -25,9 +26,12 @@ public final class BatchCodec {
   private static final int ATOMIC = 3;
   private static final int VALUE_BYTES = 4;
   private static final int STORE_BYTES = 5;
+  private static final int VERSION = 6;
+  private static final int WALL_TIME = 7;
 
   private static final int WATCHED_KEY = 1;
   private static final int WATCHED_VERSION = 2;
+  private static final int WATCHED_EXPIRY_CHANGES = 3;
 
   private static final int STATUS = 1;
   private static final int RESULT = 2;
@@ -38,11 +42,17 @@ public final class BatchCodec {
   private static final int RESULT_REMAINING = 5;
   private static final int RESULT_KEY = 6;
   private static final int RESULT_HAS_VALUE = 7;
+  private static final int RESULT_EXPIRES_AT = 8;
+  private static final int RESULT_EXPIRY_CHANGES = 9;
 
   private BatchCodec() {}
 
   /** Encodes a batch. */
   public static byte[] encode(StoreBatch batch) {
+    return encode(batch, 0);
+  }
+
+  static byte[] encode(StoreBatch batch, int version) {
     return encode(
         batch.sizeBytes(),
         target -> {
@@ -55,13 +65,23 @@ public final class BatchCodec {
                 inner ->
                     inner
                         .bytes(WATCHED_KEY, each.key().array())
-                        .number(WATCHED_VERSION, each.version()));
+                        .number(WATCHED_VERSION, each.version())
+                        .number(WATCHED_EXPIRY_CHANGES, each.expiryChanges() + 1L));
           }
           target
               .flag(ATOMIC, batch.atomic())
               .number(VALUE_BYTES, limit(batch.limits().valueBytes()))
-              .number(STORE_BYTES, limit(batch.limits().storeBytes()));
+              .number(STORE_BYTES, limit(batch.limits().storeBytes()))
+              .number(VERSION, version);
         });
+  }
+
+  /** Returns an encoded batch with the leader's wall-clock time appended. */
+  static byte[] withWallTime(byte[] batch, long wallMillis) {
+    byte[] field = encode(Long.BYTES, target -> target.fixed(WALL_TIME, wallMillis));
+    byte[] joined = Arrays.copyOf(batch, batch.length + field.length);
+    System.arraycopy(field, 0, joined, batch.length, field.length);
+    return joined;
   }
 
   /** Returns 0, which is not written, for no limit. */
@@ -81,12 +101,18 @@ public final class BatchCodec {
    * @throws ProtocolFailure if the bytes are malformed, or come from a newer version
    */
   public static StoreBatch decode(byte[] bytes) {
+    return decodeRequest(bytes).batch();
+  }
+
+  static StoreRequest decodeRequest(byte[] bytes) {
     var source = new ProtobufReader(bytes);
     var operations = new ArrayList<Operation>();
     var watched = new ArrayList<StoreBatch.Watched>();
     boolean atomic = false;
     long valueBytes = 0;
     long storeBytes = 0;
+    int version = 0;
+    long wallMillis = 0;
     for (int field; (field = source.next()) != 0; ) {
       switch (field) {
         case OPERATION -> operations.add(OperationCodec.read(source.nested()));
@@ -94,27 +120,36 @@ public final class BatchCodec {
         case ATOMIC -> atomic = source.flag();
         case VALUE_BYTES -> valueBytes = source.number();
         case STORE_BYTES -> storeBytes = source.number();
+        case VERSION -> version = source.smallNumber();
+        case WALL_TIME -> wallMillis = source.fixed();
         default -> source.skip();
       }
+    }
+    if (version > StoreStateMachine.VERSION) {
+      throw new ProtocolFailure(
+          "commands of version %d are not known here; update this node".formatted(version));
     }
     var limits =
         new Limits(
             valueBytes == 0 ? Long.MAX_VALUE : valueBytes,
             storeBytes == 0 ? Long.MAX_VALUE : storeBytes);
-    return new StoreBatch(operations, watched, atomic, limits);
+    return new StoreRequest(
+        new StoreBatch(operations, watched, atomic, limits), version, wallMillis);
   }
 
   private static StoreBatch.Watched readWatched(ProtobufReader source) {
     Bytes key = Bytes.EMPTY;
     long version = 0;
+    int expiryChanges = StoreBatch.Watched.ANY_EXPIRY;
     for (int field; (field = source.next()) != 0; ) {
       switch (field) {
         case WATCHED_KEY -> key = Bytes.of(source.bytes());
         case WATCHED_VERSION -> version = source.number();
+        case WATCHED_EXPIRY_CHANGES -> expiryChanges = (int) (source.number() - 1);
         default -> source.skip();
       }
     }
-    return new StoreBatch.Watched(key, version);
+    return new StoreBatch.Watched(key, version, expiryChanges);
   }
 
   /** Encodes a reply. */
@@ -138,7 +173,9 @@ public final class BatchCodec {
     target
         .fixed(RESULT_NUMBER, result.number())
         .number(RESULT_VERSION, result.version())
-        .number(RESULT_REMAINING, result.remainingMillis() + 1);
+        .number(RESULT_REMAINING, result.remainingMillis() + 1)
+        .number(RESULT_EXPIRES_AT, result.expiresAtMillis())
+        .number(RESULT_EXPIRY_CHANGES, result.expiryChanges());
     for (Bytes each : result.keys()) {
       target.nested(RESULT_KEY, inner -> inner.bytes(1, each.array()));
     }
@@ -169,6 +206,8 @@ public final class BatchCodec {
     long number = 0;
     long version = 0;
     long remainingMillis = -1;
+    long expiresAtMillis = 0;
+    int expiryChanges = 0;
     var keys = new ArrayList<Bytes>();
     for (int field; (field = source.next()) != 0; ) {
       switch (field) {
@@ -178,12 +217,15 @@ public final class BatchCodec {
         case RESULT_NUMBER -> number = source.fixed();
         case RESULT_VERSION -> version = source.number();
         case RESULT_REMAINING -> remainingMillis = source.number() - 1;
+        case RESULT_EXPIRES_AT -> expiresAtMillis = source.number();
+        case RESULT_EXPIRY_CHANGES -> expiryChanges = source.smallNumber();
         case RESULT_KEY -> keys.add(readKey(source.nested()));
         default -> source.skip();
       }
     }
     OperationResult.Status ended = constant(OperationResult.Status.values(), status);
-    return new OperationResult(ended, value, number, version, remainingMillis, keys);
+    return new OperationResult(
+        ended, value, number, version, remainingMillis, keys, expiresAtMillis, expiryChanges);
   }
 
   private static Bytes readKey(ProtobufReader source) {

@@ -31,7 +31,7 @@ final class BatchProcessor {
 
   private final Keyspace keys;
   private final ExportViews exports;
-  private long timeMillis;
+  private ShardTime time = new ShardTime(0, 0);
   private Limits limits = Limits.NONE;
   private boolean metExpired;
   private boolean querying;
@@ -41,39 +41,37 @@ final class BatchProcessor {
     this.exports = new ExportViews(keys);
   }
 
-  BatchReply apply(StoreBatch batch, long time) {
-    begin(batch, time);
-    exports.removeUnused(time);
-    keys.removeExpired(time, MAX_REMOVED);
-    return process(batch);
+  BatchReply apply(StoreRequest request, ShardTime now) {
+    begin(request.batch(), now);
+    keys.raiseCommandVersion(request.version());
+    exports.removeUnused(now);
+    keys.removeExpired(now, MAX_REMOVED);
+    return process(request);
   }
 
-  BatchReply query(StoreBatch batch, long time) {
-    if (!batch.readOnly()) {
+  BatchReply query(StoreRequest request, ShardTime now) {
+    if (!request.batch().readOnly()) {
       return BatchReply.of(Status.SEND_AS_COMMAND);
     }
-    begin(batch, time);
+    begin(request.batch(), now);
     querying = true;
-    BatchReply reply = process(batch);
+    BatchReply reply = process(request);
     return metExpired ? BatchReply.of(Status.SEND_AS_COMMAND) : reply;
   }
 
-  private void begin(StoreBatch batch, long time) {
-    timeMillis = time;
+  private void begin(StoreBatch batch, ShardTime now) {
+    time = now;
     limits = batch.limits();
     metExpired = false;
     querying = false;
   }
 
-  private BatchReply process(StoreBatch batch) {
-    for (StoreBatch.Watched each : batch.watched()) {
-      if (versionOf(find(each.key())) != each.version()) {
-        return BatchReply.of(Status.CONFLICT);
-      }
+  private BatchReply process(StoreRequest request) {
+    Status status = check(request);
+    if (status != Status.DONE) {
+      return BatchReply.of(status);
     }
-    if (batch.atomic() && maxReplyBytes(batch) > MAX_ATOMIC_REPLY_BYTES) {
-      return BatchReply.of(Status.REPLY_TOO_LARGE);
-    }
+    StoreBatch batch = request.batch();
     var results = new ArrayList<OperationResult>(batch.operations().size());
     int bytes = 0;
     for (Operation each : batch.operations()) {
@@ -85,6 +83,55 @@ final class BatchProcessor {
       }
     }
     return new BatchReply(Status.DONE, results);
+  }
+
+  /** Returns the reason to refuse a whole batch, or {@code DONE}. */
+  private Status check(StoreRequest request) {
+    StoreBatch batch = request.batch();
+    for (StoreBatch.Watched each : batch.watched()) {
+      if (hasChanged(each)) {
+        return Status.CONFLICT;
+      }
+    }
+    if (!batch.atomic()) {
+      return Status.DONE;
+    }
+    if (request.version() == 0) {
+      return maxReplyBytes(batch) > MAX_ATOMIC_REPLY_BYTES ? Status.REPLY_TOO_LARGE : Status.DONE;
+    }
+    return dryRun(batch);
+  }
+
+  private boolean hasChanged(StoreBatch.Watched watched) {
+    StoredEntry entry = find(watched.key());
+    return versionOf(entry) != watched.version()
+        || (entry != null
+            && watched.expiryChanges() != StoreBatch.Watched.ANY_EXPIRY
+            && watched.expiryChanges() != entry.expiryChanges);
+  }
+
+  /**
+   * Runs a batch on a copy of its keys. Returns the first limit that it exceeds, or {@code DONE}.
+   */
+  private Status dryRun(StoreBatch batch) {
+    var copy = new BatchProcessor(keys.copyOf(batch.keys()));
+    copy.begin(batch, time);
+    long replyBytes = 0;
+    for (Operation each : batch.operations()) {
+      OperationResult result = copy.process(each);
+      if (result.status() == OperationResult.Status.FULL) {
+        return Status.FULL;
+      }
+      if (result.status() == OperationResult.Status.TOO_LARGE) {
+        return Status.VALUE_TOO_LARGE;
+      }
+      Bytes value = result.value();
+      replyBytes += value == null ? 0 : value.length();
+      if (replyBytes > MAX_ATOMIC_REPLY_BYTES) {
+        return Status.REPLY_TOO_LARGE;
+      }
+    }
+    return Status.DONE;
   }
 
   /** Returns a size that the values in the reply will not exceed. */
@@ -119,6 +166,8 @@ final class BatchProcessor {
       case Operation.IncrementDecimal increment -> incrementDecimal(increment);
       case Operation.Append append -> append(append);
       case Operation.Expire expire -> expire(expire);
+      case Operation.Copy copy -> copy(copy);
+      case Operation.PutIfAllAbsent all -> putIfAllAbsent(all);
       case Operation.Scan scan -> scan(scan);
       case Operation.Count count -> count(count);
       case Operation.Changes changes ->
@@ -127,7 +176,7 @@ final class BatchProcessor {
       case Operation.Clear _ -> clear();
       case Operation.Export export ->
           querying
-              ? exports.export(export, timeMillis)
+              ? exports.export(export, time)
               : OperationResult.of(OperationResult.Status.ABSENT);
     };
   }
@@ -135,8 +184,12 @@ final class BatchProcessor {
   /** Returns the entry of a key unless it has expired. */
   private @Nullable StoredEntry find(Bytes key) {
     StoredEntry entry = keys.get(key);
-    if (entry != null && entry.expiredAt(timeMillis)) {
+    if (entry != null && entry.expiredAt(time)) {
       metExpired = true;
+      if (entry.absolute && !querying) {
+        // The wall clock can go backwards, and the key must not reappear.
+        keys.remove(entry);
+      }
       return null;
     }
     return entry;
@@ -175,8 +228,10 @@ final class BatchProcessor {
         valueOf(entry, withValue),
         entry.value.length,
         entry.version,
-        entry.expires() ? Math.max(0, entry.deadlineMillis - timeMillis) : -1,
-        List.of());
+        entry.expires() ? Math.max(0, entry.expiry().remainingMillis(time)) : -1,
+        List.of(),
+        entry.absolute ? entry.deadlineMillis : 0,
+        entry.expiryChanges);
   }
 
   private static boolean holds(Condition condition, @Nullable StoredEntry entry) {
@@ -205,26 +260,53 @@ final class BatchProcessor {
         .withValue(valueOf(old, put.returnsValue()));
   }
 
-  private long deadline(Lifetime lifetime, @Nullable StoredEntry old) {
-    return switch (lifetime.type()) {
-      case UNLIMITED -> StoredEntry.NEVER;
-      case KEPT -> old == null ? StoredEntry.NEVER : old.deadlineMillis;
-      case LIMITED ->
-          lifetime.millis() >= StoredEntry.NEVER - timeMillis
-              ? StoredEntry.NEVER
-              : timeMillis + lifetime.millis();
-    };
+  private OperationResult putIfAllAbsent(Operation.PutIfAllAbsent all) {
+    if (all.keys().stream().anyMatch(key -> find(key) != null)) {
+      return OperationResult.of(OperationResult.Status.REFUSED);
+    }
+    Status status = dryRun(new StoreBatch(List.copyOf(all.puts()), List.of(), true, limits));
+    if (status != Status.DONE) {
+      return OperationResult.of(
+          status == Status.FULL ? OperationResult.Status.FULL : OperationResult.Status.TOO_LARGE);
+    }
+    all.puts().forEach(this::put);
+    return OperationResult.number(all.puts().size());
+  }
+
+  private OperationResult copy(Operation.Copy copy) {
+    StoredEntry source = find(copy.key());
+    if (source == null) {
+      return OperationResult.of(OperationResult.Status.ABSENT);
+    }
+    StoredEntry old = find(copy.target());
+    if (copy.key().equals(copy.target()) || (old != null && !copy.replaces())) {
+      return refused(old, false);
+    }
+    if (!copy.renames()) {
+      return store(copy.target(), Bytes.of(source.value), source.expiry(), 1);
+    }
+    int growth = old == null ? copy.target().length() - source.key.length : 0;
+    if (growth > 0 && keys.bytes() + growth > limits.storeBytes()) {
+      return OperationResult.of(OperationResult.Status.FULL);
+    }
+    keys.remove(source);
+    return OperationResult.number(1)
+        .withVersion(keys.put(copy.target(), Bytes.of(source.value), source.expiry()));
+  }
+
+  private KeyExpiry deadline(Lifetime lifetime, @Nullable StoredEntry old) {
+    return KeyExpiry.of(lifetime, old, time);
   }
 
   /** Stores a value within the limits. The result has the given number. */
-  private OperationResult store(Bytes key, Bytes value, long deadlineMillis, long number) {
+  private OperationResult store(Bytes key, Bytes value, KeyExpiry expiry, long number) {
     if (value.length() > limits.valueBytes()) {
       return OperationResult.of(OperationResult.Status.TOO_LARGE);
     }
     if (keys.bytes() + Keyspace.sizeOf(key, value) > limits.storeBytes()) {
       return OperationResult.of(OperationResult.Status.FULL);
     }
-    return OperationResult.number(number).withVersion(keys.put(key, value, deadlineMillis));
+    return OperationResult.number(number).withVersion(keys.put(key, value, expiry));
   }
 
   private OperationResult delete(Operation.Delete delete) {
@@ -287,14 +369,15 @@ final class BatchProcessor {
     if (old == null) {
       return OperationResult.of(OperationResult.Status.ABSENT);
     }
-    long deadline = deadline(expire.lifetime(), old);
-    if (!allowed(expire.only(), old.deadlineMillis, deadline)) {
+    KeyExpiry expiry = deadline(expire.lifetime(), old);
+    long remaining = expiry.remainingMillis(time);
+    if (!allowed(expire.only(), old.expiry().remainingMillis(time), remaining)) {
       return refused(old, expire.returnsValue());
     }
-    if (deadline <= timeMillis) {
+    if (remaining <= 0) {
       keys.remove(old);
-    } else if (deadline != old.deadlineMillis) {
-      keys.setDeadline(old, deadline);
+    } else if (old.expires() || remaining != StoredEntry.NEVER) {
+      keys.setExpiry(old, expiry);
     }
     return OperationResult.number(1)
         .withValue(valueOf(old, expire.returnsValue()))
@@ -334,7 +417,7 @@ final class BatchProcessor {
           }
           walk.examined++;
           walk.last = position;
-          if (entry.expiredAt(timeMillis)) {
+          if (entry.expiredAt(time)) {
             metExpired = true;
           } else if (pattern == null || pattern.matches(entry.key)) {
             found.add(Bytes.of(entry.key));
@@ -346,13 +429,13 @@ final class BatchProcessor {
   }
 
   private OperationResult count(Operation.Count count) {
-    metExpired |= keys.hasExpired(timeMillis);
+    metExpired |= keys.hasExpired(time);
     int stored = count.onlyExpiring() ? keys.expiringSize() : keys.size();
-    return OperationResult.number(stored - keys.countExpired(timeMillis));
+    return OperationResult.number(stored - keys.countExpired(time));
   }
 
   private OperationResult clear() {
-    long removed = keys.size() - keys.countExpired(timeMillis);
+    long removed = keys.size() - keys.countExpired(time);
     keys.clear();
     return OperationResult.number(removed);
   }

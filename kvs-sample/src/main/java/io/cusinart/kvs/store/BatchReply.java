@@ -23,8 +23,10 @@ public record BatchReply(Status status, List<OperationResult> results) {
     REPLY_TOO_LARGE,
     /** The node that answered does not know one of the operations. Nothing was done. */
     UNKNOWN_OPERATION,
-    /** An atomic batch does not fit into the memory of its shard. It was not sent. */
-    FULL
+    /** An atomic batch does not fit into the memory of its shard. Nothing was done. */
+    FULL,
+    /** An atomic batch would make a value exceed its limit. Nothing was done. */
+    VALUE_TOO_LARGE
   }
 
   /** Copies the results. */

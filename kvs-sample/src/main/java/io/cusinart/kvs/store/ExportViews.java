@@ -16,7 +16,7 @@ final class ExportViews {
   private static final long UNUSED_MILLIS = 60_000;
 
   /** The entries at one moment. Those that expire later belong to the copy. */
-  private record Moment(HashTrie.View entries, long timeMillis) {}
+  private record Moment(HashTrie.View entries, ShardTime time) {}
 
   private final Keyspace keys;
   private final Map<Long, Moment> views = new LinkedHashMap<>();
@@ -27,18 +27,18 @@ final class ExportViews {
   }
 
   /** Releases the memory of copies that nobody goes on with. */
-  void removeUnused(long timeMillis) {
-    if (!views.isEmpty() && timeMillis - lastUseMillis > UNUSED_MILLIS) {
+  void removeUnused(ShardTime time) {
+    if (!views.isEmpty() && time.groupMillis() - lastUseMillis > UNUSED_MILLIS) {
       views.clear();
     }
   }
 
-  OperationResult export(Operation.Export export, long timeMillis) {
-    lastUseMillis = timeMillis;
+  OperationResult export(Operation.Export export, ShardTime time) {
+    lastUseMillis = time.groupMillis();
     long revision = export.revision() == 0 ? keys.revision() : export.revision();
     if (export.revision() == 0) {
       // An older view of this revision may have other deadlines.
-      views.put(revision, new Moment(keys.view(), timeMillis));
+      views.put(revision, new Moment(keys.view(), time));
       if (views.size() > MAX_VIEWS) {
         views.remove(views.keySet().iterator().next());
       }
@@ -46,10 +46,10 @@ final class ExportViews {
     Moment view = views.get(revision);
     return view == null
         ? OperationResult.of(OperationResult.Status.ABSENT)
-        : read(view.entries, export.hash(), view.timeMillis).withVersion(revision);
+        : read(view.entries, export.hash(), view.time).withVersion(revision);
   }
 
-  private static OperationResult read(HashTrie.View view, long hash, long timeMillis) {
+  private static OperationResult read(HashTrie.View view, long hash, ShardTime time) {
     List<Bytes> entries = new ArrayList<>();
     var walk =
         new Object() {
@@ -66,18 +66,20 @@ final class ExportViews {
             return false;
           }
           walk.last = entry.hash;
-          if (!entry.expiredAt(timeMillis)) {
+          if (!entry.expiredAt(time)) {
             walk.bytes += size;
-            entries.add(encode(entry, timeMillis));
+            entries.add(encode(entry, time));
           }
           return true;
         });
     return new OperationResult(OperationResult.Status.DONE, null, walk.next, 0, -1, entries);
   }
 
-  private static Bytes encode(StoredEntry entry, long timeMillis) {
-    long remaining = entry.expires() ? entry.deadlineMillis - timeMillis : -1;
+  private static Bytes encode(StoredEntry entry, ShardTime time) {
+    long remaining = entry.expires() ? entry.expiry().remainingMillis(time) : -1;
+    long expiresAt = entry.expires() ? entry.expiry().instantMillis(time) : 0;
     return BackupCodec.encode(
-        new BackupCodec.BackupEntry(Bytes.of(entry.key), Bytes.of(entry.value), remaining, false));
+        new BackupCodec.BackupEntry(
+            Bytes.of(entry.key), Bytes.of(entry.value), remaining, false, expiresAt));
   }
 }

@@ -1,8 +1,10 @@
 package io.cusinart.kvs.store;
 
 import java.util.Comparator;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +20,33 @@ final class Keyspace {
           .thenComparing(Comparator.naturalOrder());
 
   private final HashTrie entries = new HashTrie();
-  private final TreeSet<StoredEntry> expiring = new TreeSet<>(BY_DEADLINE);
+  private final TreeSet<StoredEntry> byGroupTime = new TreeSet<>(BY_DEADLINE);
+  private final TreeSet<StoredEntry> byWallTime = new TreeSet<>(BY_DEADLINE);
   private final RecentChanges history = new RecentChanges();
   private long bytes;
 
   /** Number of changes so far, from which entries get their versions. */
   private long revision;
+
+  /** The highest {@linkplain StoreRequest#version() version} of the commands applied so far. */
+  private int commandVersion;
+
+  int commandVersion() {
+    return commandVersion;
+  }
+
+  void raiseCommandVersion(int version) {
+    commandVersion = Math.max(commandVersion, version);
+  }
+
+  /** Returns a copy for a dry run: it has only the given keys, but counts the memory of all. */
+  Keyspace copyOf(Stream<Bytes> keys) {
+    var copy = new Keyspace();
+    keys.flatMap(key -> Stream.ofNullable(get(key))).forEach(copy::put);
+    copy.bytes = bytes;
+    copy.revision = revision;
+    return copy;
+  }
 
   /** Returns the entry of a key, which may have expired. */
   @Nullable StoredEntry get(Bytes key) {
@@ -35,7 +58,15 @@ final class Keyspace {
   }
 
   int expiringSize() {
-    return expiring.size();
+    return byGroupTime.size() + byWallTime.size();
+  }
+
+  boolean hasRelativeExpiry() {
+    return !byGroupTime.isEmpty();
+  }
+
+  private SortedSet<StoredEntry> queueOf(StoredEntry entry) {
+    return entry.absolute ? byWallTime : byGroupTime;
   }
 
   RecentChanges history() {
@@ -52,11 +83,11 @@ final class Keyspace {
   }
 
   /** Sets a value and returns its version. */
-  long put(Bytes key, Bytes value, long deadlineMillis) {
+  long put(Bytes key, Bytes value, KeyExpiry expiry) {
     revision++;
     var entry =
         new StoredEntry(
-            key.array(), value.array(), StoredEntry.hashOf(key.array()), revision, deadlineMillis);
+            key.array(), value.array(), StoredEntry.hashOf(key.array()), revision, expiry, 0);
     put(entry);
     history.add(entry, false);
     return revision;
@@ -70,12 +101,14 @@ final class Keyspace {
     entries.put(entry);
     bytes += sizeOf(entry);
     if (entry.expires()) {
-      expiring.add(entry);
+      queueOf(entry).add(entry);
     }
   }
 
-  void setDeadline(StoredEntry entry, long deadlineMillis) {
-    put(entry.withDeadline(deadlineMillis));
+  void setExpiry(StoredEntry entry, KeyExpiry expiry) {
+    // Replicas of version 0 do not count, and all replicas must agree.
+    int changes = commandVersion == 0 ? 0 : (entry.expiryChanges + 1) & Integer.MAX_VALUE;
+    put(new StoredEntry(entry.key, entry.value, entry.hash, entry.version, expiry, changes));
   }
 
   void remove(StoredEntry entry) {
@@ -88,7 +121,7 @@ final class Keyspace {
   private void forget(StoredEntry old) {
     bytes -= sizeOf(old);
     if (old.expires()) {
-      expiring.remove(old);
+      queueOf(old).remove(old);
     }
   }
 
@@ -105,23 +138,30 @@ final class Keyspace {
     revision++;
     entries.clear();
     history.add(null, true);
-    expiring.clear();
+    byGroupTime.clear();
+    byWallTime.clear();
     bytes = 0;
   }
 
-  boolean hasExpired(long timeMillis) {
-    return !expiring.isEmpty() && expiring.first().expiredAt(timeMillis);
+  boolean hasExpired(ShardTime time) {
+    return hasExpired(byGroupTime, time) || hasExpired(byWallTime, time);
+  }
+
+  private static boolean hasExpired(SortedSet<StoredEntry> queue, ShardTime time) {
+    return !queue.isEmpty() && queue.first().expiredAt(time);
   }
 
   /** Counts the entries that have expired and are still stored. Takes time for each of them. */
-  long countExpired(long timeMillis) {
-    return expiring.stream().takeWhile(entry -> entry.expiredAt(timeMillis)).count();
+  long countExpired(ShardTime time) {
+    return Stream.of(byGroupTime, byWallTime)
+        .mapToLong(queue -> queue.stream().takeWhile(entry -> entry.expiredAt(time)).count())
+        .sum();
   }
 
   /** Removes entries that have expired, the earliest first. */
-  void removeExpired(long timeMillis, int most) {
-    for (int i = 0; i < most && hasExpired(timeMillis); i++) {
-      remove(expiring.first());
+  void removeExpired(ShardTime time, int most) {
+    for (int i = 0; i < most && hasExpired(time); i++) {
+      remove(hasExpired(byWallTime, time) ? byWallTime.first() : byGroupTime.first());
     }
   }
 

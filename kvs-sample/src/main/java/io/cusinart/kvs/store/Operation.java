@@ -2,6 +2,8 @@ package io.cusinart.kvs.store;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.List;
+
 /** An operation on the keys of one shard. Immutable. */
 public sealed interface Operation {
 
@@ -15,6 +17,13 @@ public sealed interface Operation {
     default boolean returnsValue() {
       return false;
     }
+  }
+
+  /** An atomic operation on several keys, which must be in one shard. */
+  sealed interface OnSeveralKeys extends OnKey {
+
+    /** Returns all keys, beginning with {@link #key()}. */
+    List<Bytes> keys();
   }
 
   /**
@@ -47,6 +56,42 @@ public sealed interface Operation {
    */
   record Expire(Bytes key, Lifetime lifetime, DeadlineChange only, boolean returnsValue)
       implements OnKey {}
+
+  /**
+   * Copies the value and the expiry of a key to another key.
+   *
+   * @param replaces whether an existing target is replaced; otherwise the operation is refused
+   * @param renames whether the source is deleted
+   */
+  record Copy(Bytes key, Bytes target, boolean replaces, boolean renames) implements OnSeveralKeys {
+
+    @Override
+    public List<Bytes> keys() {
+      return List.of(key, target);
+    }
+  }
+
+  /** Sets keys if none of them exists; otherwise the operation is refused. */
+  record PutIfAllAbsent(List<Put> puts) implements OnSeveralKeys {
+
+    /** Copies the list, which must not be empty. */
+    public PutIfAllAbsent {
+      puts = List.copyOf(puts);
+      if (puts.isEmpty()) {
+        throw new IllegalArgumentException("at least one key is required");
+      }
+    }
+
+    @Override
+    public Bytes key() {
+      return puts.getFirst().key();
+    }
+
+    @Override
+    public List<Bytes> keys() {
+      return puts.stream().map(Put::key).toList();
+    }
+  }
 
   /**
    * Lists keys in the order of their hashes.
@@ -173,8 +218,9 @@ public sealed interface Operation {
    * The time that a key lives from now on.
    *
    * @param millis time to live in milliseconds, if the type needs one
+   * @param absolute whether {@code millis} counts from 1970 instead of from now
    */
-  record Lifetime(Type type, long millis) {
+  record Lifetime(Type type, long millis, boolean absolute) {
 
     /** Without an end. */
     public static final Lifetime UNLIMITED = new Lifetime(Type.UNLIMITED, 0);
@@ -190,6 +236,23 @@ public sealed interface Operation {
       KEPT,
       /** For a number of milliseconds. */
       LIMITED
+    }
+
+    /** Checks that only a limited lifetime is absolute. */
+    public Lifetime {
+      if (absolute && type != Type.LIMITED) {
+        throw new IllegalArgumentException("an absolute lifetime must be LIMITED but is " + type);
+      }
+    }
+
+    /** Creates a lifetime that counts from now. */
+    public Lifetime(Type type, long millis) {
+      this(type, millis, false);
+    }
+
+    /** Returns a lifetime that ends at a time in milliseconds since 1970. */
+    public static Lifetime until(long epochMillis) {
+      return new Lifetime(Type.LIMITED, Math.max(0, epochMillis), true);
     }
 
     /** Returns a lifetime in milliseconds; one that is not positive has ended already. */

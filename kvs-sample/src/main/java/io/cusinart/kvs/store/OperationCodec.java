@@ -6,6 +6,8 @@ import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.kvs.store.Operation.Condition;
 import io.cusinart.kvs.store.Operation.DeadlineChange;
 import io.cusinart.kvs.store.Operation.Lifetime;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Encodes operations. All kinds share their fields. Used for one operation; not thread-safe. */
 final class OperationCodec {
@@ -24,6 +26,9 @@ final class OperationCodec {
   private static final int SCAN_FROM = 12;
   private static final int SCAN_EXAMINED = 13;
   private static final int ONLY_EXPIRING = 14;
+  private static final int REPLACES = 15;
+  private static final int RENAMES = 16;
+  private static final int NESTED_PUT = 17;
 
   private static final int GET = 1;
   private static final int PUT = 2;
@@ -38,6 +43,11 @@ final class OperationCodec {
   private static final int EXPORT = 11;
   private static final int CHANGES = 12;
   private static final int MEMORY_USAGE = 13;
+  private static final int COPY = 14;
+  private static final int PUT_IF_ALL_ABSENT = 15;
+
+  /** Follows the numbers of {@link Lifetime.Type}. */
+  private static final int ABSOLUTE_LIFETIME = 3;
 
   private int kind;
   private Bytes key = Bytes.EMPTY;
@@ -53,6 +63,9 @@ final class OperationCodec {
   private long scanFrom;
   private int scanExamined = 1;
   private boolean onlyExpiring;
+  private boolean replaces;
+  private boolean renames;
+  private final List<ProtobufReader> nestedPuts = new ArrayList<>();
 
   private OperationCodec() {}
 
@@ -74,6 +87,15 @@ final class OperationCodec {
       case Operation.Expire expire -> {
         write(expire.lifetime(), start(EXPIRE, expire, target));
         target.number(DEADLINE_CHANGE, BatchCodec.numberOf(expire.only()));
+      }
+      case Operation.Copy copy ->
+          start(COPY, copy, target)
+              .bytes(VALUE, copy.target().array())
+              .flag(REPLACES, copy.replaces())
+              .flag(RENAMES, copy.renames());
+      case Operation.PutIfAllAbsent all -> {
+        target.number(KIND, PUT_IF_ALL_ABSENT);
+        all.puts().forEach(put -> target.nested(NESTED_PUT, inner -> write(put, inner)));
       }
       case Operation.Scan scan ->
           target
@@ -111,16 +133,22 @@ final class OperationCodec {
 
   private static void write(Lifetime lifetime, ProtobufWriter target) {
     target
-        .number(LIFETIME, BatchCodec.numberOf(lifetime.type()))
+        .number(
+            LIFETIME,
+            lifetime.absolute() ? ABSOLUTE_LIFETIME : BatchCodec.numberOf(lifetime.type()))
         .number(LIFETIME_MILLIS, lifetime.millis());
   }
 
   static Operation read(ProtobufReader source) {
+    return readFields(source).toOperation();
+  }
+
+  private static OperationCodec readFields(ProtobufReader source) {
     var fields = new OperationCodec();
     for (int field; (field = source.next()) != 0; ) {
       fields.readField(field, source);
     }
-    return fields.toOperation();
+    return fields;
   }
 
   private void readField(int field, ProtobufReader source) {
@@ -139,6 +167,9 @@ final class OperationCodec {
       case SCAN_FROM -> scanFrom = source.number();
       case SCAN_EXAMINED -> scanExamined = source.smallNumber();
       case ONLY_EXPIRING -> onlyExpiring = source.flag();
+      case REPLACES -> replaces = source.flag();
+      case RENAMES -> renames = source.flag();
+      case NESTED_PUT -> nestedPuts.add(source.nested());
       default -> source.skip();
     }
   }
@@ -146,12 +177,14 @@ final class OperationCodec {
   private Operation toOperation() {
     return switch (kind) {
       case GET -> new Operation.Get(key, returnsValue);
-      case PUT -> new Operation.Put(key, value, condition(), lifetime(), returnsValue);
+      case PUT -> put();
       case DELETE -> new Operation.Delete(key, condition(), returnsValue);
       case INCREMENT -> new Operation.Increment(key, delta);
       case INCREMENT_DECIMAL -> new Operation.IncrementDecimal(key, value);
       case APPEND -> new Operation.Append(key, value);
       case EXPIRE -> new Operation.Expire(key, lifetime(), deadlineChange(), returnsValue);
+      case COPY -> new Operation.Copy(key, value, replaces, renames);
+      case PUT_IF_ALL_ABSENT -> putIfAllAbsent();
       case SCAN -> scan();
       case COUNT -> new Operation.Count(onlyExpiring);
       case CHANGES -> new Operation.Changes(key, delta);
@@ -162,6 +195,18 @@ final class OperationCodec {
           throw new ProtocolFailure(
               "operation %d is not known here; update this node".formatted(kind));
     };
+  }
+
+  private Operation.Put put() {
+    return new Operation.Put(key, value, condition(), lifetime(), returnsValue);
+  }
+
+  private Operation putIfAllAbsent() {
+    if (nestedPuts.isEmpty()) {
+      throw new ProtocolFailure("an operation on several keys has none");
+    }
+    return new Operation.PutIfAllAbsent(
+        nestedPuts.stream().map(each -> readFields(each).put()).toList());
   }
 
   private Operation scan() {
@@ -177,7 +222,9 @@ final class OperationCodec {
   }
 
   private Lifetime lifetime() {
-    return new Lifetime(BatchCodec.constant(Lifetime.Type.values(), lifetime), lifetimeMillis);
+    return lifetime == ABSOLUTE_LIFETIME
+        ? Lifetime.until(lifetimeMillis)
+        : new Lifetime(BatchCodec.constant(Lifetime.Type.values(), lifetime), lifetimeMillis);
   }
 
   private DeadlineChange deadlineChange() {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param version version of the key; 0 if it is absent
  * @param remainingMillis remaining time to live; -1 if the key does not expire
  * @param keys keys found by a scan
+ * @param expiresAtMillis expiry in milliseconds since 1970 if it was set as such; otherwise 0
+ * @param expiryChanges number of changes of the expiry since the value was set
  */
 public record OperationResult(
     Status status,
@@ -21,7 +23,9 @@ public record OperationResult(
     long number,
     long version,
     long remainingMillis,
-    List<Bytes> keys) {
+    List<Bytes> keys,
+    long expiresAtMillis,
+    int expiryChanges) {
 
   /** Ways in which an operation ends. Their order is that of the numbers in the encoding. */
   public enum Status {
@@ -47,6 +51,17 @@ public record OperationResult(
     keys = List.copyOf(keys);
   }
 
+  /** Creates a result without an absolute or changed expiry. */
+  public OperationResult(
+      Status status,
+      @Nullable Bytes value,
+      long number,
+      long version,
+      long remainingMillis,
+      List<Bytes> keys) {
+    this(status, value, number, version, remainingMillis, keys, 0, 0);
+  }
+
   static OperationResult of(Status status) {
     return new OperationResult(status, null, 0, 0, -1, List.of());
   }
@@ -56,11 +71,13 @@ public record OperationResult(
   }
 
   OperationResult withValue(@Nullable Bytes newValue) {
-    return new OperationResult(status, newValue, number, version, remainingMillis, keys);
+    return new OperationResult(
+        status, newValue, number, version, remainingMillis, keys, expiresAtMillis, expiryChanges);
   }
 
   OperationResult withVersion(long newVersion) {
-    return new OperationResult(status, value, number, newVersion, remainingMillis, keys);
+    return new OperationResult(
+        status, value, number, newVersion, remainingMillis, keys, expiresAtMillis, expiryChanges);
   }
 
   /** Returns whether the operation was carried out. */

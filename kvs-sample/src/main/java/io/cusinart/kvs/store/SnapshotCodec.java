@@ -16,10 +16,13 @@ import java.io.UncheckedIOException;
  *
  * <p>A snapshot is a sequence of messages, each after its length as a varint: a header with the
  * format, the revision and the number of entries, then the entries in the order of their hashes.
+ * The format is 1 plus the version of the commands applied, so a snapshot is readable by every
+ * replica that can read the log.
  */
 final class SnapshotCodec {
 
-  private static final int FORMAT = 1;
+  private static final int FIRST_FORMAT = 1;
+  private static final int LAST_FORMAT = FIRST_FORMAT + StoreStateMachine.VERSION;
   private static final int MAX_MESSAGE_BYTES = 1 << 30;
   private static final int MAX_VARINT_BYTES = 5;
 
@@ -31,13 +34,16 @@ final class SnapshotCodec {
   private static final int VALUE = 2;
   private static final int VERSION = 3;
   private static final int DEADLINE = 4;
+  private static final int ABSOLUTE = 5;
+  private static final int EXPIRY_CHANGES = 6;
 
   private SnapshotCodec() {}
 
-  static void write(HashTrie.View entries, long revision, OutputStream target) throws IOException {
+  static void write(HashTrie.View entries, long revision, int commandVersion, OutputStream target)
+      throws IOException {
     ByteBuf message = Unpooled.buffer();
     new ProtobufWriter(message)
-        .number(HEADER_FORMAT, FORMAT)
+        .number(HEADER_FORMAT, (long) FIRST_FORMAT + commandVersion)
         .number(HEADER_REVISION, revision)
         .number(HEADER_ENTRIES, entries.size());
     send(message, target);
@@ -53,7 +59,9 @@ final class SnapshotCodec {
         .bytes(KEY, entry.key)
         .bytes(VALUE, entry.value)
         .number(VERSION, entry.version)
-        .number(DEADLINE, entry.expires() ? entry.deadlineMillis : 0);
+        .number(DEADLINE, entry.expires() ? entry.deadlineMillis : 0)
+        .flag(ABSOLUTE, entry.absolute)
+        .number(EXPIRY_CHANGES, entry.expiryChanges);
     try {
       send(message, target);
     } catch (IOException failed) {
@@ -81,7 +89,7 @@ final class SnapshotCodec {
       ProtobufReader header = receive(source);
       for (int field; (field = header.next()) != 0; ) {
         switch (field) {
-          case HEADER_FORMAT -> requireFormat(header.number());
+          case HEADER_FORMAT -> keys.raiseCommandVersion(commandVersionOf(header.number()));
           case HEADER_REVISION -> revision = header.number();
           case HEADER_ENTRIES -> entries = header.smallNumber();
           default -> header.skip();
@@ -97,12 +105,13 @@ final class SnapshotCodec {
     return keys;
   }
 
-  private static void requireFormat(long format) throws IOException {
-    if (format != FORMAT) {
+  private static int commandVersionOf(long format) throws IOException {
+    if (format < FIRST_FORMAT || format > LAST_FORMAT) {
       throw new IOException(
-          "the snapshot has format %d and this version reads %d; update this node"
-              .formatted(format, FORMAT));
+          "the snapshot has format %d and this version reads up to %d; update this node"
+              .formatted(format, LAST_FORMAT));
     }
+    return (int) format - FIRST_FORMAT;
   }
 
   private static StoredEntry readEntry(ProtobufReader source) {
@@ -110,17 +119,21 @@ final class SnapshotCodec {
     byte[] value = {};
     long version = 0;
     long deadline = 0;
+    boolean absolute = false;
+    int expiryChanges = 0;
     for (int field; (field = source.next()) != 0; ) {
       switch (field) {
         case KEY -> key = source.bytes();
         case VALUE -> value = source.bytes();
         case VERSION -> version = source.number();
         case DEADLINE -> deadline = source.number();
+        case ABSOLUTE -> absolute = source.flag();
+        case EXPIRY_CHANGES -> expiryChanges = source.smallNumber();
         default -> source.skip();
       }
     }
-    return new StoredEntry(
-        key, value, StoredEntry.hashOf(key), version, deadline == 0 ? StoredEntry.NEVER : deadline);
+    KeyExpiry expiry = deadline == 0 ? KeyExpiry.NEVER : new KeyExpiry(deadline, absolute);
+    return new StoredEntry(key, value, StoredEntry.hashOf(key), version, expiry, expiryChanges);
   }
 
   private static ProtobufReader receive(InputStream source) throws IOException {

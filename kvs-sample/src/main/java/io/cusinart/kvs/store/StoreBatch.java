@@ -2,7 +2,9 @@ package io.cusinart.kvs.store;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.kvs.store.Operation.Lifetime;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Operations on one shard that are carried out in their order, without others in between.
@@ -19,8 +21,17 @@ public record StoreBatch(
    * A key and the version it must have.
    *
    * @param version 0 for an absent key
+   * @param expiryChanges the required {@link OperationResult#expiryChanges()}; -1 for any
    */
-  public record Watched(Bytes key, long version) {}
+  public record Watched(Bytes key, long version, int expiryChanges) {
+
+    static final int ANY_EXPIRY = -1;
+
+    /** Watches the value of a key, but not its expiry. */
+    public Watched(Bytes key, long version) {
+      this(key, version, ANY_EXPIRY);
+    }
+  }
 
   /**
    * Limits that hold for this batch. They travel with it, because all replicas must decide alike.
@@ -83,6 +94,49 @@ public record StoreBatch(
     };
   }
 
+  boolean hasOperationOnSeveralKeys() {
+    for (Operation each : operations) {
+      if (each instanceof Operation.OnSeveralKeys) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the keys that the operations name. */
+  Stream<Bytes> keys() {
+    return operations.stream()
+        .flatMap(each ->
+            switch (each) {
+              case Operation.OnSeveralKeys several -> several.keys().stream();
+              case Operation.OnKey one -> Stream.of(one.key());
+              default -> Stream.empty();
+            });
+  }
+
+  /**
+   * Returns this batch with absolute expiry times turned into durations, for replicas of version 0.
+   */
+  StoreBatch withRelativeExpiry(long nowMillis) {
+    List<Operation> converted =
+        operations.stream().map(each -> withRelativeExpiry(each, nowMillis)).toList();
+    return new StoreBatch(converted, watched, atomic, limits);
+  }
+
+  private static Operation withRelativeExpiry(Operation operation, long nowMillis) {
+    return switch (operation) {
+      case Operation.Put(var key, var value, var condition, var lifetime, var returnsValue) ->
+          new Operation.Put(key, value, condition, relative(lifetime, nowMillis), returnsValue);
+      case Operation.Expire(var key, var lifetime, var only, var returnsValue) ->
+          new Operation.Expire(key, relative(lifetime, nowMillis), only, returnsValue);
+      default -> operation;
+    };
+  }
+
+  private static Lifetime relative(Lifetime lifetime, long nowMillis) {
+    return lifetime.absolute() ? Lifetime.ofMillis(lifetime.millis() - nowMillis) : lifetime;
+  }
+
   StoreBatch withoutMemoryLimit() {
     return new StoreBatch(
         operations, watched, atomic, new Limits(limits.valueBytes(), Long.MAX_VALUE));
@@ -94,7 +148,7 @@ public record StoreBatch(
       case Operation.Put _, Operation.Delete _, Operation.Increment _ -> false;
       case Operation.IncrementDecimal _, Operation.Append _, Operation.Expire _ -> false;
       case Operation.Changes _, Operation.MemoryUsage _ -> true;
-      case Operation.Clear _ -> false;
+      case Operation.Clear _, Operation.OnSeveralKeys _ -> false;
     };
   }
 }

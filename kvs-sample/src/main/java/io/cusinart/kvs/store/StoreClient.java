@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.ReplicatedShards;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import java.util.stream.IntStream;
 public final class StoreClient {
 
   private static final Duration MAX_PAUSE = Duration.ofMillis(200);
+  private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(2);
   private static final StoreBatch MEMORY_USAGE =
       new StoreBatch(
           List.of(new Operation.MemoryUsage()), List.of(), false, StoreBatch.Limits.NONE);
@@ -98,6 +100,35 @@ public final class StoreClient {
     return shards.shardOf(KeyTag.of(key.array()));
   }
 
+  /** Returns the memory limit of all shards together; 0 if there is none. */
+  public long maxMemoryBytes() {
+    return limits.storeBytes() == Long.MAX_VALUE ? 0 : limits.storeBytes() * count();
+  }
+
+  /**
+   * Reads the memory usage. Never fails: a shard that does not answer within 2 s counts as empty.
+   */
+  public CompletionStage<StoreMemory> memory() {
+    CompletionStage<Long> timeout = after(MEMORY_TIMEOUT).thenApply(_ -> 0L);
+    var sizes = new ArrayList<CompletableFuture<Long>>();
+    for (int shard = 0; shard < count(); shard++) {
+      sizes.add(
+          send(shard, new Operation.MemoryUsage())
+              .handle((result, failure) -> failure == null ? result.number() : 0L)
+              .applyToEither(timeout, bytes -> bytes)
+              .toCompletableFuture());
+    }
+    return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ ->
+            new StoreMemory(
+                sizes.stream().map(CompletableFuture::resultNow).toList(), limits.storeBytes()));
+  }
+
+  /** Returns the message for a write that was refused because this shard is full. */
+  public String describeFull(int shard) {
+    return StoreMemory.refusal(shard, limits.storeBytes(), count());
+  }
+
   /** Carries out one operation. Fails like {@link #send(int, StoreBatch)}. */
   public CompletionStage<OperationResult> send(int shard, Operation operation) {
     return send(shard, new StoreBatch(List.of(operation), List.of(), false, limits))
@@ -116,6 +147,7 @@ public final class StoreClient {
    */
   public CompletionStage<BatchReply> send(int shard, StoreBatch batch) {
     if (batch.atomic()
+        || batch.hasOperationOnSeveralKeys()
         || !batch.watched().isEmpty()
         || batch.operations().isEmpty()
         || !batch.limits().equals(limits)) {
@@ -140,7 +172,12 @@ public final class StoreClient {
       if (closed) {
         throw new RuntimeFailure.Invalid("the client of the store is closed");
       }
-      requestIfItFits(shard, batch)
+      shards
+          .supports(StoreStateMachine.VERSION)
+          .thenCompose(upgraded ->
+              upgraded
+                  ? request(shard, batch, StoreStateMachine.VERSION)
+                  : requestDuringUpgrade(shard, batch))
           .whenComplete((result, failure) -> {
             if (failure == null) {
               reply.complete(result);
@@ -161,29 +198,36 @@ public final class StoreClient {
     underWay.values().forEach(each -> each.completeExceptionally(failure));
   }
 
+  /** Sends a batch in a form that replicas of version 0 can apply, or refuses it. */
+  private CompletionStage<BatchReply> requestDuringUpgrade(int shard, StoreBatch batch) {
+    return batch.hasOperationOnSeveralKeys()
+        ? CompletableFuture.completedStage(BatchReply.of(BatchReply.Status.UNKNOWN_OPERATION))
+        : requestIfItFits(shard, batch.withRelativeExpiry(scheduler.currentTimeMillis()));
+  }
+
   /**
-   * Checks the memory limit once for a whole atomic batch, as Redis does: the shard would check
-   * each operation, and could refuse some of them. A leader of an earlier version, which does not
-   * report its memory, still does that.
+   * Checks the memory limit once for a whole atomic batch, as Redis does: a replica of version 0
+   * would check each operation, and could refuse some of them. A leader of an earlier version,
+   * which does not report its memory, still does that.
    */
   private CompletionStage<BatchReply> requestIfItFits(int shard, StoreBatch batch) {
     long limit = batch.limits().storeBytes();
     if (!batch.atomic() || limit == Long.MAX_VALUE || batch.addedBytes() == 0) {
-      return request(shard, batch);
+      return request(shard, batch, 0);
     }
-    return request(shard, MEMORY_USAGE)
+    return request(shard, MEMORY_USAGE, 0)
         .thenCompose(usage -> {
           if (usage.results().isEmpty()) {
-            return request(shard, batch);
+            return request(shard, batch, 0);
           }
           return usage.results().getFirst().number() + batch.addedBytes() > limit
               ? CompletableFuture.completedStage(BatchReply.of(BatchReply.Status.FULL))
-              : request(shard, batch.withoutMemoryLimit());
+              : request(shard, batch.withoutMemoryLimit(), 0);
         });
   }
 
-  private CompletionStage<BatchReply> request(int shard, StoreBatch batch) {
-    byte[] bytes = BatchCodec.encode(batch);
+  private CompletionStage<BatchReply> request(int shard, StoreBatch batch, int version) {
+    byte[] bytes = BatchCodec.encode(batch, version);
     long start = scheduler.nanoTime();
     if (!batch.readOnly() || !batch.watched().isEmpty()) {
       return attempt(() -> shards.execute(shard, bytes), false, start, Duration.ofMillis(10));

@@ -6,15 +6,24 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * The keys of one shard as a replicated state machine. Commands and queries are {@link
  * StoreBatch}es, replies are {@link BatchReply}s. Not thread-safe.
  *
  * <p>The time to live is counted in the time of the group, which stands still without a leader. So
- * a key never ends early, and at most that much later.
+ * a key never ends early, and at most that much later. An absolute expiry is compared with the
+ * leader's wall clock instead, which the leader adds to each command so that all replicas decide
+ * alike.
  */
 public final class StoreStateMachine implements ReplicatedStateMachine {
+
+  /**
+   * The version of the commands. Version 1 adds absolute expiry times, operations on several keys,
+   * watched expiries, and the check of all limits before an atomic batch is applied.
+   */
+  public static final int VERSION = 1;
 
   /** An atomic batch without operations: every command removes expired keys. */
   private static final byte[] REMOVE_EXPIRED =
@@ -27,16 +36,37 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
    */
   private static final long MAX_SILENCE_MILLIS = 2_000;
 
+  private final LongSupplier wallClock;
   private long lastCommandMillis;
   private volatile int size;
   private volatile long bytes;
   private Keyspace keys = new Keyspace();
   private BatchProcessor processor = new BatchProcessor(keys);
 
+  /** Creates an empty shard that uses the system clock. */
+  public StoreStateMachine() {
+    this(System::currentTimeMillis);
+  }
+
+  /** Creates an empty shard with a clock that returns milliseconds since 1970. */
+  public StoreStateMachine(LongSupplier wallClock) {
+    this.wallClock = wallClock;
+  }
+
+  private ShardTime now(long groupMillis) {
+    return new ShardTime(groupMillis, wallClock.getAsLong());
+  }
+
+  @Override
+  public byte[] prepare(byte[] command) {
+    return BatchCodec.withWallTime(command, wallClock.getAsLong());
+  }
+
   @Override
   public byte[] apply(byte[] command, long timeMillis) {
     lastCommandMillis = timeMillis;
-    BatchReply reply = processor.apply(BatchCodec.decode(command), timeMillis);
+    StoreRequest request = BatchCodec.decodeRequest(command);
+    BatchReply reply = processor.apply(request, new ShardTime(timeMillis, request.wallMillis()));
     publishSize();
     return BatchCodec.encode(reply);
   }
@@ -57,9 +87,14 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
   }
 
   @Override
+  public long sizeBytes() {
+    return bytes;
+  }
+
+  @Override
   public byte[] query(byte[] query, long timeMillis) {
     try {
-      return BatchCodec.encode(processor.query(BatchCodec.decode(query), timeMillis));
+      return BatchCodec.encode(processor.query(BatchCodec.decodeRequest(query), now(timeMillis)));
     } catch (ProtocolFailure _) {
       return BatchCodec.encode(BatchReply.of(BatchReply.Status.UNKNOWN_OPERATION));
     }
@@ -68,8 +103,8 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
   @Override
   public Optional<byte[]> dueCommand(long timeMillis) {
     boolean silent =
-        keys.expiringSize() > 0 && timeMillis - lastCommandMillis >= MAX_SILENCE_MILLIS;
-    return silent || keys.hasExpired(timeMillis)
+        keys.hasRelativeExpiry() && timeMillis - lastCommandMillis >= MAX_SILENCE_MILLIS;
+    return silent || keys.hasExpired(now(timeMillis))
         ? Optional.of(REMOVE_EXPIRED.clone())
         : Optional.empty();
   }
@@ -78,7 +113,8 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
   public Snapshot snapshot() {
     HashTrie.View view = keys.view();
     long revision = keys.revision();
-    return target -> SnapshotCodec.write(view, revision, target);
+    int commandVersion = keys.commandVersion();
+    return target -> SnapshotCodec.write(view, revision, commandVersion, target);
   }
 
   @Override

@@ -20,15 +20,23 @@ final class StoredEntry implements Comparable<StoredEntry> {
   /** Revision of the store at which the value was set. */
   final long version;
 
-  /** Time of the group at which the entry expires, in milliseconds. */
+  /** The components of {@link #expiry()}, inlined to save an object per key. */
   final long deadlineMillis;
 
-  StoredEntry(byte[] key, byte[] value, long hash, long version, long deadlineMillis) {
+  final boolean absolute;
+
+  /** Number of times that the expiry was changed since the value was set. */
+  final int expiryChanges;
+
+  StoredEntry(
+      byte[] key, byte[] value, long hash, long version, KeyExpiry expiry, int expiryChanges) {
     this.key = key;
     this.value = value;
     this.hash = hash;
     this.version = version;
-    this.deadlineMillis = deadlineMillis;
+    this.deadlineMillis = expiry.millis();
+    this.absolute = expiry.absolute();
+    this.expiryChanges = expiryChanges;
   }
 
   /**
@@ -45,16 +53,16 @@ final class StoredEntry implements Comparable<StoredEntry> {
     return hash ^ (hash >>> 33);
   }
 
-  StoredEntry withDeadline(long newDeadlineMillis) {
-    return new StoredEntry(key, value, hash, version, newDeadlineMillis);
+  KeyExpiry expiry() {
+    return new KeyExpiry(deadlineMillis, absolute);
   }
 
   boolean expires() {
     return deadlineMillis != NEVER;
   }
 
-  boolean expiredAt(long timeMillis) {
-    return deadlineMillis <= timeMillis;
+  boolean expiredAt(ShardTime time) {
+    return expiry().remainingMillis(time) <= 0;
   }
 
   /** Returns whether this is the entry of a key. */

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -221,6 +222,44 @@ final class RedisComparisonTest {
               .as("%s with kvs.seed=%d", each, seed)
               .isEqualTo(theirs.readReply());
         }
+      }
+    }
+  }
+
+  private static String randomRequestInOneShard(Random random) {
+    String key = "{t}" + random.nextInt(3);
+    String other = "{t}" + random.nextInt(3);
+    long instant = 99_999_999_999_000L + random.nextInt(3);
+    String[] requests = {
+      "SET " + key + " x PXAT " + instant,
+      "INCR " + key,
+      "DEL " + key,
+      "PERSIST " + key,
+      "PEXPIRETIME " + key,
+      "PEXPIREAT " + key + " " + instant + List.of("", " GT", " LT", " NX").get(random.nextInt(4)),
+      "RENAME " + key + " " + other,
+      "RENAMENX " + key + " " + other,
+      "COPY " + key + " " + other,
+      "COPY " + key + " " + other + " REPLACE",
+      "MSETNX " + key + " 1 " + other + " 2"
+    };
+    return requests[random.nextInt(requests.length)];
+  }
+
+  @Test
+  void randomWatchedTransactionsGetTheRepliesOfRedis() throws IOException {
+    var random = new Random(Long.getLong("kvs.seed", 1));
+    try (var theirs = new RawClient(redisPort);
+        var mine = new RawClient(ours.address().getPort())) {
+      for (int i = 0; i < 400; i++) {
+        calls(theirs, mine, "WATCH {t}0 {t}1");
+        calls(theirs, mine, randomRequestInOneShard(random));
+        calls(theirs, mine, "MULTI");
+        for (int left = random.nextInt(5); left > 0; left--) {
+          calls(theirs, mine, randomRequestInOneShard(random));
+        }
+        calls(theirs, mine, "MGET {t}0 {t}1 {t}2");
+        calls(theirs, mine, "EXEC");
       }
     }
   }

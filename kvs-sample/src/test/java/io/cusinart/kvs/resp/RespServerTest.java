@@ -9,9 +9,11 @@ import io.cusinart.kvs.store.TestScheduler;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -309,7 +311,7 @@ final class RespServerTest {
       assertThat(client.call("WATCH", "k".repeat(1_025))).startsWith("-ERR key of 1025 bytes");
       client.call("MULTI");
       client.call("SET", "k".repeat(1_025), "v");
-      assertThat(client.call("EXEC")).startsWith("*1|-ERR key of 1025 bytes");
+      assertThat(client.call("EXEC")).startsWith("-EXECABORT").contains("key of 1025 bytes");
       assertThat(client.call("DBSIZE")).isEqualTo(":0|");
     }
   }
@@ -367,6 +369,10 @@ final class RespServerTest {
       assertThat(client.call("EXEC")).startsWith("-OOM");
       assertThat(client.call("MSETNX", "{u}a", "1", "{u}b", large)).startsWith("-OOM");
       assertThat(client.call("KEYS", "*")).isEqualTo("*1|$6|{u}old|");
+      assertThat(client.call("SET", "{u}new", large))
+          .contains("in shard 3", "share of 1000 bytes (1/5 of cusinart.kvs.max-memory)");
+      assertThat(client.call("INFO", "memory"))
+          .contains("|used_memory:160|", "|maxmemory:5000|", "|fullest_shard:3|");
       assertThat(client.call("MSET", "{u}a", "1", "{u}b", large))
           .endsWith("some of the keys were set|");
     }
@@ -380,6 +386,78 @@ final class RespServerTest {
       assertThat(client.call("KEYS", "")).isEqualTo("*1|$0||");
       assertThat(client.call("SCAN", "0", "MATCH", "", "COUNT", "1000")).doesNotContain("other");
       assertThat(client.call("KEYS", "*")).startsWith("*2|");
+    }
+  }
+
+  private static String transaction(RawClient client, String... requests) throws IOException {
+    client.call("MULTI");
+    for (String each : requests) {
+      client.call(each.split(" ", -1));
+    }
+    return client.call("EXEC");
+  }
+
+  @Test
+  void unsupportedRequestDiscardsTheWholeTransaction() throws IOException {
+    try (var client = connect()) {
+      for (String each :
+          List.of(
+              "SCAN 0",
+              "KEYS *",
+              "RANDOMKEY",
+              "INFO",
+              "SELECT 1",
+              "COPY a {a}b DB 1",
+              "CONFIG SET timeout 1",
+              "CLIENT UNPAUSE",
+              "RENAME a {a}" + "k".repeat(1_025))) {
+        assertThat(transaction(client, "SET a 1", each)).as(each).startsWith("-EXECABORT");
+      }
+      assertThat(client.call("DBSIZE")).isEqualTo(":0|");
+    }
+  }
+
+  @Test
+  void transactionThatExceedsALimitMidwayChangesNothing() throws IOException {
+    try (var client = connect()) {
+      client.call("SET", "a", "x".repeat(MAX_VALUE));
+      String[] copies =
+          IntStream.range(0, 100).mapToObj(i -> "COPY a {a}" + i).toArray(String[]::new);
+      String manyReads = "MGET" + " {a}b".repeat(9);
+
+      assertThat(transaction(client, "RENAME a {a}b", "APPEND {a}b x"))
+          .startsWith("-ERR value exceeds");
+      assertThat(transaction(client, "RENAME a {a}b", manyReads)).startsWith("-ERR the reply");
+      assertThat(transaction(client, copies)).startsWith("-OOM");
+      assertThat(client.call("KEYS", "*")).isEqualTo("*1|$1|a|");
+    }
+  }
+
+  @Test
+  void renameAndCopyAcrossShardsAreRefused() throws IOException {
+    try (var client = connect()) {
+      client.call("SET", "a", "1");
+      for (String each : List.of("RENAME", "RENAMENX", "COPY")) {
+        assertThat(client.call(each, "a", "b")).startsWith("-CROSSSLOT");
+        assertThat(transaction(client, "DEL a", each + " a b")).startsWith("-CROSSSLOT");
+      }
+      assertThat(client.call("KEYS", "*")).isEqualTo("*1|$1|a|");
+    }
+  }
+
+  @Test
+  void newCommandsAreRefusedUntilAllReplicasKnowThem() throws IOException {
+    shards.setCommonVersion(0);
+    try (var client = connect()) {
+      client.send("INCR a\r\nRENAME a {a}b\r\nINCR a\r\n");
+      assertThat(client.readReply()).isEqualTo(":1|");
+      assertThat(client.readReply()).contains("update all nodes");
+      assertThat(client.readReply()).isEqualTo(":2|");
+      assertThat(transaction(client, "DEL a", "MSETNX {a}b 1")).contains("update all nodes");
+      assertThat(client.call("EXPIREAT", "a", "99999999999")).isEqualTo(":1|");
+
+      shards.setCommonVersion(1);
+      assertThat(client.call("RENAME", "a", "{a}b")).isEqualTo("+OK|");
     }
   }
 }

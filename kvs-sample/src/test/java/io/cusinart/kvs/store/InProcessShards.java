@@ -35,11 +35,14 @@ public final class InProcessShards implements ReplicatedShards {
   private final LongSupplier clock;
   private final AtomicInteger commands = new AtomicInteger();
   private volatile Fault fault = Fault.NONE;
+  private volatile int commonVersion = StoreStateMachine.VERSION;
 
   /** Creates shards whose time is that of the clock. */
   public InProcessShards(int count, LongSupplier clock) {
     this.machines =
-        Stream.generate(StoreStateMachine::new).limit(count).toArray(StoreStateMachine[]::new);
+        Stream.generate(() -> new StoreStateMachine(clock))
+            .limit(count)
+            .toArray(StoreStateMachine[]::new);
     this.clock = clock;
   }
 
@@ -51,6 +54,16 @@ public final class InProcessShards implements ReplicatedShards {
   /** Sets the fault from which all later calls suffer. */
   public void setFault(Fault newFault) {
     fault = newFault;
+  }
+
+  /** Sets the version that all replicas are said to have. */
+  public void setCommonVersion(int version) {
+    commonVersion = version;
+  }
+
+  @Override
+  public int commonVersion() {
+    return commonVersion;
   }
 
   /** Returns the number of commands carried out. */
@@ -72,7 +85,7 @@ public final class InProcessShards implements ReplicatedShards {
   public CompletionStage<byte[]> execute(int shard, byte[] command) {
     return run(time -> {
       commands.incrementAndGet();
-      return machines[shard].apply(command.clone(), time);
+      return machines[shard].apply(machines[shard].prepare(command), time);
     });
   }
 

@@ -279,14 +279,14 @@ final class StoreStateMachineTest {
   void millionKeysOf100BytesFitIntoMemoryWithTheirSnapshot() throws IOException {
     var keys = new Keyspace();
     for (int i = 0; i < 1_000_000; i++) {
-      keys.put(Bytes.of("key" + i), Bytes.of(new byte[100]), StoredEntry.NEVER);
+      keys.put(Bytes.of("key" + i), Bytes.of(new byte[100]), KeyExpiry.NEVER);
     }
     HashTrie.View view = keys.view();
     for (int i = 0; i < 100_000; i++) {
-      keys.put(Bytes.of("key" + i), Bytes.of(new byte[100]), StoredEntry.NEVER);
+      keys.put(Bytes.of("key" + i), Bytes.of(new byte[100]), KeyExpiry.NEVER);
     }
 
-    SnapshotCodec.write(view, keys.revision(), OutputStream.nullOutputStream());
+    SnapshotCodec.write(view, keys.revision(), 0, OutputStream.nullOutputStream());
 
     assertThat(keys.size()).isEqualTo(1_000_000);
   }
@@ -347,6 +347,10 @@ final class StoreStateMachineTest {
     samples.put("clear", new Operation.Clear());
     samples.put("export", new Operation.Export(7, -2));
     samples.put("memory-usage", new Operation.MemoryUsage());
+    var until = new Operation.Put(KEY, value, Condition.NONE, Lifetime.until(1L << 41), false);
+    samples.put("put-until", until);
+    samples.put("rename", new Operation.Copy(KEY, value, false, true));
+    samples.put("put-if-all-absent", new Operation.PutIfAllAbsent(List.of(until)));
     return samples;
   }
 
@@ -382,6 +386,50 @@ final class StoreStateMachineTest {
         bytes -> assertThat(BackupCodec.split(Bytes.of(bytes))).containsExactly(entry));
     var names = new HashSet<>(samples().keySet());
     names.addAll(Set.of("batch", "reply", "snapshot", "backup"));
+    names.addAll(checkFormsOfVersion1(golden));
     golden.checkNames(names);
+  }
+
+  private Set<String> checkFormsOfVersion1(Golden golden) throws IOException {
+    var expire = new Operation.Expire(KEY, Lifetime.until(900), DeadlineChange.ANY, false);
+    var batch =
+        new StoreBatch(
+            List.of(expire, new Operation.Get(KEY, false)),
+            List.of(new StoreBatch.Watched(KEY, 1, 0)),
+            true,
+            StoreBatch.Limits.NONE);
+    byte[] command = BatchCodec.withWallTime(BatchCodec.encode(batch, 1), 800);
+    golden.check(
+        "batch-1",
+        command,
+        bytes ->
+            assertThat(BatchCodec.decodeRequest(bytes)).isEqualTo(new StoreRequest(batch, 1, 800)));
+    golden.check(
+        "reply-1",
+        machine.apply(command, time),
+        bytes ->
+            assertThat(BatchCodec.decodeReply(bytes).results())
+                .endsWith(new OperationResult(Status.DONE, null, 5, 1, 100, List.of(), 900, 1)));
+    golden.check("snapshot-1", snapshotOf(machine), _ -> {});
+    var restored = new StoreStateMachine();
+    restored.restore(new ByteArrayInputStream(snapshotOf(machine)));
+    assertThat(snapshotOf(restored)).isEqualTo(snapshotOf(machine));
+    var entry = new BackupCodec.BackupEntry(KEY, KEY, 100, false, 900);
+    golden.check(
+        "backup-1",
+        BackupCodec.encode(entry).array(),
+        bytes -> assertThat(BackupCodec.decode(Bytes.of(bytes))).isEqualTo(entry));
+    return Set.of("batch-1", "reply-1", "snapshot-1", "backup-1");
+  }
+
+  @Test
+  void commandsOfVersion0LeaveNoTraceOfAChangedExpiry() throws IOException {
+    apply(put(KEY, "value"));
+    byte[] before = snapshotOf(machine);
+
+    apply(new Operation.Expire(KEY, Lifetime.ofMillis(5), DeadlineChange.ANY, false));
+    apply(new Operation.Expire(KEY, Lifetime.UNLIMITED, DeadlineChange.ANY, false));
+
+    assertThat(snapshotOf(machine)).isEqualTo(before);
   }
 }

@@ -1,0 +1,31 @@
+package io.cusinart.kvs;
+
+import io.cusinart.core.services.KernelServices;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * The wall clock for absolute expiry times. A clock that is ahead of most other servers is set
+ * back, so that it does not delete keys. One that is behind is not advanced: the measured
+ * difference may be out of date, and expiry cannot be undone. Thread-safe.
+ */
+final class ClusterWallClock implements LongSupplier {
+
+  private static final Duration TOLERANCE = Duration.ofSeconds(1);
+
+  private final KernelServices node;
+
+  ClusterWallClock(KernelServices node) {
+    this.node = node;
+  }
+
+  @Override
+  public long getAsLong() {
+    Duration behind =
+        node.scheduler()
+            .clockSkew(TOLERANCE)
+            .filter(skew -> skew.isNegative() && node.membership().now().others().size() > 1)
+            .orElse(Duration.ZERO);
+    return node.scheduler().currentTimeMillis() + behind.toMillis();
+  }
+}
