@@ -18,12 +18,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates nodes that were all removed at once and search for each other in a network where each
  * reaches some or all of the others.
  */
+@Tag("scaled")
 final class JoinSimulationTest {
 
   /**

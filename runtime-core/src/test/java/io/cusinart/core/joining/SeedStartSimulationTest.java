@@ -19,12 +19,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates nodes with one list of seeds that start at random times or never. Each asks the others
  * one by one while they continue to run, and some pairs may not reach each other.
  */
+@Tag("scaled")
 final class SeedStartSimulationTest {
 
   /**
