@@ -6,9 +6,12 @@ resources:
   - nodes.yaml
   - rbac.yaml
 configMapGenerator:
-  - name: cusinart
+  # Kustomize appends a hash to this name wherever it occurs, also in the Role's resourceNames.
+  # It must therefore differ from the name of the StatefulSet.
+  - name: cusinart-config
     files:
       - cluster.toml
+      - java.security
 images:
   - name: cusinart
     newTag: 0.1.0-SNAPSHOT

@@ -27,7 +27,8 @@ metadata:
   name: cusinart
 spec:
   serviceName: cusinart
-  replicas: 3
+  # No replicas: applying again must not undo scaling. After the first apply, run
+  #   kubectl -n cusinart scale statefulset cusinart --replicas 3
   # After all pods were stopped, the first one waits for the members that it remembers.
   podManagementPolicy: Parallel
   minReadySeconds: 10
@@ -86,11 +87,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
-            # A pod comes back with another address, so names are cached only briefly.
             - name: CUSINART_OPTS
               value: >-
                 -Dcusinart.node.host=$(POD_NAME).cusinart.$(POD_NAMESPACE).svc.cluster.local
-                -Dsun.net.inetaddr.ttl=2 -Dsun.net.inetaddr.negative.ttl=1
+                -Djava.security.properties=/etc/cusinart/config/java.security
           ports:
             - {name: node, containerPort: 7000}
             - {name: actors, containerPort: 7001}
@@ -125,7 +125,7 @@ spec:
             - {name: tls, mountPath: /etc/cusinart/tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
-        - {name: config, configMap: {name: cusinart}}
+        - {name: config, configMap: {name: cusinart-config}}
         # Mode 0440
         - {name: certificates, secret: {secretName: cusinart-certificates, defaultMode: 288}}
         - {name: tls, emptyDir: {}}

@@ -178,7 +178,8 @@ public final class KubernetesProvisioner implements NodeProvisioner, AutoCloseab
   private static String cureFor(int status) {
     return switch (status) {
       case HTTP_UNAUTHORIZED -> "check the token of the pod's service account";
-      case HTTP_FORBIDDEN -> "allow the service account to get and update statefulsets/scale";
+      case HTTP_FORBIDDEN ->
+          "allow the service account to get and update statefulsets/scale, and check that healing.kubernetes.stateful-set is among the resourceNames of its Role";
       case HTTP_NOT_FOUND -> "check healing.kubernetes.stateful-set";
       default -> "the reconciler tries again";
     };

@@ -5,6 +5,7 @@ import io.cusinart.core.settings.ReferenceConf;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.Map;
 
 /**
  * The settings under {@code cusinart.healing.kubernetes}. Immutable.
@@ -46,14 +47,33 @@ public record KubernetesSettings(String statefulSet, URI apiServer, Path credent
 
   /** Reads the settings from a configuration. */
   public static KubernetesSettings from(Config config) {
+    return from(config, System.getenv());
+  }
+
+  static KubernetesSettings from(Config config, Map<String, String> environment) {
     Config own = config.getConfig(ROOT);
+    String apiServer = own.getString("api-server");
     try {
       return new KubernetesSettings(
           own.getString("stateful-set"),
-          new URI(own.getString("api-server")),
+          new URI(apiServer.isEmpty() ? apiServerOfPod(environment) : apiServer),
           Path.of(own.getString("credentials")));
     } catch (URISyntaxException malformed) {
       throw wrongAddress(malformed.getInput());
     }
+  }
+
+  /**
+   * The API server's certificate is guaranteed to be valid only for the address in the environment.
+   */
+  private static String apiServerOfPod(Map<String, String> environment) {
+    String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
+    if (host.isEmpty()) {
+      return "https://kubernetes.default.svc";
+    }
+    return "https://%s:%s"
+        .formatted(
+            host.contains(":") ? "[" + host + "]" : host,
+            environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443"));
   }
 }
