@@ -4,6 +4,9 @@
 
 jdk=
 flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
+# JDK 25 stores machine code in AOT caches and runs it on any CPU, also on one that lacks its
+# instructions (JDK-8388703). A cache in an image or a shared directory must not contain any.
+aot_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
 # Further flags for the commands that run a node.
 node_flags=()
 
@@ -75,7 +78,7 @@ is_trained() { # FOLDER
 # A JVM as all that use a cache, whatever the environment adds.
 java_of_caches() {
   env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "$jdk/bin/java" "${flags[@]}" -XX:+UseSerialGC \
-    -XX:TieredStopAtLevel=1 -cp "$class_path" "$@"
+    "${aot_flags[@]}" -XX:TieredStopAtLevel=1 -cp "$class_path" "$@"
 }
 
 # Does the JDK take this cache? Not one that was cut off.
@@ -124,7 +127,7 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   is_trained "$folder" || train "$folder"
   # For the nodes that a command starts. A file that does not fit is passed over, and in silence.
   export CUSINART_AOT_CACHE=$folder/node.aot
-  flags+=("-XX:AOTCache=$folder/$2" -Xlog:aot=off)
+  flags+=("-XX:AOTCache=$folder/$2" -Xlog:aot=off "${aot_flags[@]}")
 }
 
 exec_java() { # MAIN-CLASS ARGUMENT...

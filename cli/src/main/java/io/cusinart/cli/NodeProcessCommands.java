@@ -32,7 +32,9 @@ public final class NodeProcessCommands implements NodeCommandFactory {
           "-XX:Tier4InvocationThreshold=30000",
           "-XX:Tier4MinInvocationThreshold=8000",
           "-XX:Tier4CompileThreshold=80000",
-          "-XX:Tier4BackEdgeThreshold=400000");
+          "-XX:Tier4BackEdgeThreshold=400000",
+          // Keeps machine code for one CPU model out of AOT caches; see the launcher.
+          "-XX:-AOTAdapterCaching");
 
   private static final Duration RESTART_FORM_AFTER = Duration.ofSeconds(10);
 

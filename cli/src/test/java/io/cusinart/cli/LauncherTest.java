@@ -253,6 +253,7 @@ final class LauncherTest {
     Path other = Files.writeString(cache.resolve("other"), "");
 
     assertThat(runInstalled(Map.of("CUSINART_CACHE", cache.toString()), "status"))
+        .contains("-XX:-AOTAdapterCaching")
         .anyMatch(line -> line.startsWith("-XX:AOTCache=" + cache));
     assertThat(trainings()).isEqualTo(1);
     assertThat(other).exists();

@@ -126,7 +126,12 @@ public record JavaCommand(
 
   /** Returns this command with the given AOT cache. */
   JavaCommand withAotCache(Path cache) {
-    return plusJvmArgs("-XX:AOTCache=" + cache, "-Xlog:aot=off");
+    // Cached adapters are machine code, possibly for another CPU model.
+    return plusJvmArgs(
+        "-XX:AOTCache=" + cache,
+        "-Xlog:aot=off",
+        "-XX:+UnlockDiagnosticVMOptions",
+        "-XX:-AOTAdapterCaching");
   }
 
   /** Returns this command with another class path. */
