@@ -2,6 +2,7 @@ package io.cusinart.core.probes;
 
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.stream.LongStream;
@@ -45,6 +47,12 @@ final class PrometheusMetrics implements Metrics {
 
   PrometheusMetrics() {
     registry.config().meterFilter(MeterFilter.maximumAllowableMetrics(MAX_METERS));
+    // These two violate Prometheus's naming rules; bindProcessorMetrics replaces them.
+    registry
+        .config()
+        .meterFilter(
+            MeterFilter.deny(
+                id -> Set.of("process.cpu.time", "system.cpu.count").contains(id.getName())));
   }
 
   @Override
@@ -114,10 +122,23 @@ final class PrometheusMetrics implements Metrics {
       new JvmMemoryMetrics().bindTo(registry);
       new JvmThreadMetrics().bindTo(registry);
       new ClassLoaderMetrics().bindTo(registry);
-      new ProcessorMetrics().bindTo(registry);
+      bindProcessorMetrics();
       new FileDescriptorMetrics().bindTo(registry);
       new UptimeMetrics().bindTo(registry);
     }
+  }
+
+  private void bindProcessorMetrics() {
+    new ProcessorMetrics().bindTo(registry);
+    Gauge.builder("system_cpus", Runtime.getRuntime()::availableProcessors)
+        .description("The number of processors available to the JVM")
+        .register(registry);
+    FunctionCounter.builder(
+            "process_cpu_seconds",
+            ProcessHandle.current(),
+            process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3)
+        .description("The CPU time used by the process")
+        .register(registry);
   }
 
   /** Removes the listeners from the JVM's garbage collectors. Idempotent. */
