@@ -83,6 +83,7 @@
         <configuration>
           <systemPropertyVariables>
             <test.archive>${project.build.directory}/${project.build.finalName}.tar.gz</test.archive>
+            <test.version>${project.version}</test.version>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +81,33 @@ final class DistributionIT {
     awaitSeries(prometheus, "min(cusinart_shard_leader) == 1");
     assertThat(dashboardQueries()).isNotEmpty();
     dashboardQueries().forEach(query -> awaitSeries(prometheus, query));
+    awaitSeries(prometheus, "process_cpu_seconds_total > 0 and system_cpus > 0");
+    try (var page = URI.create("http://" + logLine.group(1) + "/metrics").toURL().openStream()) {
+      Files.copy(page, installation.work().resolve("metrics"));
+    }
+    installation.exec("sh", "-c", "promtool check metrics <metrics").awaitExit(0);
+  }
+
+  @Test
+  void everyLibraryIsListedWithLicenseTextsThatTheArchiveContains() throws IOException {
+    Path home = installation.home();
+    String index = Files.readString(home.resolve("THIRD-PARTY.md"));
+    List<String> prefixes = findAll("`([^`]+)\\*`", index);
+    String ownSuffix = "-" + System.getProperty("test.version") + ".jar";
+    try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
+      assertThat(jars.map(each -> each.getFileName().toString()))
+          .filteredOn(jar -> !jar.endsWith(ownSuffix))
+          .isNotEmpty()
+          .allMatch(jar -> prefixes.stream().anyMatch(jar::startsWith), "listed in THIRD-PARTY.md");
+    }
+    assertThat(index.lines().filter(line -> line.contains("*`")))
+        .allMatch(row -> row.contains("(licenses/"));
+    assertThat(findAll("\\((licenses/[^)]+)\\)", index))
+        .allSatisfy(text -> assertThat(home.resolve(text)).isNotEmptyFile());
+  }
+
+  private static List<String> findAll(String regex, String text) {
+    return Pattern.compile(regex).matcher(text).results().map(each -> each.group(1)).toList();
   }
 
   /** One test for all commands, which thereby share the training of the AOT caches. */
