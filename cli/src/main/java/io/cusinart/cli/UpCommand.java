@@ -5,6 +5,7 @@ import io.cusinart.cli.up.HangDetector;
 import io.cusinart.cli.up.IntroductionProbe;
 import io.cusinart.cli.up.LocalClusterSettings;
 import io.cusinart.cli.up.LocalClusterSupervisor;
+import io.cusinart.cli.up.NodeRoster;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.RelayedNodes;
 import io.cusinart.cli.up.StartRequests;
@@ -37,7 +38,9 @@ final class UpCommand implements Callable<Integer> {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
 
-  @Option(names = "--nodes", description = "Number of nodes, 1 to 100.")
+  @Option(
+      names = "--nodes",
+      description = "Number of nodes, 1 to 100. A cluster that has grown keeps its size.")
   private int nodes;
 
   @Option(
@@ -97,10 +100,10 @@ final class UpCommand implements Callable<Integer> {
     return ExitStatus.DONE;
   }
 
-  private NodeProcessCommands nodeCommands() {
+  private NodeProcessCommands nodeCommands(int count) {
     // Validates the file once, before any node starts; each node would fail on it again and again.
     Optional<SharedConfig> shared = config.shared();
-    int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(nodes);
+    int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(count);
     NodeProcessCommands commands =
         new NodeProcessCommands(List.of("-Dcusinart.cluster.size=" + size))
             .plusArgs(lib.arguments())
@@ -118,7 +121,8 @@ final class UpCommand implements Callable<Integer> {
   }
 
   private int runNodes() throws InterruptedException {
-    NodeProcessCommands direct = nodeCommands();
+    int count = new NodeRoster(directory).namesToStart(nodes).size();
+    NodeProcessCommands direct = nodeCommands(count);
     HealingSettings healing = config.healing().healing();
     NodeSettings ofNodes =
         tls == null
@@ -129,6 +133,16 @@ final class UpCommand implements Callable<Integer> {
             LocalClusterSupervisor.start(
                 LocalClusterSettings.of(nodes, directory, relays ? relayed : direct)
                     .withOut(spec.commandLine().getOut()::println))) {
+      if (count > nodes) {
+        supervisor.printLine(
+            String.format(
+                Locale.ROOT,
+                "starting all %d nodes of the cluster in %s; `cusinart ctl --dir %s set Cluster::Nodes %d` shrinks it",
+                count,
+                directory,
+                directory,
+                nodes));
+      }
       HangDetector.start(supervisor, healing, new IntroductionProbe(ofNodes, directory));
       var faults = new FaultInjector(supervisor, Optional.of(relayed).filter(_ -> relays));
       serve(
@@ -144,13 +158,12 @@ final class UpCommand implements Callable<Integer> {
     ShutdownGuard guard = ShutdownGuard.run("console shutdown", server::close);
     try (server) {
       supervisor.awaitAllUp(START_TIMEOUT);
-      spec.commandLine()
-          .getOut()
-          .printf(
-              Locale.ROOT,
-              "%d nodes are up; `cusinart status --dir %s` shows them%n",
-              supervisor.nodes().size(),
-              directory);
+      int count = supervisor.nodes().size();
+      supervisor.printLine(
+          count == 1
+              ? "1 node is up; `cusinart status --dir %s` shows it".formatted(directory)
+              : count
+                  + " nodes are up; `cusinart status --dir %s` shows them".formatted(directory));
       supervisor.awaitClosed();
     } finally {
       guard.remove();

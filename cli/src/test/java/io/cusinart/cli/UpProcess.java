@@ -48,7 +48,7 @@ final class UpProcess implements AutoCloseable {
                 .withEnvironment("JAVA_TOOL_OPTIONS", "-Xmx192m -XX:TieredStopAtLevel=1")
                 .withArgs(Stream.concat(args, Stream.of(options)).toList()));
     try {
-      awaitLine(" nodes are up");
+      awaitLine(" up; `cusinart status");
     } catch (ProcessFailure failed) {
       close();
       throw failed;

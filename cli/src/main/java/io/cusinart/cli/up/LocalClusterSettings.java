@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * The settings of a {@link LocalClusterSupervisor}. Immutable; start with {@link #of} and modify
  * with the {@code with…} methods.
  *
- * @param nodes number of nodes, 1 to 100
+ * @param nodes minimum number of nodes, 1 to 100; see {@link NodeRoster}
  * @param directory for {@code cluster.json}, the logs and the nodes' data
  * @param commands creates the command line of each node
  * @param policy decides when a node is restarted
@@ -25,7 +25,7 @@ public record LocalClusterSettings(
     Consumer<String> out,
     Consumer<SupervisorEvent> listener) {
 
-  private static final int MAX_NODES = 100;
+  static final int MAX_NODES = 100;
 
   /** Validates the number of nodes and the deadline. */
   public LocalClusterSettings {

@@ -7,6 +7,7 @@ import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;
 import io.cusinart.testkit.process.ProcessGroup;
 import io.cusinart.testkit.process.ShutdownGuard;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
 
   private final LocalClusterSettings settings;
   private final DirectoryLock lock;
+  private final NodeRoster roster;
   private final List<SupervisedNode> nodes;
   private final NodeStatusBoard board;
   private final ProcessGroup group;
@@ -56,9 +58,12 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private LocalClusterSupervisor(LocalClusterSettings settings, DirectoryLock lock) {
     this.settings = settings;
     this.lock = lock;
+    this.roster = new NodeRoster(settings.directory());
     this.nodes =
         new CopyOnWriteArrayList<>(
-            specs(settings).stream().map(spec -> node(settings, spec)).toList());
+            specs(settings, roster.namesToStart(settings.nodes())).stream()
+                .map(spec -> node(settings, spec))
+                .toList());
     this.board = new NodeStatusBoard(statuses());
     this.group = ProcessGroup.graceful(settings.stopDeadline());
     this.loop = new SupervisorLoop(settings.out());
@@ -86,12 +91,12 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     }
   }
 
-  private static List<NodeSpec> specs(LocalClusterSettings settings) {
-    List<Integer> ports = FreePorts.pick(settings.nodes());
+  private static List<NodeSpec> specs(LocalClusterSettings settings, List<String> names) {
+    List<Integer> ports = FreePorts.pick(names.size());
     List<String> seeds = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     List<NodeSpec> specs = new ArrayList<>();
     for (int port : ports) {
-      String name = nodeName(specs.size() + 1);
+      String name = names.get(specs.size());
       specs.add(new NodeSpec(name, port, seeds, settings.directory().resolve(name)));
     }
     return specs;
@@ -255,9 +260,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     SupervisedNode added =
         node(settings, new NodeSpec(name, port, seeds, settings.directory().resolve(name)));
     nodes.add(added);
-    nodes.sort(
-        Comparator.comparingInt((SupervisedNode node) -> node.name().length())
-            .thenComparing(SupervisedNode::name));
+    nodes.sort(Comparator.comparing(SupervisedNode::name, NodeRoster.BY_NUMBER));
     discardRequestAndStart(added);
   }
 
@@ -316,6 +319,12 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void publish() {
     version++;
     List<NodeStatus> statuses = statuses();
+    loop.runGuarded(() ->
+        roster.save(
+            statuses.stream()
+                .filter(each -> each.state() != NodeStatus.State.LEFT)
+                .map(NodeStatus::name)
+                .toList()));
     loop.runGuarded(
         () -> new ClusterFile(ProcessHandle.current().pid(), statuses).write(settings.directory()));
     board.publish(statuses);
@@ -352,10 +361,21 @@ public final class LocalClusterSupervisor implements AutoCloseable {
       throw new ProcessFailure(
           "not every node is up%s (%s): see %s"
               .formatted(
-                  anyFailed(last) ? "" : " after " + timeout,
+                  anyFailed(last)
+                      ? ""
+                      : " after "
+                          + BigDecimal.valueOf(timeout.toMillis(), 3)
+                              .stripTrailingZeros()
+                              .toPlainString()
+                          + " s",
                   states,
                   settings.directory().resolve("logs")));
     }
+  }
+
+  /** Prints a line after those of all events so far. Does not block. */
+  public void printLine(String line) {
+    loop.run(() -> settings.out().accept(line));
   }
 
   private static boolean allUp(List<NodeStatus> all) {

@@ -67,6 +67,37 @@ final class LocalClusterSupervisorTest {
   }
 
   @Test
+  void restartedClusterHasTheAddedNodesButNotTheRemovedOnes() throws IOException {
+    try (var supervisor = LocalClusterSupervisor.start(settings(1, "good"))) {
+      supervisor
+          .loop()
+          .run(() -> {
+            supervisor.addNode();
+            supervisor.addNode();
+            supervisor.removeNode("node-2", Duration.ZERO);
+          });
+      awaitLine("node-2 has left for good; its directory stays");
+    }
+    for (NodeSpec each : specs) {
+      Files.createDirectories(each.directory());
+    }
+
+    try (var supervisor = LocalClusterSupervisor.start(settings(1, "good"))) {
+      assertThat(supervisor.nodes()).map(NodeStatus::name).containsExactly("node-1", "node-3");
+    }
+  }
+
+  @Test
+  void directoryWithoutARosterStartsEveryNodeThatHasData() throws IOException {
+    Files.createDirectories(directory.resolve("node-10"));
+    Files.createDirectories(directory.resolve("node-2"));
+
+    assertThat(new NodeRoster(directory).namesToStart(1)).containsExactly("node-2", "node-10");
+    assertThat(new NodeRoster(directory).namesToStart(3))
+        .containsExactly("node-1", "node-2", "node-10");
+  }
+
+  @Test
   void clusterJsonHasTheFieldsThatOtherProgramsRead() throws IOException {
     try (var supervisor = LocalClusterSupervisor.start(settings(1, "good"))) {
       supervisor.awaitAllUp(TIMEOUT);
@@ -234,7 +265,7 @@ final class LocalClusterSupervisorTest {
     try (var supervisor = LocalClusterSupervisor.start(settings(1, "silent"))) {
       assertThatThrownBy(() -> supervisor.awaitAllUp(Duration.ofMillis(50)))
           .isInstanceOf(ProcessFailure.class)
-          .hasMessageContainingAll("after PT0.05S", "node-1 starting", "logs");
+          .hasMessageContainingAll("after 0.05 s", "node-1 starting", "logs");
     }
   }
 
