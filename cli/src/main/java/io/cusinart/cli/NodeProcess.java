@@ -4,6 +4,7 @@ import ch.qos.logback.classic.LoggerContext;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.settings.KernelSettings;
@@ -12,12 +13,15 @@ import io.cusinart.state.ReplicatedState;
 import io.cusinart.state.operator.StateCommands;
 import io.cusinart.state.replica.StateSettings;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -28,16 +32,22 @@ import picocli.CommandLine;
 final class NodeProcess {
 
   /**
-   * Exit status of a node that was removed from the cluster; tells a supervisor that a restart is
-   * useful.
+   * Exit status of a node that has failed or was removed from the cluster; tells a supervisor that
+   * a restart is useful.
    */
   private static final int REMOVED_BY_CLUSTER = 70;
 
+  /** Time that the services of a node that has ended get to close. */
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
+
+  private final CompletableFuture<Void> servicesStarted;
   private final Cusinart node;
   private final CommandLine commandLine;
   private final Deque<Runnable> closeActions = new ArrayDeque<>();
 
-  private NodeProcess(Cusinart node, CommandLine commandLine) {
+  private NodeProcess(
+      Cusinart node, CommandLine commandLine, CompletableFuture<Void> servicesStarted) {
+    this.servicesStarted = servicesStarted;
     this.node = node;
     this.commandLine = commandLine;
   }
@@ -48,11 +58,17 @@ final class NodeProcess {
     // The node must not close itself on exit: the shutdown hook below first closes the services on
     // it.
     var cluster = kernel.cluster().withLeaveOnExit(false);
-    Cusinart node = Cusinart.start(settings.withKernel(kernel.withCluster(cluster)));
+    var servicesStarted = new CompletableFuture<Void>();
+    Cusinart node =
+        Cusinart.start(
+            settings.withKernel(kernel.withCluster(cluster)),
+            Extensions.NONE.withReadyAfter(servicesStarted));
+    Thread.setDefaultUncaughtExceptionHandler(
+        new FatalErrorHandler(settings.name().value(), REMOVED_BY_CLUSTER));
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
       node.configurators().register(new LoggingModule(logback));
     }
-    var process = new NodeProcess(node, commandLine);
+    var process = new NodeProcess(node, commandLine, servicesStarted);
     process.closeOnExit(node::close);
     process.startState(state);
     Runtime.getRuntime().addShutdownHook(new Thread(process::close, "leave"));
@@ -121,6 +137,7 @@ final class NodeProcess {
    * the exit status.
    */
   int awaitEnd() {
+    servicesStarted.complete(null);
     String name = node.self().id().value();
     node.onIncarnation(new Announcement(node, commandLine.getOut()));
     try {
@@ -136,9 +153,11 @@ final class NodeProcess {
     commandLine
         .getErr()
         .printf(
-            "node %s was removed by the cluster and does not rejoin; see its log for the reason,"
+            "node %s has failed or was removed by the cluster and does not rejoin; see its log for the reason,"
                 + " and restart it to rejoin%n",
             name);
+    CompletableFuture.delayedExecutor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> Runtime.getRuntime().halt(REMOVED_BY_CLUSTER));
     return REMOVED_BY_CLUSTER;
   }
 

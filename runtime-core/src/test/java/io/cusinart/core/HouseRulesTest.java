@@ -56,6 +56,7 @@ final class HouseRulesTest {
           // On a separate thread, for as long as a network partition lasts.
           "RejoinLoop.awaitNext",
           "RejoinLoop.stop",
+          "NodeWatchdog.run",
           "NodeShutdown.awaitDone",
           "NodeShutdown.leave",
           "ClusterExecutionEngine.awaitEmpty",

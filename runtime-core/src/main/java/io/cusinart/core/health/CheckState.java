@@ -16,6 +16,7 @@ final class CheckState {
   private Optional<HealthIssue> lastResult = Optional.empty();
   private boolean running;
   private boolean completed;
+  private boolean hasResult;
   private long startNanos;
   private @Nullable Class<?> lastFailure;
 
@@ -64,7 +65,12 @@ final class CheckState {
   synchronized void recordResult(Optional<HealthIssue> found) {
     running = false;
     completed = true;
+    hasResult = true;
     lastResult = found;
+  }
+
+  synchronized boolean hasResult() {
+    return hasResult;
   }
 
   /** Returns whether the first run has not completed yet but is still within its timeout. */

@@ -104,6 +104,11 @@ public final class HealthCheckRunner implements AutoCloseable {
     return allCompleted() ? currentIssues() : PENDING;
   }
 
+  /** Returns whether every check, including those that were added later, has run once. */
+  public boolean hasAllResults() {
+    return checks.stream().allMatch(CheckState::hasResult);
+  }
+
   /** Returns whether the first run of every check has completed or timed out. */
   private boolean allCompleted() {
     long now = nanos.getAsLong();

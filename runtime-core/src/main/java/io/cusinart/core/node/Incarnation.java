@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -53,6 +54,7 @@ final class Incarnation {
   private final Components components;
   private final CompletionStage<Void> ended;
   private volatile boolean draining;
+  private volatile boolean terminating;
 
   private Incarnation(
       ActorSystem<NodeGuardian.Command> system,
@@ -253,7 +255,43 @@ final class Incarnation {
 
   /** Terminates the actor system without waiting for tasks. Does not block. */
   void terminate() {
+    terminating = true;
     system.terminate();
+  }
+
+  /**
+   * Stops the actors without the coordinated shutdown, which needs a working scheduler, and ends
+   * the incarnation after {@link #TERMINATION_TIMEOUT} even if they do not stop. Does not block.
+   */
+  void abort() {
+    var _ =
+        ended
+            .toCompletableFuture()
+            .completeOnTimeout(null, TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    terminating = true;
+    ((ExtendedActorSystem) system.classicSystem()).finalTerminate();
+  }
+
+  /** Tests if the actor system has begun to terminate by itself, as it does after a fatal error. */
+  boolean hasCrashed() {
+    return isShuttingDown() && !terminating && !wasRemoved();
+  }
+
+  private boolean isShuttingDown() {
+    return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
+  }
+
+  /** Calls back if the scheduler and the actors work, and no shutdown is in progress. */
+  void ping(Runnable onReply) {
+    if (!isShuttingDown()) {
+      var _ =
+          system
+              .scheduler()
+              .scheduleOnce(
+                  Duration.ofMillis(1),
+                  () -> NodeGuardian.echo(system).thenRun(onReply),
+                  system.executionContext());
+    }
   }
 
   /** Makes the cluster remove this incarnation, as it does when heartbeats are missing. */

@@ -25,6 +25,7 @@ import io.cusinart.core.settings.HttpSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.net.InetSocketAddress;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -46,6 +47,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDiagnostics.class);
 
   private final String node;
+  private final NodeWatchdog watchdog;
   private final NodeHealthChecks checks;
   private final HealthCheckRunner runner;
   private final HealthReports healthReports;
@@ -54,6 +56,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private final MembershipDiff membershipDiff = new MembershipDiff();
   private final AtomicReference<NodeDirectory.Listening> nodeListener =
       new AtomicReference<>(() -> {});
+  private volatile boolean servicesStarted;
 
   /**
    * Starts the health checks and the server for probes.
@@ -70,6 +73,7 @@ final class NodeDiagnostics implements AutoCloseable {
     InstantSource clock = InstantSource.system();
     NodeSettings settings = live.now();
     this.node = settings.name().value();
+    this.watchdog = new NodeWatchdog(node);
     this.events = new EventLog(Long.toHexString(ThreadLocalRandom.current().nextLong()), clock);
     this.checks = new NodeHealthChecks(clock, outsideReason);
     var others = new PeerHealthReports();
@@ -94,7 +98,29 @@ final class NodeDiagnostics implements AutoCloseable {
   }
 
   private double readiness() {
-    return runner.reasons().stream().anyMatch(HealthIssue::blocking) ? 0 : 1;
+    return probeIssues().stream().anyMatch(HealthIssue::blocking) ? 0 : 1;
+  }
+
+  /** Returns the issues that the probes report. */
+  private List<HealthIssue> probeIssues() {
+    boolean started = servicesStarted && runner.hasAllResults();
+    var issues = new ArrayList<>(runner.reasons());
+    watchdog
+        .failure()
+        .ifPresent(why -> issues.addFirst(HealthIssue.blocks(HealthServer.FATAL_CHECK, why)));
+    if (!started && issues.stream().noneMatch(HealthIssue::blocking)) {
+      issues.addFirst(HealthIssue.blocks("start", "the node's services are starting"));
+    }
+    return issues;
+  }
+
+  /** Records that the program has started its services, and added their health checks. */
+  void onServicesStarted() {
+    servicesStarted = true;
+  }
+
+  NodeWatchdog watchdog() {
+    return watchdog;
   }
 
   /** Returns the node's metrics, which are discarded if it has no server for probes. */
@@ -106,7 +132,7 @@ final class NodeDiagnostics implements AutoCloseable {
     if (!settings.enabled()) {
       return Optional.empty();
     }
-    HealthServer server = HealthServer.start(settings, runner::reasons);
+    HealthServer server = HealthServer.start(settings, this::probeIssues);
     LOG.info("Health probes are served at [http:/{}/ready]", server.address());
     return Optional.of(server);
   }

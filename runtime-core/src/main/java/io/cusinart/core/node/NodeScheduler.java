@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -18,6 +19,7 @@ final class NodeScheduler implements Scheduler, AutoCloseable {
 
   private final ScheduledThreadPoolExecutor timers;
   private final Function<Duration, Optional<Duration>> clockSkew;
+  private volatile Consumer<OutOfMemoryError> outOfMemoryHandler = _ -> {};
 
   /**
    * Creates the scheduler of a node.
@@ -48,15 +50,27 @@ final class NodeScheduler implements Scheduler, AutoCloseable {
   public Registration after(Duration delay, Runnable action) {
     Future<?> timer =
         timers.schedule(
-            () -> Thread.ofVirtual().name("cusinart-service").start(action),
-            delay.toNanos(),
-            TimeUnit.NANOSECONDS);
+            () -> runGuarded(() -> execute(action)), delay.toNanos(), TimeUnit.NANOSECONDS);
     return () -> timer.cancel(false);
   }
 
   @Override
   public void execute(Runnable action) {
-    Thread.ofVirtual().name("cusinart-service").start(action);
+    Thread.ofVirtual().name("cusinart-service").start(() -> runGuarded(action));
+  }
+
+  /** Sets the handler of errors that abort an action, or keep a timer from starting one. */
+  void onOutOfMemory(Consumer<OutOfMemoryError> handler) {
+    outOfMemoryHandler = handler;
+  }
+
+  private void runGuarded(Runnable action) {
+    try {
+      action.run();
+    } catch (OutOfMemoryError error) {
+      outOfMemoryHandler.accept(error);
+      throw error;
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.engine.NodeEngine;
+import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.settings.KernelSettings;
@@ -47,6 +48,7 @@ public final class RunningNode implements AutoCloseable {
 
   private static final Duration LISTENERS_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RESTART_DELAY = Duration.ofMillis(200);
   private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
@@ -125,6 +127,7 @@ public final class RunningNode implements AutoCloseable {
     NodeSettings settings = live.now();
     var rejoinState =
         new RejoinState(settings, NodeDependencies.of(live, extensions, budget, stateMachines));
+    var _ = extensions.readyAfter().thenRun(rejoinState.diagnostics()::onServicesStarted);
     live.onChange(kernel -> kernel.cluster().size(), _ -> rejoinState.membership().update());
     live.onChange(
         KernelSettings::transport,
@@ -163,6 +166,7 @@ public final class RunningNode implements AutoCloseable {
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);
     rejoinState.onLeave(node::down);
+    rejoinState.diagnostics().watchdog().start(() -> node.current, node::abort);
     node.onMember(node.current);
     node.openConsole();
     return node;
@@ -188,6 +192,24 @@ public final class RunningNode implements AutoCloseable {
       rejoinState.onRemoved();
       rejoinLoop.startRejoining(this::onRejoined, this::onGivenUp);
     } else if (!shutdown.requested()) {
+      if (previous.hasCrashed()) {
+        rejoinState.diagnostics().watchdog().onCrashed();
+      }
+      closeResources();
+    }
+  }
+
+  /** Ends a failed node on the calling thread, without relying on its actors. Blocks. */
+  private void abort() {
+    terminated = true;
+    rejoinLoop.stop();
+    Incarnation failed = current;
+    try {
+      failed.abort();
+      var _ = await(failed::hasEnded, ABORT_TIMEOUT);
+      failed.components().pools().ifPresent(WorkerPools::close);
+      failed.components().engine().close(Duration.ZERO);
+    } finally {
       closeResources();
     }
   }
@@ -219,12 +241,16 @@ public final class RunningNode implements AutoCloseable {
 
   /** Closes everything that outlives an incarnation. Idempotent. */
   private void closeResources() {
-    listeners.ended();
-    console.getAndSet(Optional.empty()).ifPresent(ConsoleServer::close);
-    shutdown.removeExitHook();
-    services.close();
-    rejoinState.close();
-    completeEnded();
+    try {
+      listeners.ended();
+      console.getAndSet(Optional.empty()).ifPresent(ConsoleServer::close);
+      shutdown.removeExitHook();
+      services.close();
+      rejoinState.close();
+    } finally {
+      completeEnded();
+    }
+    rejoinState.diagnostics().watchdog().close();
   }
 
   /**

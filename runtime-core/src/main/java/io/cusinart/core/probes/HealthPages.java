@@ -25,7 +25,7 @@ final class HealthPages {
   /**
    * Returns the response to a request; empty if it is the {@link MetricsPage}.
    *
-   * @param reasons current health issues, ignored by {@code /live}
+   * @param reasons current health issues
    */
   static Optional<Page> of(String method, String uri, List<HealthIssue> reasons) {
     String path = uri.replaceAll("\\?.*", "");
@@ -36,10 +36,18 @@ final class HealthPages {
       return Optional.of(new Page(WRONG_METHOD, "use GET\n"));
     }
     return switch (path) {
-      case "/live" -> Optional.of(new Page(OK, "live\n"));
+      case "/live" -> Optional.of(live(reasons));
       case "/ready" -> Optional.of(ready(reasons));
       default -> Optional.empty();
     };
+  }
+
+  private static Page live(List<HealthIssue> reasons) {
+    return reasons.stream()
+        .filter(each -> each.check().equals(HealthServer.FATAL_CHECK))
+        .findFirst()
+        .map(fatal -> new Page(UNAVAILABLE, fatal.text() + "\n"))
+        .orElseGet(() -> new Page(OK, "live\n"));
   }
 
   private static Page ready(List<HealthIssue> reasons) {

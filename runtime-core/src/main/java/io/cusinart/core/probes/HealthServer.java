@@ -49,6 +49,9 @@ import java.util.function.Supplier;
  */
 public final class HealthServer implements AutoCloseable {
 
+  /** The name of the health issue that only a restart resolves. It makes {@code /live} fail. */
+  public static final String FATAL_CHECK = "node-failed";
+
   static final int MAX_CONNECTIONS = 64;
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 

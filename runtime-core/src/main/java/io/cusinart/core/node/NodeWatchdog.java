@@ -1,0 +1,162 @@
+package io.cusinart.core.node;
+
+import java.lang.ref.SoftReference;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops a node that a fatal error, usually an {@link OutOfMemoryError}, has left unable to work.
+ * Thread-safe.
+ *
+ * <p>A full heap throws in whichever thread allocates next. If that is one of Pekko's, the actor
+ * system starts a shutdown that may never finish, or an actor stops processing messages. The
+ * watchdog therefore has a platform thread of its own. Its limits count checks instead of time, so
+ * that garbage collection pauses do not count.
+ */
+final class NodeWatchdog implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NodeWatchdog.class);
+  private static final long INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
+  private static final int MAX_UNANSWERED_CHECKS = 30;
+
+  /** Number of checks for which a full heap counts as the cause of a failure. */
+  private static final int CHECKS_AFTER_FULL_HEAP = 240;
+
+  private static final int CANARY_BYTES = 64 * 1_024;
+
+  private final String node;
+  private volatile @Nullable String failure;
+  private volatile @Nullable OutOfMemoryError serviceError;
+  private volatile int remainingChecks;
+  private volatile boolean closed;
+
+  /** The JVM clears all soft references before it throws an {@link OutOfMemoryError}. */
+  private volatile SoftReference<byte[]> canary = new SoftReference<>(new byte[CANARY_BYTES]);
+
+  /** Guarded by this. */
+  private boolean logged;
+
+  // Confined to the watchdog's thread.
+  private CompletableFuture<?> ping = CompletableFuture.completedFuture(null);
+  private int unansweredChecks;
+
+  NodeWatchdog(String node) {
+    this.node = node;
+  }
+
+  /**
+   * Starts to watch the node.
+   *
+   * @param stop stops the node for good; called again if it throws
+   */
+  void start(Supplier<Incarnation> current, Runnable stop) {
+    Thread.ofPlatform().daemon().name("cusinart-watchdog").start(() -> run(current, stop));
+  }
+
+  private void run(Supplier<Incarnation> current, Runnable stop) {
+    while (!closed) {
+      try {
+        LockSupport.parkNanos(INTERVAL_NANOS);
+        check(current.get());
+        if (failure != null) {
+          logFailure();
+          stop.run();
+          return;
+        }
+      } catch (RuntimeException | Error _) {
+        // Nothing can be logged while the heap is full. The next check tries again.
+      }
+    }
+  }
+
+  private void check(Incarnation current) {
+    if (serviceError != null) {
+      failure = "a service has failed";
+    } else if (current.hasCrashed()) {
+      failure = "its actor system has failed";
+    } else if (checkHeap() && isUnresponsive(current)) {
+      failure = "its actors no longer respond";
+    }
+  }
+
+  /** Returns whether the heap was full recently. */
+  private boolean checkHeap() {
+    int remaining = remainingChecks;
+    if (canary.get() != null) {
+      remainingChecks = Math.max(0, remaining - 1);
+      return remaining > 0;
+    }
+    if (remaining == 0) {
+      LOG.warn(
+          "The heap of node [{}] was full ([{}] MiB), which may cause an OutOfMemoryError; raise -Xmx, or use less memory",
+          node,
+          heapMebibytes());
+    }
+    remainingChecks = CHECKS_AFTER_FULL_HEAP;
+    canary = new SoftReference<>(new byte[CANARY_BYTES]);
+    return true;
+  }
+
+  /** Pings at every check, because a single lost message is no failure. */
+  private boolean isUnresponsive(Incarnation current) {
+    if (ping.isDone() || current.hasEnded()) {
+      ping = new CompletableFuture<>();
+      unansweredChecks = 0;
+    }
+    if (++unansweredChecks > MAX_UNANSWERED_CHECKS) {
+      return true;
+    }
+    CompletableFuture<?> pending = ping;
+    current.ping(() -> pending.complete(null));
+    return false;
+  }
+
+  /** Records that an action of a service was aborted halfway. Allocates nothing. */
+  void onServiceError(OutOfMemoryError error) {
+    serviceError = error;
+  }
+
+  /** Logs the failure of an actor system that has terminated before the next check. */
+  void onCrashed() {
+    failure = "its actor system has failed";
+    logFailure();
+  }
+
+  private synchronized void logFailure() {
+    if (!logged) {
+      LOG.error("Node [{}] stops: [{}]", node, failure().orElseThrow(), serviceError);
+      logged = true;
+    }
+  }
+
+  /** Returns the reason why the node has to be restarted; empty while it is intact. */
+  Optional<String> failure() {
+    return Optional.ofNullable(failure).map(this::withCause);
+  }
+
+  private String withCause(String what) {
+    return serviceError != null || remainingChecks > 0 || canary.get() == null
+        ? String.format(
+            Locale.ROOT,
+            "%s after an OutOfMemoryError with a heap of %d MiB; raise -Xmx, or use less memory, and restart it",
+            what,
+            heapMebibytes())
+        : what + "; see the preceding errors in its log, and restart it";
+  }
+
+  private static long heapMebibytes() {
+    return Runtime.getRuntime().maxMemory() >> 20;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
