@@ -13,6 +13,10 @@ import java.util.concurrent.CompletionStage;
  * RuntimeFailure.Indeterminate} if it may have been. A command or query has at most 8 MiB, a reply
  * at most 15 MiB; larger ones fail with {@link RuntimeFailure.Invalid}.
  *
+ * <p>Commands that are in flight together may be applied in any order, even if one thread sent
+ * them. To order them, wait for each reply, combine them into one command, or give them sequence
+ * numbers that the state machine checks.
+ *
  * <p>Stages complete on the threads of the replicas and of the network, which must not be blocked.
  */
 public interface ReplicatedShards extends AutoCloseable {

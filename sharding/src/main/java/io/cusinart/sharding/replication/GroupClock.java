@@ -1,6 +1,7 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.sharding.raft.RaftMessage;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,7 +13,11 @@ final class GroupClock {
   private final Scheduler scheduler;
   private long startNanos;
   private long startMillis;
+  private long heardTerm;
   private long heardMillis;
+
+  /** Term of the last entry of the latest candidate, which outdates times of earlier terms. */
+  private long candidateTerm;
 
   GroupClock(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -25,9 +30,37 @@ final class GroupClock {
     startMillis = Math.max(timeMillis, heardMillis);
   }
 
-  /** Notes the time of a leader, which is sent with each of its messages. */
-  void hear(long timeMillis) {
-    heardMillis = Math.max(heardMillis, timeMillis);
+  /**
+   * Records the time in a message. Leaders send theirs, and voters the latest they have heard, so a
+   * new leader continues from a time that no answered query has exceeded.
+   */
+  void onReceived(ShardRequest.Raft request, long currentTerm) {
+    RaftMessage message = request.message();
+    if (message.term() < currentTerm) {
+      return;
+    }
+    if (request.isFromLeader() && request.timeMillis() > 0) {
+      hear(message.term(), request.timeMillis());
+    } else if (message instanceof RaftMessage.RequestVote vote) {
+      candidateTerm = vote.lastLogTerm();
+    } else if (message instanceof RaftMessage.VoteReply vote && vote.granted()) {
+      hear(heardTerm, request.timeMillis());
+    }
+  }
+
+  /** Returns the time to send with a message, or 0. A leader remembers it for its next term. */
+  long onSending(RaftMessage message, boolean leads) {
+    if (leads && !(message instanceof RaftMessage.VoteReply)) {
+      hear(message.term(), nowMillis());
+      return heardMillis;
+    }
+    return message instanceof RaftMessage.VoteReply && heardTerm >= candidateTerm ? heardMillis : 0;
+  }
+
+  /** A later leader overrides an earlier one, whose clock may have run on in isolation. */
+  private void hear(long term, long timeMillis) {
+    heardMillis = term > heardTerm ? timeMillis : Math.max(heardMillis, timeMillis);
+    heardTerm = term;
   }
 
   long nowMillis() {

@@ -22,6 +22,11 @@ final class LeaderRequests {
   /** Time after an election or a failed transfer before the next transfer that can wait. */
   private static final long MIN_LEADERSHIP_MILLIS = 2_000;
 
+  /** Intervals at which the time is logged without a command, if there are queries and if not. */
+  private static final long QUERIED_TIME_MILLIS = 5_000;
+
+  private static final long IDLE_TIME_MILLIS = 60_000;
+
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record WaitingQuery(byte[] data, CompletableFuture<ShardReply> reply) {}
 
@@ -37,6 +42,8 @@ final class LeaderRequests {
   private boolean leads;
   private long successor = RaftMember.NOBODY;
   private long heldUntilMillis;
+  private long loggedMillis;
+  private long queriedMillis;
 
   LeaderRequests(RaftMember raft, SessionStateMachine machine, GroupClock clock, boolean batching) {
     this.raft = raft;
@@ -53,6 +60,7 @@ final class LeaderRequests {
   void onLeadershipGained() {
     clock.start(machine.timeMillis());
     heldUntilMillis = clock.nowMillis();
+    loggedMillis = machine.timeMillis();
     leads = true;
   }
 
@@ -116,26 +124,40 @@ final class LeaderRequests {
     if (now >= heldUntilMillis) {
       while (mayPropose && proposals.isReady()) {
         var _ = raft.propose(proposals.takeEntries(raft.lastIndex() + 1, now));
+        loggedMillis = now;
       }
+      logTimeIfDue(now);
     } else if (raft.transferLeadership(successor)) {
       successor = RaftMember.NOBODY;
     }
   }
 
+  /** Logs a batch without commands, since only logged time survives a restart of all replicas. */
+  private void logTimeIfDue(long now) {
+    if (now - loggedMillis
+        >= (queriedMillis > loggedMillis ? QUERIED_TIME_MILLIS : IDLE_TIME_MILLIS)) {
+      loggedMillis = now;
+      var _ = raft.propose(new CommandBatch(now, List.of()).encode());
+    }
+  }
+
+  /** Answers the new queries as of now: a majority will have heard this time by then. */
   private void startRead() {
+    long timeMillis = clock.nowMillis();
+    queriedMillis = timeMillis;
     int count = newQueries;
     newQueries = 0;
     raft.read(index -> {
       for (int i = 0; i < count && index != RaftMember.REFUSED; i++) {
-        answer(queries.remove());
+        answer(queries.remove(), timeMillis);
       }
     });
   }
 
-  private void answer(WaitingQuery query) {
+  private void answer(WaitingQuery query, long timeMillis) {
     var _ =
         machine
-            .query(query.data, clock.nowMillis())
+            .query(query.data, timeMillis)
             .whenComplete((data, failed) -> {
               if (data != null) {
                 SizeLimits.complete(query.reply, new ShardReply.Result(data));

@@ -221,7 +221,7 @@ final class ShardReplica implements RaftHost {
     RaftMessage message = request.message();
     submit(() -> {
       if (Epochs.startOf(message.term()) <= raft.term()) {
-        clock.hear(request.timeMillis());
+        clock.onReceived(request, raft.term());
         raft.receive(message);
       } else if (request.isFromLeader()) {
         stopAsObsolete(message.term());
@@ -335,7 +335,7 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void send(long to, RaftMessage message) {
-    long timeMillis = requests.leads() ? clock.nowMillis() : 0;
+    long timeMillis = clock.onSending(message, requests.leads());
     Consumer<RaftMessage> network =
         complete -> context.network().send(to, new ShardRequest.Raft(shard, complete, timeMillis));
     switch (message) {
