@@ -2,7 +2,6 @@ package io.cusinart.sharding.replication;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.sharding.ReplicatedStateMachine;
-import io.cusinart.sharding.raft.GroupConfiguration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -107,13 +106,13 @@ final class LocalReplicas {
     wanted.add(shard);
     Optional<ShardTable> table = agreement.agreed();
     if (!closed && table.isPresent() && context.disk().failure().isEmpty() && inUse.add(shard)) {
-      thread.execute(() -> start(shard, table.get().initialMembersOf(shard)));
+      thread.execute(() -> start(shard, table.get()));
     }
   }
 
-  private void start(int shard, GroupConfiguration initial) {
+  private void start(int shard, ShardTable table) {
     try {
-      var replica = new ShardReplica(shard, agreement.member(), context, initial, machines.get());
+      var replica = new ShardReplica(shard, agreement.member(), context, table, machines.get());
       running.put(shard, replica);
       if (closed) {
         var _ = replica.close();
@@ -162,9 +161,6 @@ final class LocalReplicas {
    * entries: after a crash in between, a log without its snapshot is noticed and deleted too.
    */
   private void release(int shard, OptionalLong obsolete) {
-    if (obsolete.isPresent()) {
-      new SnapshotStore(context.disk().snapshots(), shard).delete();
-    }
     context
         .disk()
         .sync(failed ->

@@ -59,6 +59,11 @@ final class RaftJournal {
     return "entries-" + shard;
   }
 
+  /** Returns true if the member has never taken part in a term. */
+  boolean isNew() {
+    return term == 0;
+  }
+
   /** Returns whether no entry is missing between a snapshot and the log. */
   boolean continues(@Nullable SnapshotMetadata snapshot) {
     return entries.first() <= (snapshot == null ? 0 : snapshot.index()) + 1;

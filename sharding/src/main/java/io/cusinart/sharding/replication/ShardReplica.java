@@ -67,21 +67,23 @@ final class ShardReplica implements RaftHost {
    * Opens the replica with what is on the disk. Blocks.
    *
    * @param member number of this node's disk, by which the group knows it
-   * @param initial the members with which the group began
+   * @param table the members with which the group began
    */
   ShardReplica(
       int shard,
       long member,
       ReplicaContext context,
-      GroupConfiguration initial,
+      ShardTable table,
       ReplicatedStateMachine user) {
     this.shard = shard;
     this.member = member;
     this.context = context;
     this.executor =
         new ReplicaExecutor(context.scheduler()::execute, () -> guard(this::finishBatch));
-    this.snapshots = new SnapshotStore(context.disk().snapshots(), shard);
-    this.journal = openJournal(context, shard, snapshots.latest());
+    var files = ReplicaFiles.open(context, table, shard, member);
+    this.snapshots = files.snapshots();
+    this.journal = files.journal();
+    GroupConfiguration initial = table.initialMembersOf(shard);
     this.transfer =
         new SnapshotTransfer(
             snapshots, context.scheduler()::execute, failed -> submit(() -> fail(failed)));
@@ -97,20 +99,6 @@ final class ShardReplica implements RaftHost {
       journal.recover(raft, snapshots.latest());
       updateStatus();
     });
-  }
-
-  private static RaftJournal openJournal(
-      ReplicaContext context, int shard, @Nullable SnapshotMetadata snapshot) {
-    var found = new RaftJournal(context.disk().logs(), shard);
-    if (found.continues(snapshot)) {
-      return found;
-    }
-    LOG.error(
-        "Shard [{}] of [{}] has lost its snapshot on this node, which copies it from the others; check the disk",
-        shard,
-        context.name());
-    found.deleteEntries(0);
-    return new RaftJournal(context.disk().logs(), shard);
   }
 
   private long nowMillis() {
@@ -200,7 +188,7 @@ final class ShardReplica implements RaftHost {
     stop(new RuntimeFailure.Unavailable("the replica is obsolete", RETRY_AFTER));
   }
 
-  /** Stops the replica and releases its files. */
+  /** Stops the replica and releases its files. Deletes the snapshots if it is obsolete. */
   CompletionStage<Void> close() {
     executor.execute(() -> {
       if (closed.isDone()) {
@@ -210,6 +198,7 @@ final class ShardReplica implements RaftHost {
       metrics.close();
       journal.close();
       snapshots.close();
+      obsolete.ifPresent(_ -> snapshots.delete());
       closed.complete(null);
     });
     return closed;

@@ -7,11 +7,13 @@ import io.cusinart.sharding.raft.GroupConfiguration;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,9 @@ final class SnapshotStore {
 
   private final List<AppendLog> slots = new ArrayList<>();
   private final boolean[] inUse = new boolean[SLOTS];
+  private final Storage storage;
+  private final int shard;
+  private final String suffix;
   private final boolean inMemory;
   private @Nullable SnapshotMetadata latest;
   private int latestSlot = -1;
@@ -41,9 +46,17 @@ final class SnapshotStore {
 
   /** Opens the snapshots of a shard. Blocks. */
   SnapshotStore(Storage storage, int shard) {
+    this(storage, shard, "");
+  }
+
+  /** Opens the snapshots whose names have a suffix, see {@link SnapshotOwner}. Blocks. */
+  SnapshotStore(Storage storage, int shard, String suffix) {
+    this.storage = storage;
+    this.shard = shard;
+    this.suffix = suffix;
     this.inMemory = ReplicaDisk.directoryOf(storage).isEmpty();
     for (int i = 0; i < SLOTS; i++) {
-      AppendLog log = storage.log(nameOf(shard, i));
+      AppendLog log = storage.log(nameOf(shard, i) + suffix);
       slots.add(log);
       SnapshotMetadata found = readEnd(log);
       if (found != null && (latest == null || found.index() > latest.index())) {
@@ -51,6 +64,7 @@ final class SnapshotStore {
         latestSlot = i;
       }
     }
+    IntStream.range(0, SLOTS).filter(slot -> slot != latestSlot).forEach(this::clear);
   }
 
   static String nameOf(int shard, int slot) {
@@ -134,15 +148,21 @@ final class SnapshotStore {
     return new SnapshotInput(snapshot);
   }
 
+  /** Returns the failure after which a replica reopens with the latest snapshot. */
+  static RuntimeFailure replaced() {
+    return new RuntimeFailure.Unavailable("its snapshot was replaced", Duration.ofSeconds(1));
+  }
+
   synchronized void close() {
     closed = true;
     slots.forEach(AppendLog::close);
   }
 
-  /** Deletes all snapshots and closes the store. */
-  synchronized void delete() {
-    closed = true;
-    slots.forEach(AppendLog::delete);
+  /** Deletes all snapshots of a store that is closed. */
+  void delete() {
+    for (int i = 0; i < SLOTS; i++) {
+      storage.log(nameOf(shard, i) + suffix).delete();
+    }
   }
 
   /** Keeps a late writer away from logs that the next store of this shard has opened. */
@@ -172,10 +192,7 @@ final class SnapshotStore {
     /** Loads the next part if the current one has ended. Returns whether there are bytes left. */
     private boolean load() {
       if (position == part.length && offset < snapshot.sizeBytes()) {
-        part =
-            SnapshotStore.this
-                .read(snapshot, offset)
-                .orElseThrow(() -> new IllegalStateException("the snapshot was replaced"));
+        part = SnapshotStore.this.read(snapshot, offset).orElseThrow(SnapshotStore::replaced);
         offset += part.length;
         position = 0;
       }
