@@ -50,7 +50,7 @@ final class GroupClock {
 
   /** Returns the time to send with a message, or 0. A leader remembers it for its next term. */
   long onSending(RaftMessage message, boolean leads) {
-    if (leads && !(message instanceof RaftMessage.VoteReply)) {
+    if (leads) {
       hear(message.term(), nowMillis());
       return heardMillis;
     }

@@ -148,7 +148,7 @@ final class LeaderRequests {
     int count = newQueries;
     newQueries = 0;
     raft.read(index -> {
-      for (int i = 0; i < count && index != RaftMember.REFUSED; i++) {
+      for (int i = 0; i < count && leads && index != RaftMember.REFUSED; i++) {
         answer(queries.remove(), timeMillis);
       }
     });

@@ -3,6 +3,8 @@ package io.cusinart.sharding.replication;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -78,9 +80,22 @@ final class LocalReplicas {
     return openFailure.or(() ->
         all().stream()
             .flatMap(each -> each.failure().stream())
-            .filter(each -> !(each instanceof RuntimeFailure.Unavailable))
+            .filter(each ->
+                !(each instanceof RuntimeFailure.Unavailable || each instanceof ReplicaConflict))
             .map(Throwable::toString)
             .findFirst());
+  }
+
+  /** Returns the replicas that wait for an operator, in the order of their shards. */
+  List<ReplicaFault> faults() {
+    return all().stream()
+        .flatMap(each -> each.fault().stream())
+        .sorted(Comparator.comparingInt(ReplicaFault::shard))
+        .toList();
+  }
+
+  Optional<ReplicaFault> faultOf(int shard) {
+    return Optional.ofNullable(get(shard)).flatMap(ShardReplica::fault);
   }
 
   /** Opens a replica on another thread, now or as soon as that is possible. */
@@ -112,7 +127,7 @@ final class LocalReplicas {
 
   private void start(int shard, ShardTable table) {
     try {
-      var replica = new ShardReplica(shard, agreement.member(), context, table, machines.get());
+      var replica = new ShardReplica(shard, agreement.member(), context, table, machines);
       running.put(shard, replica);
       if (closed) {
         var _ = replica.close();

@@ -9,6 +9,7 @@ import io.cusinart.sharding.raft.RaftMember;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * counts. Not thread-safe.
  *
  * <p>An entry is its term (8 bytes), the number of its kind (1 byte) and its data; a term is the
- * term and the vote, and if the entries were ever deleted the term and index of the last one (8
- * bytes each); all big-endian.
+ * term and the vote, optionally the term and index of the last entry that was ever deleted, and
+ * then optionally the time of the last command (8 bytes each); all big-endian.
  */
 final class RaftJournal {
 
@@ -29,13 +30,14 @@ final class RaftJournal {
   private static final int READ_BYTES = 256 * 1_024;
 
   /** Number of terms after which the earlier ones are removed. */
-  private static final int MAX_TERMS = 64;
+  private static final int MAX_TERMS = 16;
 
   private final AppendLog entries;
   private final AppendLog terms;
 
   private boolean truncationRequested;
   private long lastCommandIndex;
+  private long writtenSeconds;
   private long term;
   private long votedFor = RaftMember.NOBODY;
   private LogPosition tombstone = LogPosition.ZERO;
@@ -51,6 +53,7 @@ final class RaftJournal {
       if (last.hasRemaining()) {
         tombstone = new LogPosition(last.getLong(), last.getLong());
       }
+      writtenSeconds = last.hasRemaining() ? last.getLong() : 0;
     }
   }
 
@@ -76,6 +79,7 @@ final class RaftJournal {
    * @param minTerm logs and leaders of earlier terms are refused from now on
    */
   void deleteEntries(long minTerm) {
+    writtenSeconds = 0;
     tombstone = tombstone.max(end()).max(new LogPosition(minTerm, 0));
     saveTerm(Math.max(term, minTerm), term < minTerm ? RaftMember.NOBODY : votedFor);
     entries.delete();
@@ -125,16 +129,31 @@ final class RaftJournal {
   void saveTerm(long newTerm, long newVote) {
     term = newTerm;
     votedFor = newVote;
-    boolean deleted = !tombstone.equals(LogPosition.ZERO);
-    ByteBuffer entry =
-        ByteBuffer.allocate((deleted ? 4 : 2) * Long.BYTES).putLong(term).putLong(votedFor);
-    if (deleted) {
+    ByteBuffer entry = ByteBuffer.allocate(5 * Long.BYTES).putLong(term).putLong(votedFor);
+    if (writtenSeconds != 0 || !tombstone.equals(LogPosition.ZERO)) {
       entry.putLong(tombstone.term()).putLong(tombstone.index());
     }
-    var _ = terms.append(entry.array());
+    if (writtenSeconds != 0) {
+      entry.putLong(writtenSeconds);
+    }
+    var _ = terms.append(Arrays.copyOf(entry.array(), entry.position()));
     if (terms.next() - terms.first() > MAX_TERMS) {
       terms.truncateBefore(terms.next() - 1);
     }
+  }
+
+  /** Returns the wall-clock time at which a command was last appended; 0 if it is unknown. */
+  long writtenSeconds() {
+    return writtenSeconds;
+  }
+
+  /** Appends entries, and records the time if there is a command among them. */
+  void append(long firstIndex, List<LogEntry> added, long wallMillis) {
+    if (wallMillis / 1_000 != writtenSeconds && added.stream().anyMatch(RaftJournal::hasCommands)) {
+      writtenSeconds = wallMillis / 1_000;
+      saveTerm(term, votedFor);
+    }
+    append(firstIndex, added);
   }
 
   void append(long firstIndex, List<LogEntry> added) {

@@ -29,7 +29,10 @@ final class ReplicaMetrics {
             context.name());
     addGauge(
         "cusinart_shard_leader", "1 if this node leads the shard.", each -> each.leads() ? 1 : 0);
-    addGauge("cusinart_shard_term", "Current term of the replica.", ReplicaStatus::term);
+    addGauge(
+        "cusinart_shard_term",
+        "Current term of the replica.",
+        each -> each.term() - Epochs.startOf(each.term()));
     addGauge(
         "cusinart_shard_commit_index",
         "Index of the last committed entry.",

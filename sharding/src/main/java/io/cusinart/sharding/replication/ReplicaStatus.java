@@ -55,6 +55,11 @@ record ReplicaStatus(
         following);
   }
 
+  /** Returns the status of a replica that has stopped, but from which a recovery can start. */
+  static ReplicaStatus stoppedAt(LogPosition last) {
+    return new ReplicaStatus(PartitionTable.Row.UNKNOWN, false, last, false, 0, Map.of(), Set.of());
+  }
+
   long term() {
     return group.term();
   }

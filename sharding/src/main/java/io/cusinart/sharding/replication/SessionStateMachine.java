@@ -8,12 +8,15 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user's state machine with the sessions of its clients: a command that arrives twice is applied
@@ -35,8 +38,9 @@ final class SessionStateMachine {
   /** Keeps the sessions of a group that was formed anew apart from those in its lost entries. */
   private static final long MAX_SESSIONS_PER_EPOCH = 1L << 56;
 
-  private final ReplicatedStateMachine machine;
+  private final Set<CommandId> skipped = new HashSet<>();
   private final Map<Long, ReplicatedSession> sessions = new TreeMap<>();
+  private volatile ReplicatedStateMachine machine;
   private long timeMillis;
   private long searchedMillis;
 
@@ -44,14 +48,37 @@ final class SessionStateMachine {
     this.machine = machine;
   }
 
+  /** Starts over with an empty state machine. Skipped commands remain skipped. */
+  void reset(ReplicatedStateMachine empty) {
+    machine = empty;
+    sessions.clear();
+    timeMillis = 0;
+    searchedMillis = 0;
+  }
+
+  /** Leaves out a command when its entry is applied again. */
+  void skip(CommandId command) {
+    skipped.add(command);
+  }
+
+  /** Returns the user's state machine if it is passive. Thread-safe. */
+  @Nullable PassiveStateMachine passive() {
+    return machine instanceof PassiveStateMachine primary ? primary : null;
+  }
+
   /** Returns the time of the latest command. */
   long timeMillis() {
     return timeMillis;
   }
 
-  /** Applies the commands of an entry and returns their replies in order. */
+  /**
+   * Applies the commands of an entry and returns their replies in order.
+   *
+   * @throws CommandFailure if the user's state machine throws
+   */
   List<ShardReply> apply(long index, long term, CommandBatch batch) {
-    long first = Epochs.countOf(term) * MAX_SESSIONS_PER_EPOCH + index * MAX_SESSIONS_PER_ENTRY;
+    long first =
+        Epochs.sessionPrefixOf(term) * MAX_SESSIONS_PER_EPOCH + index * MAX_SESSIONS_PER_ENTRY;
     timeMillis = Math.max(timeMillis, batch.timeMillis());
     if (timeMillis - searchedMillis >= SEARCH_INTERVAL_MILLIS) {
       searchedMillis = timeMillis;
@@ -59,9 +86,25 @@ final class SessionStateMachine {
     }
     var replies = new ArrayList<ShardReply>(batch.commands().size());
     for (Command each : batch.commands()) {
-      replies.add(apply(first + replies.size(), each));
+      var id = new CommandId(index, replies.size());
+      try {
+        replies.add(skipped.contains(id) ? refuse(each) : apply(first + id.position(), each));
+      } catch (OutOfMemoryError ofThisNode) {
+        throw ofThisNode;
+      } catch (RuntimeException | Error thrown) {
+        throw new CommandFailure(id, each.data(), thrown);
+      }
     }
     return replies;
+  }
+
+  /** Refuses a skipped command, and the retries of its client. */
+  private ShardReply refuse(Command command) {
+    ReplicatedSession session = sessions.get(command.session());
+    if (session != null) {
+      session.advance(command.number() + 1, timeMillis);
+    }
+    return ShardReply.SessionEnded.INSTANCE;
   }
 
   private ShardReply apply(long position, Command command) {

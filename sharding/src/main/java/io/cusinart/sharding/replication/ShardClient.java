@@ -22,6 +22,12 @@ final class ShardClient {
 
   private static final int MAX_OPEN_CALLS = 100_000;
 
+  /**
+   * Command numbers start from the wall-clock time. After a recovery a new session may get the
+   * number of a lost one, and its commands must not be mistaken for those of the former client.
+   */
+  private static final long NUMBERS_PER_MILLI = 1 << 14;
+
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Submission(byte[] data, long deadlineNanos, CompletableFuture<byte[]> result) {
 
@@ -164,6 +170,7 @@ final class ShardClient {
   private synchronized List<Submission> takeWaiting(ShardReply reply) {
     if (reply instanceof ShardReply.SessionOpened(long opened)) {
       session = opened;
+      nextNumber = Math.max(nextNumber, scheduler.currentTimeMillis() * NUMBERS_PER_MILLI);
       tableOfSession = router.tableNumber();
     }
     List<Submission> taken = waiting;

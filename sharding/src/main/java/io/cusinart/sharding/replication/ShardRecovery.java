@@ -1,19 +1,22 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.sharding.raft.RaftMember;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forms the group of a shard anew from this node's replica, after the loss of a majority.
- * Thread-safe.
+ * Forms the group of a shard anew from this node's replica, after the loss of a majority, and
+ * resolves each {@link ReplicaFault} as an operator decides. Thread-safe.
  */
 final class ShardRecovery {
 
@@ -51,14 +54,14 @@ final class ShardRecovery {
     requireLost(shard);
     replicas.open(shard, Runnable::run);
     ShardReplica replica = replicas.get(shard);
-    if (replica == null || replica.failure().isPresent()) {
+    if (replica == null || (replica.failure().isPresent() && !replica.isSuperseded())) {
       throw new RuntimeFailure.Unavailable(
           "the replica of shard %d does not run on this node; see `cusinart status`"
               .formatted(shard),
           POLL_INTERVAL);
     }
     long knownTerm = directory.table().rowOf(shard).term();
-    replica.withRaft(raft -> {
+    replica.recover(raft -> {
       LOG.warn(
           "Shard [{}] of [{}] has lost a majority of its replicas and {}",
           shard,
@@ -68,11 +71,70 @@ final class ShardRecovery {
               : "is formed anew from this node's; what was written after its entry "
                   + raft.lastIndex()
                   + " is lost");
-      raft.forceNewGroup(Epochs.next(Math.max(knownTerm, raft.term()), replica.member()));
+      long now = context.scheduler().currentTimeMillis();
+      raft.forceNewGroup(Epochs.next(Math.max(knownTerm, raft.term()), replica.member(), now));
     });
-    var result = new CompletableFuture<ShardStatus>();
-    completeWhenLeading(shard, context.scheduler().nanoTime() + TIMEOUT.toNanos(), result);
-    return result;
+    return await(shard, () -> replica.status().leads(), "has no leader yet");
+  }
+
+  /** Returns the replicas of this node that wait for {@link #skip} or {@link #discard}. */
+  List<ReplicaFault> faults() {
+    return replicas.faults();
+  }
+
+  /**
+   * Has the group skip a command. The stage completes when this node's replica is past it.
+   *
+   * @throws RuntimeFailure.Invalid unless this node's replica has failed at that command
+   */
+  CompletionStage<ShardStatus> skip(int shard, CommandId command) {
+    ShardReplica replica = replicas.get(shard);
+    if (replica == null || !waitsAt(replica, command)) {
+      throw new RuntimeFailure.Invalid(
+          String.format(
+              Locale.ROOT,
+              "shard %d of [%s] does not wait at command %d of entry %d on this node; nothing was changed",
+              shard,
+              context.name(),
+              command.position(),
+              command.entry()));
+    }
+    LOG.warn(
+        "An operator asks shard [{}] of [{}] to skip command [{}] of entry [{}]",
+        shard,
+        context.name(),
+        command.position(),
+        command.entry());
+    replica.skip(command, context.scheduler().nanoTime() + TIMEOUT.toNanos());
+    return await(
+        shard,
+        () -> !waitsAt(replica, command) && replica.failure().isEmpty(),
+        "has not skipped the command yet, which needs a majority of its replicas");
+  }
+
+  private static boolean waitsAt(ShardReplica replica, CommandId command) {
+    return replica.fault().filter(each -> command.equals(each.command())).isPresent();
+  }
+
+  /**
+   * Deletes this node's replica after a {@link ReplicaConflict}; it is then copied from the group.
+   *
+   * @throws RuntimeFailure.Invalid if there is no conflict, or no leader to copy from
+   */
+  CompletionStage<ShardStatus> discard(int shard) {
+    ShardReplica replica = replicas.get(shard);
+    if (replica == null
+        || !(replica.failure().orElse(null) instanceof ReplicaConflict)
+        || inspector.groupOf(shard).leader() == RaftMember.NOBODY) {
+      throw new RuntimeFailure.Invalid(
+          String.format(
+              Locale.ROOT,
+              "shard %d of [%s] has no conflicting replica on this node, or no leader to copy from; nothing was changed",
+              shard,
+              context.name()));
+    }
+    replica.discardConflict();
+    return await(shard, () -> !replica.equals(replicas.get(shard)), "still has its replica here");
   }
 
   private void requireLost(int shard) {
@@ -89,19 +151,25 @@ final class ShardRecovery {
     }
   }
 
-  private void completeWhenLeading(
-      int shard, long deadlineNanos, CompletableFuture<ShardStatus> result) {
-    if (replicas.statusOf(shard).leads()) {
-      result.complete(inspector.describe(shard));
+  private CompletionStage<ShardStatus> await(int shard, BooleanSupplier done, String otherwise) {
+    var result = new CompletableFuture<Void>();
+    long deadlineNanos = context.scheduler().nanoTime() + TIMEOUT.toNanos();
+    poll(done, deadlineNanos, "shard " + shard + " " + otherwise, result);
+    return result.thenApply(_ -> inspector.describe(shard));
+  }
+
+  private void poll(
+      BooleanSupplier done, long deadlineNanos, String problem, CompletableFuture<Void> result) {
+    if (done.getAsBoolean()) {
+      result.complete(null);
     } else if (context.scheduler().nanoTime() - deadlineNanos > 0) {
       result.completeExceptionally(
-          new RuntimeFailure.Indeterminate(
-              "shard %d has no leader yet; see `cusinart shards`".formatted(shard)));
+          new RuntimeFailure.Indeterminate(problem + "; see `cusinart shards`"));
     } else {
       var _ =
           context
               .scheduler()
-              .after(POLL_INTERVAL, () -> completeWhenLeading(shard, deadlineNanos, result));
+              .after(POLL_INTERVAL, () -> poll(done, deadlineNanos, problem, result));
     }
   }
 

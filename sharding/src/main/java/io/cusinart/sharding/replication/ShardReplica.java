@@ -24,9 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's replica of one shard: a Raft member with its log, its snapshots and the state
@@ -35,7 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ShardReplica implements RaftHost {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ShardReplica.class);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   private final int shard;
@@ -46,7 +44,7 @@ final class ShardReplica implements RaftHost {
   private final SnapshotStore snapshots;
   private final SnapshotTransfer transfer;
   private final ReplicaState state;
-  private final @Nullable PassiveStateMachine passive;
+  private final ReplicaReporter reporter;
   private final GroupClock clock;
   private final RaftMember raft;
   private final LeaderRequests requests;
@@ -74,7 +72,7 @@ final class ShardReplica implements RaftHost {
       long member,
       ReplicaContext context,
       ShardTable table,
-      ReplicatedStateMachine user) {
+      Supplier<ReplicatedStateMachine> machines) {
     this.shard = shard;
     this.member = member;
     this.context = context;
@@ -87,8 +85,8 @@ final class ShardReplica implements RaftHost {
     this.transfer =
         new SnapshotTransfer(
             snapshots, context.scheduler()::execute, failed -> submit(() -> fail(failed)));
-    this.state = new ReplicaState(context, journal, snapshots, user);
-    this.passive = user instanceof PassiveStateMachine primary ? primary : null;
+    this.state = new ReplicaState(context, journal, snapshots, machines);
+    this.reporter = new ReplicaReporter(context.name(), shard);
     this.clock = new GroupClock(context.scheduler());
     this.raft =
         new RaftMember(
@@ -130,6 +128,16 @@ final class ShardReplica implements RaftHost {
     return Optional.ofNullable(failure);
   }
 
+  /** Returns the problem that an operator has to resolve, if there is one. */
+  Optional<ReplicaFault> fault() {
+    return reporter.fault();
+  }
+
+  /** Returns true if the replica has stopped in favour of another epoch, with its data intact. */
+  boolean isSuperseded() {
+    return failure instanceof ReplicaConflict conflict && conflict.isRecoverable();
+  }
+
   /** Returns the first term of the group's epoch, if the data of this replica is to be deleted. */
   OptionalLong obsolete() {
     return obsolete;
@@ -152,38 +160,30 @@ final class ShardReplica implements RaftHost {
   }
 
   private void fail(Throwable reason) {
-    if (reason instanceof RuntimeFailure.Unavailable) {
-      LOG.warn(
-          "The replica of shard [{}] of [{}] pauses: {}",
-          shard,
-          context.name(),
-          reason.getMessage());
-    } else {
-      LOG.error(
-          "The replica of shard [{}] of [{}] has stopped; remove the cause and restart the node",
-          shard,
-          context.name(),
-          reason);
-    }
+    reporter.onFailure(reason, raft.lastPosition());
     stop(reason);
   }
 
   private void stop(Throwable reason) {
     failure = reason;
     stateBytes = Math.max(stateBytes, journal.lastCommandIndex() > measuredIndex ? 1 : 0);
-    status = ReplicaStatus.NONE;
+    status = isSuperseded() ? ReplicaStatus.stoppedAt(raft.lastPosition()) : ReplicaStatus.NONE;
     requests.onLeadershipLost(RaftMember.NOBODY);
     context.onLeaderChange().run();
   }
 
-  private void stopAsObsolete(long term) {
-    if (Epochs.startOf(term) > raft.term() && raft.lastIndex() > 0) {
-      LOG.warn(
-          "Shard [{}] of [{}] was formed anew; this node deletes its earlier replica, which ends at entry [{}]",
-          shard,
-          context.name(),
-          raft.lastIndex());
+  private void yieldToEpoch(long term) {
+    if (raft.lastIndex() == 0
+        || context.disk().isVolatile()
+        || Epochs.replaces(term, raft.term(), journal.writtenSeconds())) {
+      stopAsObsolete(term);
+    } else {
+      fail(ReplicaConflict.withRecovery(term));
     }
+  }
+
+  private void stopAsObsolete(long term) {
+    reporter.onObsolete(term, raft);
     obsolete = OptionalLong.of(Epochs.startOf(term));
     stop(new RuntimeFailure.Unavailable("the replica is obsolete", RETRY_AFTER));
   }
@@ -212,16 +212,30 @@ final class ShardReplica implements RaftHost {
       if (Epochs.startOf(message.term()) <= raft.term()) {
         clock.onReceived(request, raft.term());
         raft.receive(message);
+        stopIfFailedAlone(request);
       } else if (request.isFromLeader()) {
-        stopAsObsolete(message.term());
+        yieldToEpoch(message.term());
       }
     });
+  }
+
+  /** Stops the replica if a leader that serves has applied the command that has failed here. */
+  private void stopIfFailedAlone(ShardRequest.Raft request) {
+    CommandFailure failed = state.failure();
+    if (failed != null
+        && request.timeMillis() > 0
+        && request.message() instanceof RaftMessage.AppendEntries append
+        && append.term() == raft.term()
+        && append.leaderCommit() == raft.commitIndex()) {
+      fail(failed);
+    }
   }
 
   void tick() {
     submit(() -> {
       raft.tick(nowMillis());
       requests.addDueCommand();
+      state.proposeSkipIfDue(raft);
       state.compact(raft, transfer);
       updateStatus();
     });
@@ -247,6 +261,30 @@ final class ShardReplica implements RaftHost {
     submit(() -> requests.transferTo(to, urgent));
   }
 
+  /** Tries until a deadline to have the group skip the command that has failed here. */
+  void skip(CommandId command, long deadlineNanos) {
+    submit(() -> state.requestSkip(command, deadlineNanos));
+  }
+
+  /** Runs an action that starts a new epoch, even if the replica {@link #isSuperseded}. */
+  void recover(Consumer<RaftMember> action) {
+    executor.execute(() -> {
+      if (isSuperseded() && !closed.isDone()) {
+        failure = null;
+      }
+      guard(() -> action.accept(raft));
+    });
+  }
+
+  /** Marks the replica as obsolete if it has stopped with a {@link ReplicaConflict}. */
+  void discardConflict() {
+    executor.execute(() -> {
+      if (failure instanceof ReplicaConflict conflict && !closed.isDone()) {
+        stopAsObsolete(conflict.groupTerm());
+      }
+    });
+  }
+
   /** Marks the replica as obsolete. */
   void discard() {
     submit(() -> stopAsObsolete(raft.term()));
@@ -255,17 +293,18 @@ final class ShardReplica implements RaftHost {
   /** Marks the replica as obsolete, unless it has entries after this row of the table. */
   void retire(PartitionTable.Row row) {
     submit(() -> {
-      if (Epochs.startOf(row.term()) > raft.term()
-          || (raft.leaderId() == RaftMember.NOBODY
-              && !row.version().isBefore(raft.lastPosition())
-              && !row.includes(member))) {
+      if (Epochs.startOf(row.term()) > raft.term()) {
+        yieldToEpoch(row.term());
+      } else if (raft.leaderId() == RaftMember.NOBODY
+          && !row.version().isBefore(raft.lastPosition())
+          && !row.includes(member)) {
         stopAsObsolete(row.term());
       }
     });
   }
 
   CompletionStage<ShardReply> execute(Command command) {
-    PassiveStateMachine primary = passive;
+    PassiveStateMachine primary = state.machine().passive();
     if (primary == null || command.session() == CommandBatch.NEW_SESSION) {
       return request(new CompletableFuture<>(), reply -> requests.addCommand(command, reply));
     }
@@ -288,12 +327,16 @@ final class ShardReplica implements RaftHost {
   private CompletionStage<ShardReply> request(
       CompletableFuture<ShardReply> reply, Consumer<CompletableFuture<ShardReply>> accept) {
     executor.execute(() -> {
-      if (raft.isLeader()) {
+      CommandFailure failed = state.failure();
+      if (raft.isLeader() && failed == null) {
         guard(() -> accept.accept(reply));
       }
       if (failure != null) {
         reply.completeExceptionally(
             new RuntimeFailure.Unavailable("a replica has stopped: " + failure, RETRY_AFTER));
+      } else if (failed != null) {
+        String advice = ReplicaFault.of(shard, failed, raft, member).advice();
+        reply.completeExceptionally(new RuntimeFailure.Unavailable("it " + advice, RETRY_AFTER));
       } else if (!raft.isLeader()) {
         reply.complete(new ShardReply.NotLeader(raft.leaderId()));
       }
@@ -302,6 +345,9 @@ final class ShardReplica implements RaftHost {
   }
 
   private void finishBatch() {
+    if (raft.isLeader() && !state.mayLead()) {
+      raft.tick(nowMillis()); // Steps down.
+    }
     requests.flush(!(transfer.isWriting() && state.compaction().outrunsSnapshot()));
     if (raft.leaderId() != status.leader() || requests.leads() != status.leads()) {
       updateStatus();
@@ -313,6 +359,7 @@ final class ShardReplica implements RaftHost {
     status = ReplicaStatus.of(raft, requests.leads());
     stateBytes = state.sizeBytes();
     measuredIndex = journal.lastCommandIndex();
+    reporter.onStatus(state.failure(), raft, member);
     metrics.countElections(raft.elections());
     if (before.leader() != raft.leaderId()) {
       hadLeader = true;
@@ -341,7 +388,7 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void append(long firstIndex, List<LogEntry> entries) {
-    journal.append(firstIndex, entries);
+    journal.append(firstIndex, entries, context.scheduler().currentTimeMillis());
   }
 
   @Override
@@ -375,10 +422,20 @@ final class ShardReplica implements RaftHost {
 
   @Override
   public void apply(long index, LogEntry entry) {
-    requests.onApplied(index, state.apply(index, entry));
+    List<ShardReply> replies = state.apply(index, entry);
+    if (state.failure() != null) {
+      requests.onLeadershipLost(RaftMember.NOBODY);
+      return;
+    }
+    requests.onApplied(index, replies);
     if (!requests.leads() && raft.isLeader() && entry.term() == raft.term()) {
       requests.onLeadershipGained();
     }
+  }
+
+  @Override
+  public boolean mayLead() {
+    return state.mayLead();
   }
 
   @Override
