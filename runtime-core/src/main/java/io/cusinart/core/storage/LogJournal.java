@@ -31,10 +31,16 @@ final class LogJournal implements AutoCloseable {
   private final SegmentWriter segments;
   private final LogCleaner cleaner;
 
+  /**
+   * The segment of the last operation. Later ones hold only copies, which gain nothing by another.
+   */
+  private int operatedSegment;
+
   private LogJournal(Disk disk, LogCatalog catalog, SegmentWriter segments, int segmentBytes) {
     this.disk = disk;
     this.catalog = catalog;
     this.segments = segments;
+    this.operatedSegment = segments.segment();
     this.cleaner = new LogCleaner(disk, catalog, segmentBytes);
   }
 
@@ -135,6 +141,16 @@ final class LogJournal implements AutoCloseable {
       at += each.length();
     }
     segments.deleteBefore(oldest);
+    if (!operations.isEmpty()) {
+      operatedSegment = segments.segment();
+    }
+  }
+
+  /** Returns true if a frame without operations would help to delete a segment. May block. */
+  boolean needsCleaning() {
+    int oldest = catalog.oldestSegment(segments.segment());
+    return segments.firstSegment() < oldest
+        || (oldest <= operatedSegment && !cleaner.nextCopies(segments, 0).isEmpty());
   }
 
   private void apply(LogRecord record, long location) {

@@ -43,6 +43,9 @@ final class LogWriter implements AutoCloseable {
    */
   private static final Duration SEALING_DELAY = Duration.ofSeconds(60);
 
+  /** Pause between the frames that free disk space while no operation arrives. */
+  private static final Duration CLEANING_DELAY = Duration.ofMillis(10);
+
   /** Interval at which a full disk is tried again without a new operation. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
@@ -84,6 +87,7 @@ final class LogWriter implements AutoCloseable {
   private long durable;
 
   private boolean sealed;
+  private boolean cleaning;
   private boolean full;
 
   /** The reason why operations cannot be written now; empty if they can. Read by other threads. */
@@ -197,9 +201,10 @@ final class LogWriter implements AutoCloseable {
   private boolean awaitWork() {
     lock.lock();
     try {
-      long left = (full ? RETRY_INTERVAL : SEALING_DELAY).toNanos();
+      Duration idle = cleaning ? CLEANING_DELAY : SEALING_DELAY;
+      long left = (full ? RETRY_INTERVAL : idle).toNanos();
       while (arrived.isEmpty() && requested.isEmpty() && !closed && left > 0) {
-        if (sealed && !full) {
+        if (sealed && !full && !cleaning) {
           changed.await();
         } else {
           left = changed.awaitNanos(left);
@@ -225,11 +230,13 @@ final class LogWriter implements AutoCloseable {
         resetFull();
         completeSyncs(durable, Optional.empty());
       }
-      if (seal && !sealed) {
+      if (seal && (!sealed || cleaning)) {
         journal.write(List.of());
-        sealed = true;
+        journalBytes = journal.length();
+        sealed = !cleaning;
         resetFull();
       }
+      cleaning = journal.needsCleaning();
     } catch (DiskFullException refused) {
       reportFull(refused.reason());
     } catch (IOException broken) {
@@ -301,6 +308,7 @@ final class LogWriter implements AutoCloseable {
         "the logs of %s are no longer stored: %s; then restart this node"
             .formatted(service, reason);
     failure = new RuntimeFailure.Indeterminate(problem);
+    cleaning = false;
     batch.clear();
   }
 

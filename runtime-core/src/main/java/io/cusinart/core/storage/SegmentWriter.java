@@ -122,6 +122,11 @@ public final class SegmentWriter {
     return segment;
   }
 
+  /** Returns the number of the oldest segment that exists. */
+  int firstSegment() {
+    return lengths.firstEntry().getKey();
+  }
+
   /** Returns the position of the next frame in its segment. */
   public int position() {
     return position;

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests that the files of the logs do not grow for ever. */
 final class LogCleanerTest {
@@ -94,6 +95,24 @@ final class LogCleanerTest {
 
     assertThat(churn(store.open("growing"), 2_000)).isLessThan(12L * SEGMENT);
     assertThat(large.read(1, 10_000)).hasSize(50);
+  }
+
+  @Test
+  @Timeout(30)
+  void spaceIsFreedWithoutFurtherOperations() {
+    AppendLog small = store.open("small");
+    AppendLog large = store.open("large");
+    for (int i = 0; i < 100; i++) {
+      write(large, 10);
+      write(small, i % 10 == 0 ? 1 : 0);
+    }
+    large.truncateBefore(large.next());
+
+    while (disk.used() >= 4L * SEGMENT) {
+      assertThat(writer.writeNext()).isTrue();
+    }
+    open();
+    assertThat(store.open("small").read(1, 10_000)).hasSize(10).containsOnly(ENTRY);
   }
 
   @Test
