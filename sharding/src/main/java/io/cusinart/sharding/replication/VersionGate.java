@@ -161,6 +161,7 @@ final class VersionGate {
   private void setCommon(int version) {
     if (version != common) {
       stored.write(new Versions(own, version));
+      stored.sync(_ -> {});
       common = version;
     }
   }

@@ -32,11 +32,11 @@ final class TranscriptCluster {
 
   IntConsumer onRestore = _ -> {};
   boolean keepsPadding;
+  ShardSettings settings;
   int version;
   long totalSnapshotBytes;
   long lastSnapshotBytes;
 
-  private final ShardSettings settings;
   private final Map<Integer, RaftShards> shards = new HashMap<>();
   private final Map<Integer, Transcript> machines = new HashMap<>();
 
