@@ -16,7 +16,8 @@ public interface ReplicatedStateMachine {
 
   /**
    * Applies a command and returns its reply. A command that cannot be carried out has a reply that
-   * says so; an exception stops the replica.
+   * says so; an exception stops the shard until the code is corrected or an operator skips the
+   * command.
    *
    * @param command the command, which must not be modified
    * @param timeMillis time of the group: it never goes backwards, and stands still while the group
