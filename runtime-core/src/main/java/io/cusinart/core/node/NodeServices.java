@@ -6,11 +6,13 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.health.HealthRules;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.peers.NodePeers;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Admin;
+import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
@@ -40,6 +42,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
   private final NodeScheduler scheduler = new NodeScheduler(this::clockSkew);
   private final NodePeers peers;
   private final ServiceStorages storages;
+  private final FoundingGuard founding;
 
   NodeServices(
       RejoinState rejoinState,
@@ -52,6 +55,12 @@ public final class NodeServices implements KernelServices, ActorAccess {
     this.incarnations = incarnations;
     this.peers = new NodePeers(rejoinState.streams(), rejoinState.membership(), scheduler);
     this.storages = new ServiceStorages(rejoinState.data(), metrics());
+    this.founding =
+        new FoundingGuard(
+            rejoinState.settings(),
+            membership().now().self(),
+            new NodeClient(rejoinState.streams()),
+            scheduler);
     var _ = addHealthCheck(ServiceStorages.HEALTH_CHECK, storages::findIssue);
     MembershipMetrics.register(metrics(), membership());
     rejoinState.identity().ifPresent(this::reloadLater);
@@ -149,6 +158,16 @@ public final class NodeServices implements KernelServices, ActorAccess {
   @Override
   public Registration beforeLeaving(Runnable action) {
     return shutdown.beforeLeaving(action)::run;
+  }
+
+  @Override
+  public Registration beforeRemoval(Handover handover) {
+    return rejoinState.handover().add(handover);
+  }
+
+  @Override
+  public Optional<String> findFoundingObstacle() {
+    return founding.findObstacle(membership().now(), rejoinState.discovery().isInvited());
   }
 
   @Override
