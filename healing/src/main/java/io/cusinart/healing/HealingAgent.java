@@ -30,7 +30,7 @@ final class HealingAgent {
   /** Carries out a request and returns the state after it. May block while a setting is stored. */
   synchronized WorkerReport handleRequest(PeerId from, HealingRequest request) {
     switch (request) {
-      case HealingRequest.Report _, HealingRequest.Explain _ -> {}
+      case HealingRequest.Report _, HealingRequest.Explain _, HealingRequest.HandOver _ -> {}
       case HealingRequest.Announce(EventDetails event) -> node.recordEvent(event);
       case HealingRequest.Redirect _ -> redirectTraffic();
       case HealingRequest.Replicate replicate -> startReplication(replicate);
@@ -44,7 +44,9 @@ final class HealingAgent {
         view.expectedWorkers(),
         isRedirected(),
         round.round(),
-        pollReplication());
+        request instanceof HealingRequest.HandOver
+            ? node.handOver().orElse("")
+            : pollReplication());
   }
 
   private boolean isRedirected() {

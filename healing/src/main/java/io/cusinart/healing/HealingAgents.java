@@ -108,6 +108,13 @@ final class HealingAgents {
     return (WorkerReport) call(seen.reportOf(node).orElseThrow().peer(node), request).join();
   }
 
+  /** Makes a node hand over its data, if it runs. Returns why it must not stop yet. Blocks. */
+  Optional<String> handOver(ClusterSnapshot seen, String node) {
+    return seen.reportOf(node)
+        .map(_ -> ask(seen, node, new HealingRequest.HandOver()).replicationPending())
+        .filter(pending -> !pending.isEmpty());
+  }
+
   /** Sends a request to every incarnation that the snapshot has seen. Blocks. */
   List<WorkerReport> askAll(ClusterSnapshot seen, Function<WorkerReport, HealingRequest> request) {
     var calls = new ArrayList<CompletableFuture<Record>>();

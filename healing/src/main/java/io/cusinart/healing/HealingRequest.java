@@ -18,7 +18,8 @@ sealed interface HealingRequest {
               Redirect.class,
               Replicate.class,
               Resize.class,
-              Exit.class),
+              Exit.class,
+              HandOver.class),
           RecordCodec.of(WorkerReport.class, HealingStatus.class));
 
   /** Changes nothing. */
@@ -41,4 +42,10 @@ sealed interface HealingRequest {
 
   /** Makes the worker leave and end, so that its platform restarts it. */
   record Exit() implements HealingRequest {}
+
+  /**
+   * Makes the worker hand over its data before its removal. In the reply, {@code
+   * replicationPending} is the reason why it must not stop yet.
+   */
+  record HandOver() implements HealingRequest {}
 }

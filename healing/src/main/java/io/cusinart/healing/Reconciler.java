@@ -53,6 +53,7 @@ final class Reconciler implements Registration {
   private int failedCycles;
   private volatile List<String> underWay = List.of();
   private volatile Optional<String> lastFailure = Optional.empty();
+  private volatile Optional<String> handover = Optional.empty();
   private volatile boolean closed;
 
   Reconciler(
@@ -108,6 +109,7 @@ final class Reconciler implements Registration {
         services.membership().now().joined() && agents.findLeader().equals(agents.self());
     if (!leads) {
       forgetHistory();
+      handover = Optional.empty();
     }
     if (leads || !underWay.isEmpty()) {
       ClusterSnapshot seen = agents.observe(provisioner.observeNodes());
@@ -119,7 +121,9 @@ final class Reconciler implements Registration {
         return AFTER_MISSING_REPORT;
       }
     }
-    return events.stepsUnderWay().isEmpty() ? settings.get().interval() : WHILE_UNDER_WAY;
+    return events.stepsUnderWay().isEmpty() && handover.isEmpty()
+        ? settings.get().interval()
+        : WHILE_UNDER_WAY;
   }
 
   private synchronized void forgetHistory() {
@@ -153,12 +157,21 @@ final class Reconciler implements Registration {
       events.updateProblems(problems, seen);
     }
     Verdict verdict = decide(seen);
+    handover =
+        verdict.acts()
+                && !closed
+                && verdict.plan().step().orElse(null) instanceof RemoveNode(String node)
+            ? agents.handOver(seen, node)
+            : Optional.empty();
     if (!verdict.acts()) {
       events.advise(verdict.plan());
       return false;
     }
     Optional<RecoveryStep> step = verdict.plan().step();
-    return step.isPresent() && !closed && beginStep(step.get(), verdict.plan().reason(), seen);
+    return step.isPresent()
+        && handover.isEmpty()
+        && !closed
+        && beginStep(step.get(), verdict.plan().reason(), seen);
   }
 
   private boolean beginStep(RecoveryStep step, String reason, ClusterSnapshot seen) {
@@ -233,7 +246,9 @@ final class Reconciler implements Registration {
         settings.get().mode().word(),
         step,
         verdict.acts() && !step.isEmpty(),
-        verdict.plan().reason() + failure,
+        verdict.plan().reason()
+            + handover.map("; waiting for the handover: "::concat).orElse("")
+            + failure,
         underWay);
   }
 

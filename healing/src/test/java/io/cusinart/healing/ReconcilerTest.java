@@ -7,6 +7,7 @@ import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,20 @@ final class ReconcilerTest {
             "ReplicateState",
             "SetClusterSize 3")
         .isEqualTo(platform.worker(2).eventsOf("step-done"));
+  }
+
+  @Test
+  void aNodeIsRemovedOnlyAfterItsHandover() {
+    var platform = new SimulatedPlatform(3, "");
+    platform.worker(3).handover = Optional.of("2 shards are left");
+    platform.requested = 2;
+    platform.advance(100);
+    assertThat(platform.applied).isEmpty();
+    assertThat(platform.worker(2).healing.status().reason()).endsWith("2 shards are left");
+
+    platform.worker(3).handover = Optional.empty();
+    platform.advance(5);
+    assertThat(platform.applied).containsExactly("RemoveNode node-3");
   }
 
   @Test

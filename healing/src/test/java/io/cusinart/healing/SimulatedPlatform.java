@@ -110,6 +110,7 @@ final class SimulatedPlatform implements NodeProvisioner {
     Phase phase = Phase.RUNNING;
     SelfHealingCluster healing;
     boolean stuck;
+    Optional<String> handover = Optional.empty();
     int size;
     int restarts;
     private int replicatedAtSize;
@@ -220,6 +221,11 @@ final class SimulatedPlatform implements NodeProvisioner {
       }
       replicatedAtSize = size;
       return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public Optional<String> handOver() {
+      return handover;
     }
 
     @Override
