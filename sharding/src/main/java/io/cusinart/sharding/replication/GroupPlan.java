@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * The rules by which a leader brings its group to the owners that the shard should have: one small
- * step at a time, and never with fewer copies than before. Immutable.
+ * step at a time, adding before removing (Ongaro's thesis, 4.4). A group shrinks below its number
+ * of replicas only by members that will not return. Immutable.
  *
  * @param self the leader
  * @param configuration the current members
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * @param owners members that should have the shard, the preferred leader first
  * @param reachable members whose node is there and not leaving
  * @param replicas number of replicas that the shard should have
+ * @param departing members that are removed even if no other can replace them
  */
 record GroupPlan(
     long self,
@@ -25,10 +27,22 @@ record GroupPlan(
     Map<Long, Long> lags,
     List<Long> owners,
     Set<Long> reachable,
-    int replicas) {
+    int replicas,
+    Set<Long> departing) {
 
   /** A member that lacks fewer entries can get a vote, or take over. */
   static final long MAX_LAG = 100;
+
+  /** Creates a plan without departing members. */
+  GroupPlan(
+      long self,
+      GroupConfiguration configuration,
+      Map<Long, Long> lags,
+      List<Long> owners,
+      Set<Long> reachable,
+      int replicas) {
+    this(self, configuration, lags, owners, reachable, replicas, Set.of());
+  }
 
   /** One step towards the plan. */
   sealed interface Step {}
@@ -67,19 +81,32 @@ record GroupPlan(
 
   /** Removes a member that is no owner, but only once enough owners have all its entries. */
   private Optional<Step> removeOther() {
-    long complete =
-        owners.stream()
-            .filter(each -> configuration.isVoter(each) && reachable.contains(each))
-            .filter(each -> each == self || lagOf(each) <= MAX_LAG)
-            .count();
-    // With fewer nodes than replicas, a voter goes only if it is beyond their number.
-    if (complete < (configuration.voters().size() > replicas ? owners.size() : replicas)) {
-      return Optional.empty();
-    }
+    List<Long> present = owners.stream().filter(reachable::contains).toList();
+    long complete = present.stream().filter(this::isCurrentVoter).count();
+    // With fewer nodes than replicas, a voter that may return goes only if it is beyond their
+    // number.
+    boolean replaced =
+        complete >= (configuration.voters().size() > replicas ? owners.size() : replicas);
     return configuration.members().stream()
         .filter(each -> each != self && !owners.contains(each))
+        .filter(each -> replaced || (departing.contains(each) && complete == present.size()))
+        .filter(each -> hasMajority(configuration.without(each)))
         .min(Comparator.comparing(reachable::contains))
         .map(each -> new ChangeMembers(configuration.without(each)));
+  }
+
+  private boolean isCurrentVoter(long member) {
+    return configuration.isVoter(member) && (member == self || lagOf(member) <= MAX_LAG);
+  }
+
+  /** Returns whether most voters can commit. Departing ones keep running until they are removed. */
+  private boolean hasMajority(GroupConfiguration next) {
+    long working =
+        next.voters().stream()
+            .filter(each -> reachable.contains(each) || departing.contains(each))
+            .filter(this::isCurrentVoter)
+            .count();
+    return working * 2 > next.voters().size();
   }
 
   /** Moves the leadership to the preferred leader, or anywhere if this node leaves. */

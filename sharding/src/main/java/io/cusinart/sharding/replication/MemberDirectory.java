@@ -6,15 +6,18 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.sharding.replication.MemberReport.Availability;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +51,7 @@ final class MemberDirectory {
   private final Set<PeerId> calling = ConcurrentHashMap.newKeySet();
   private final PeerClient<TableRequest, TableState> peers;
   private volatile Availability availability = Availability.SERVING;
+  private volatile MemberCondition condition;
   private volatile boolean outnumbered;
   private TableState published;
 
@@ -67,8 +71,10 @@ final class MemberDirectory {
     this.agreement = agreement;
     this.registry = registry;
     this.onChange = onChange;
+    this.condition = MemberCondition.starting(node.maxHeapBytes());
     long sequence = node.scheduler().currentTimeMillis() * REPORTS_PER_MILLI;
-    this.published = agreement.state().withReport(registry.report(sequence, availability));
+    this.published =
+        agreement.state().withReport(registry.report(sequence, availability, condition));
     this.peers =
         node.peers()
             .register(
@@ -129,6 +135,36 @@ final class MemberDirectory {
     availability = now;
   }
 
+  /** Returns the condition of a member; empty unless it is admitted and its release reports one. */
+  Optional<MemberCondition> conditionOf(long member) {
+    return member == self()
+        ? Optional.of(condition)
+        : Optional.ofNullable(peerOf(member))
+            .map(others::get)
+            .map(each -> each.reportOrNone().condition());
+  }
+
+  void setCondition(MemberCondition now) {
+    condition = now;
+  }
+
+  /** Returns whether this node, and all admitted members, know it in such a condition. */
+  boolean isKnownToMembers(Predicate<MemberCondition> expected) {
+    return isKnownTo(admitted.values(), expected);
+  }
+
+  /** Like {@link #isKnownToMembers}, but includes the workers of other stores. */
+  boolean isKnownToWorkers(Predicate<MemberCondition> expected) {
+    return isKnownTo(others.keySet(), expected);
+  }
+
+  private boolean isKnownTo(Collection<PeerId> workers, Predicate<MemberCondition> expected) {
+    return expected.test(condition)
+        && workers.stream()
+            .map(each -> Optional.ofNullable(delivered.get(each)).map(TableState::reportOrNone))
+            .allMatch(each -> each.map(MemberReport::condition).filter(expected).isPresent());
+  }
+
   /** Returns whether the node that had a disk has come back as another member. */
   boolean isReplaced(long member) {
     String former = nodeOf(member);
@@ -152,12 +188,22 @@ final class MemberDirectory {
             .orElse(-1L);
   }
 
-  /** Returns a worker whose shards began without those of this node, if there is one. */
-  Optional<PeerId> findConflict() {
-    return others.entrySet().stream()
-        .filter(each -> each.getValue().conflictsWith(agreement.state()))
-        .map(Map.Entry::getKey)
-        .findFirst();
+  StoreCensus census() {
+    var states = new HashMap<>(others);
+    states.put(node.membership().now().self(), publish());
+    return new StoreCensus(states);
+  }
+
+  /** Returns the name of this node's store; empty before it has one. */
+  String storeName() {
+    return agreement.agreed().map(StoreCensus::nameOf).orElse("");
+  }
+
+  /** Returns the reason why the shards have not been founded. */
+  String describeFounding() {
+    return node.findFoundingObstacle()
+        .map("the shards are not created yet: "::concat)
+        .orElse("the shards begin when all workers (cluster.size) have opened them");
   }
 
   /**
@@ -252,8 +298,9 @@ final class MemberDirectory {
     }
     long sequence = published.reportOrNone().sequence();
     Availability now = availabilityOf(self()).orElseThrow();
-    if (!published.equals(agreement.state().withReport(registry.report(sequence, now)))) {
-      published = agreement.state().withReport(registry.report(sequence + 1, now));
+    if (!published.equals(
+        agreement.state().withReport(registry.report(sequence, now, condition)))) {
+      published = agreement.state().withReport(registry.report(sequence + 1, now, condition));
     }
     return published;
   }
@@ -284,7 +331,7 @@ final class MemberDirectory {
             && !isWorker()
             && others.values().stream().allMatch(own::conflictsWith);
     if (state.agreed() && (!own.agreed() || outlived)) {
-      agreement.adopt(state);
+      agreement.adopt(Objects.requireNonNull(state.accepted()));
       agreement.agreed().ifPresent(registry::reset);
     }
   }

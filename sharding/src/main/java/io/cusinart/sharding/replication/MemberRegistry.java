@@ -140,7 +140,8 @@ final class MemberRegistry {
     members.keySet().removeIf(each -> !present.contains(each) && !table.includes(each));
   }
 
-  synchronized MemberReport report(long sequence, MemberReport.Availability availability) {
+  synchronized MemberReport report(
+      long sequence, MemberReport.Availability availability, MemberCondition condition) {
     List<ShardTable.Member> names =
         members.values().stream()
             .map(each -> new ShardTable.Member(each.id(), each.node()))
@@ -152,7 +153,8 @@ final class MemberRegistry {
         table,
         names,
         List.copyOf(retired),
-        versions.report());
+        versions.report(),
+        condition);
   }
 
   /** Writes what has changed. A generation is reported only once it is durable. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param names the node of each member that it knows
  * @param retired members whose disk was found to be restored from a backup
  * @param versions the versions of the service's commands; null from earlier releases
+ * @param condition capacity and state of its replicas; null from earlier releases
  */
 record MemberReport(
     long sequence,
@@ -19,7 +20,8 @@ record MemberReport(
     PartitionTable table,
     List<ShardTable.Member> names,
     List<Long> retired,
-    VersionGate.@Nullable Versions versions) {
+    VersionGate.@Nullable Versions versions,
+    @Nullable MemberCondition condition) {
 
   /** The report that is assumed of a node whose version sends none. */
   static final MemberReport NONE =
@@ -30,6 +32,7 @@ record MemberReport(
           PartitionTable.EMPTY,
           List.of(),
           List.of(),
+          null,
           null);
 
   /** The ability of a node to hold replicas. */
@@ -42,7 +45,7 @@ record MemberReport(
     IMPAIRED,
     /** Its directory is a copy, and it takes no part until the others have checked its history. */
     UNVERIFIED,
-    /** It drains, so that its replicas are made anew at once. */
+    /** It stops or is being removed, so that its replicas move immediately. */
     LEAVING
   }
 }

@@ -11,17 +11,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Shards that are replicated by Raft, one group for each. Thread-safe. */
 public final class RaftShards implements ReplicatedShards, KeyOwners {
 
-  private final HashSpace space;
-  private final ShardNode node;
+  private static final Logger LOG = LoggerFactory.getLogger(RaftShards.class);
 
-  private RaftShards(HashSpace space, ShardNode node) {
+  private final HashSpace space;
+  private final Function<Optional<ShardTable>, ShardNode> nodes;
+  private volatile ShardNode node;
+  private boolean closed;
+
+  private RaftShards(HashSpace space, Function<Optional<ShardTable>, ShardNode> nodes) {
     this.space = space;
-    this.node = node;
+    this.nodes = nodes;
+    this.node = nodes.apply(Optional.empty());
   }
 
   /**
@@ -63,9 +71,29 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
               .formatted(name));
     }
     var shards =
-        new RaftShards(settings.space(), new ShardNode(node, name, settings, machines, version));
-    shards.node.start(shards);
+        new RaftShards(
+            settings.space(),
+            store -> new ShardNode(node, name, settings, machines, version, store));
+    shards.start();
     return shards;
+  }
+
+  private void start() {
+    node.start(this);
+    var _ =
+        node.whenReplaced()
+            .thenAccept(this::reopen)
+            .exceptionally(failed -> {
+              LOG.error("This node could not join the store of the others; restart it", failed);
+              return null;
+            });
+  }
+
+  private synchronized void reopen(Optional<ShardTable> store) {
+    if (!closed) {
+      node = nodes.apply(store);
+      start();
+    }
   }
 
   @Override
@@ -114,6 +142,9 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
 
   @Override
   public void close() {
+    synchronized (this) {
+      closed = true;
+    }
     node.close();
   }
 }

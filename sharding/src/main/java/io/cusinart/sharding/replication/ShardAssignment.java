@@ -8,6 +8,7 @@ import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.replication.MemberReport.Availability;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +46,13 @@ final class ShardAssignment {
   /** The members that are away and keep their place, so that a restart moves nothing. */
   private Set<Long> awaited = Set.of();
 
+  /** The voters that have been away for {@link ShardSettings#replaceAfter}. */
+  private final Set<Long> overdue = new HashSet<>();
+
   private PartitionTable table = PartitionTable.EMPTY;
+  private Map<Long, MemberCondition> conditions = Map.of();
+  private ReplicaBudget budget = new ReplicaBudget(table, conditions);
+  private int replicas;
   private volatile Set<Long> serving = Set.of();
   private volatile List<List<Long>> owners = List.of();
 
@@ -64,6 +70,53 @@ final class ShardAssignment {
   List<Long> ownersOf(int shard) {
     List<List<Long>> all = owners;
     return shard < all.size() ? all.get(shard) : List.of();
+  }
+
+  /**
+   * Returns the voters that a shard loses even without a replacement. Overdue ones are among them
+   * only during a removal, which they would otherwise prevent.
+   */
+  synchronized Set<Long> departingFrom(int shard) {
+    List<Long> voters = table.rowOf(shard).members().voters();
+    boolean shrinking = voters.stream().anyMatch(this::isRemoving);
+    var departing = new HashSet<>(budget.overloadedBy(shard));
+    voters.stream()
+        .filter(each -> !serving.contains(each))
+        .filter(each -> isGone(each) || (shrinking && overdue.contains(each)))
+        .forEach(departing::add);
+    return departing;
+  }
+
+  /** Returns whether a voter does not serve now, but keeps its vote if another is removed. */
+  synchronized boolean isExpectedBack(long member) {
+    return !serving.contains(member) && !isGone(member) && !overdue.contains(member);
+  }
+
+  private boolean isGone(long member) {
+    return isRemoving(member) || directory.isReplaced(member);
+  }
+
+  private boolean isRemoving(long member) {
+    return directory.conditionOf(member).filter(MemberCondition::removing).isPresent();
+  }
+
+  /** Returns the serving owners that each shard would have without a member. */
+  synchronized Map<Integer, List<Long>> successorsOf(long member, HashSpace space) {
+    var others = new TreeSet<>(serving);
+    others.remove(member);
+    var successors = new HashMap<Integer, List<Long>>();
+    for (List<Long> each : assignAll(others, space, new ReplicaBudget(table, conditions))) {
+      successors.put(successors.size(), each.stream().filter(others::contains).toList());
+    }
+    return successors;
+  }
+
+  /** Returns the serving members that would add a replica to a shard if they could hold it. */
+  synchronized List<Long> tooSmallFor(int shard) {
+    List<Long> chosen = ownersOf(shard);
+    return chosen.size() >= replicas
+        ? List.of()
+        : serving.stream().filter(each -> !chosen.contains(each)).toList();
   }
 
   /** Notes the nodes that drain, which may be gone before the next {@link #update}. */
@@ -87,16 +140,34 @@ final class ShardAssignment {
     drained.removeIf(each -> nowServing.contains(each) || !nowTable.includes(each));
     nodes.keySet().removeIf(each -> !nowServing.contains(each) && !nowTable.includes(each));
     Set<Long> nowAwaited = findAwaited(nowTable, nowServing, nowNanos);
-    if (!nowServing.equals(serving) || !nowAwaited.equals(awaited) || !nowTable.equals(table)) {
+    var nowConditions = new HashMap<Long, MemberCondition>();
+    Stream.concat(Stream.of(directory.self()), directory.members().stream())
+        .forEach(
+            each -> directory.conditionOf(each).ifPresent(now -> nowConditions.put(each, now)));
+    if (!nowServing.equals(serving)
+        || !nowAwaited.equals(awaited)
+        || !nowTable.equals(table)
+        || !nowConditions.equals(conditions)) {
       serving = nowServing;
       awaited = nowAwaited;
       table = nowTable;
-      List<HashSpace.Node> leaders = space.leadersOf(serving.stream().map(this::nodeOf).toList());
-      owners =
-          IntStream.range(0, leaders.size())
-              .mapToObj(shard -> assign(shard, space, leaders.get(shard).id()))
-              .toList();
+      conditions = nowConditions;
+      replicas = space.replicas();
+      budget = new ReplicaBudget(table, conditions);
+      owners = assignAll(serving, space, budget);
     }
+  }
+
+  private List<List<Long>> assignAll(Set<Long> members, HashSpace space, ReplicaBudget remaining) {
+    List<HashSpace.Node> leaders = space.leadersOf(members.stream().map(this::nodeOf).toList());
+    var all = new ArrayList<List<Long>>();
+    while (all.size() < Math.min(leaders.size(), table.rows().size())) {
+      int shard = all.size();
+      Stream<Long> fitting = members.stream().filter(each -> remaining.fits(each, shard));
+      all.add(assign(shard, space, leaders.get(shard).id(), fitting));
+      remaining.spend(shard, all.getLast());
+    }
+    return all;
   }
 
   private Set<Long> findServing(MembershipView view) {
@@ -122,19 +193,21 @@ final class ShardAssignment {
     now.rows().forEach(row -> away.addAll(row.members().voters()));
     away.removeAll(present);
     awaySince.keySet().retainAll(away);
-    away.removeIf(each ->
-        drained.contains(each)
-            || directory.isReplaced(each)
-            || Duration.ofNanos(nowNanos - awaySince.computeIfAbsent(each, _ -> nowNanos))
-                    .compareTo(settings.replaceAfter())
-                >= 0);
+    overdue.clear();
+    for (long each : away) {
+      var absence = Duration.ofNanos(nowNanos - awaySince.computeIfAbsent(each, _ -> nowNanos));
+      if (absence.compareTo(settings.replaceAfter()) >= 0) {
+        overdue.add(each);
+      }
+    }
+    away.removeIf(
+        each -> drained.contains(each) || directory.isReplaced(each) || overdue.contains(each));
     return away;
   }
 
-  private List<Long> assign(int shard, HashSpace space, long leader) {
+  private List<Long> assign(int shard, HashSpace space, long leader, Stream<Long> fitting) {
     Stream<Long> kept = table.rowOf(shard).members().voters().stream().filter(awaited::contains);
-    List<HashSpace.Node> candidates =
-        Stream.concat(serving.stream(), kept).map(this::nodeOf).toList();
+    List<HashSpace.Node> candidates = Stream.concat(fitting, kept).map(this::nodeOf).toList();
     return space.ownersOf(shard, candidates).stream()
         .map(HashSpace.Node::id)
         .sorted(

@@ -7,6 +7,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -44,7 +45,10 @@ final class ShardCommands implements Admin.Handler {
   public CompletionStage<String> handle(Admin.Command command) {
     return switch (command.verb()) {
       case "list" ->
-          CompletableFuture.completedStage(toJson(Map.of("shards", inspector.describeAll())));
+          CompletableFuture.completedStage(
+              toJson(
+                  new TreeMap<>(
+                      Map.of("shards", inspector.describeAll(), "store", inspector.storeName()))));
       case "recover" -> recovery.recover(shardOf(command.json())).thenApply(ShardCommands::toJson);
       default ->
           throw new RuntimeFailure.Invalid(

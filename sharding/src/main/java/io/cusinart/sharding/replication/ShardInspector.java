@@ -12,11 +12,15 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 /** Describes the shards of a service as this node sees them. Thread-safe. */
 final class ShardInspector {
+
+  static final String NO_MAJORITY =
+      "has no majority: start the missing nodes with their data, or see `cusinart shards recover`";
 
   /** Time that a node gets to find the others before it warns. */
   private static final Duration START_PERIOD = Duration.ofSeconds(5);
@@ -46,7 +50,10 @@ final class ShardInspector {
     if (own.last().index() > 0 && !own.last().isBefore(row.version())) {
       return own.group();
     }
-    boolean led = row.leader() != directory.self() && isPresent(row.leader()) && hasMajority(row);
+    boolean led =
+        row.leader() != directory.self()
+            && isIntact(row.leader(), shard)
+            && hasMajority(row, shard);
     return led
         ? row
         : new PartitionTable.Row(row.term(), row.index(), RaftMember.NOBODY, row.members());
@@ -61,18 +68,25 @@ final class ShardInspector {
         && (assignment.serving().contains(member) || !directory.isReplaced(member));
   }
 
-  private boolean hasMajority(PartitionTable.Row group) {
+  /** A member that has lost entries still votes by them, so it may refuse every candidate. */
+  private boolean isIntact(long member, int shard) {
+    return isPresent(member)
+        && directory.conditionOf(member).filter(each -> each.damaged().contains(shard)).isEmpty();
+  }
+
+  private boolean hasMajority(PartitionTable.Row group, int shard) {
     List<Long> voters = group.members().voters();
-    return voters.stream().filter(this::isPresent).count() * 2 > voters.size();
+    return voters.stream().filter(each -> isIntact(each, shard)).count() * 2 > voters.size();
   }
 
   /** Returns whether the members that are there can never elect a leader. */
   boolean isLost(int shard) {
     PartitionTable.Row group = groupOf(shard);
-    boolean onlyCopyDamaged =
-        replicas.statusOf(shard).behindTombstone()
-            && group.members().voters().equals(List.of(directory.self()));
-    return group.leader() == RaftMember.NOBODY && (!hasMajority(group) || onlyCopyDamaged);
+    return group.leader() == RaftMember.NOBODY && !hasMajority(group, shard);
+  }
+
+  String storeName() {
+    return directory.storeName();
   }
 
   List<ShardStatus> describeAll() {
@@ -86,10 +100,10 @@ final class ShardInspector {
         group.members().members().stream()
             .map(each ->
                 new ShardStatus.Replica(
-                    directory.nodeOf(each), stateOf(each, group), lagOf(each, own)))
+                    directory.nodeOf(each), stateOf(each, group, shard), lagOf(each, own)))
             .sorted(Comparator.comparing(ShardStatus.Replica::node))
             .toList();
-    String note = noteOf(shard);
+    String note = noteOrShortageOf(shard);
     return new ShardStatus(
         context.name(),
         shard,
@@ -105,11 +119,12 @@ final class ShardInspector {
     return own.leads() ? own.lags().getOrDefault(member, 0L) : -1;
   }
 
-  private String stateOf(long member, PartitionTable.Row group) {
+  private String stateOf(long member, PartitionTable.Row group, int shard) {
     if (member == group.leader()) {
       return "leader";
     } else if (assignment.serving().contains(member)) {
-      return group.members().isVoter(member) ? "follower" : "joining";
+      String voter = isIntact(member, shard) ? "follower" : "damaged";
+      return group.members().isVoter(member) ? voter : "joining";
     } else if (directory.isReplaced(member)) {
       return "lost";
     }
@@ -122,9 +137,7 @@ final class ShardInspector {
   private String noteOf(int shard) {
     PartitionTable.Row group = groupOf(shard);
     if (group.leader() == RaftMember.NOBODY) {
-      return isLost(shard)
-          ? "has no majority: start the missing nodes with their data, or see `cusinart shards recover`"
-          : "has no leader";
+      return isLost(shard) ? NO_MAJORITY : "has no leader";
     }
     List<Long> voters = group.members().voters();
     List<Long> owners = assignment.ownersOf(shard);
@@ -144,13 +157,22 @@ final class ShardInspector {
     return leaving.isEmpty() ? "" : "leaves " + leaving;
   }
 
+  /** Returns the note of a shard, or else the reason why it has fewer replicas than it could. */
+  private String noteOrShortageOf(int shard) {
+    String note = noteOf(shard);
+    String small = namesOf(assignment.tooSmallFor(shard), _ -> true);
+    return note.isEmpty() && !small.isEmpty()
+        ? "does not fit on %s; provide more heap or disk space there".formatted(small)
+        : note;
+  }
+
   private static boolean isBehind(long member, ReplicaStatus own) {
     return own.leads()
         && member != own.leader()
         && (!own.following().contains(member) || lagOf(member, own) > GroupPlan.MAX_LAG);
   }
 
-  private String namesOf(List<Long> members, LongPredicate condition) {
+  String namesOf(List<Long> members, LongPredicate condition) {
     var names = new TreeSet<String>();
     for (long each : members) {
       if (condition.test(each)) {
@@ -165,8 +187,12 @@ final class ShardInspector {
     return "shards-" + context.name();
   }
 
-  /** Returns the most important problem of a worker's shards, if there is one. */
-  Optional<HealthIssue> findIssue() {
+  /**
+   * Returns the most important problem of a worker's shards, if there is one.
+   *
+   * @param delay the reason why the node has not caught up yet
+   */
+  Optional<HealthIssue> findIssue(Optional<String> delay) {
     if (!directory.isWorker()) {
       return Optional.empty();
     }
@@ -180,21 +206,18 @@ final class ShardInspector {
                 .failure()
                 .map(
                     "a replica has stopped; remove the cause and restart this node: %s"::formatted))
+        .or(() -> delay.map(text -> findNodeWarning().orElse(text)))
         .map(text -> HealthIssue.blocks(checkName(), text))
         .or(() ->
             findNodeWarning()
-                .or(this::findShardWarning)
+                .or(() -> findShardWarning(this::noteOrShortageOf))
                 .filter(_ -> started)
                 .map(text -> HealthIssue.warns(checkName(), text)));
   }
 
-  /**
-   * Consents to a new size of the cluster, unless the loss of a worker could cost a shard its
-   * majority.
-   */
+  /** Consents to a new size of the cluster; to a smaller one only when no shard moves or waits. */
   CompletionStage<Void> consentToResize(boolean shrinking) {
-    Optional<String> objection =
-        shrinking ? findShardWarning().or(this::findSmallGroup) : Optional.empty();
+    Optional<String> objection = shrinking ? findShardWarning(this::noteOf) : Optional.empty();
     return objection.isEmpty()
         ? CompletableFuture.completedStage(null)
         : CompletableFuture.failedStage(
@@ -202,31 +225,22 @@ final class ShardInspector {
                 "%s: %s".formatted(context.name(), objection.get()), Duration.ofSeconds(1)));
   }
 
-  private Optional<String> findSmallGroup() {
-    return directory.table().rows().stream().anyMatch(row -> row.members().voters().size() < 3)
-        ? Optional.of("a shard has fewer than 3 replicas, and needs each of them")
-        : Optional.empty();
-  }
-
   private Optional<String> findNodeWarning() {
     if (directory.table().rows().isEmpty()) {
-      return Optional.of("the shards begin when all workers (cluster.size) have opened them");
+      return Optional.of(directory.describeFounding());
     }
     if (!isPresent(directory.self())) {
       return Optional.of(
           "the data directory is a copy, and takes no part until %s have checked that it is up to date; start them"
               .formatted(directory.missingWitnesses()));
     }
-    return directory
-        .findConflict()
-        .map(
-            "node %s has begun with other shards than this one, and the two ignore each other; set cluster.size, and start one of them with an empty data directory"
-                ::formatted);
+    return directory.census().describeConflict();
   }
 
-  private Optional<String> findShardWarning() {
+  private Optional<String> findShardWarning(IntFunction<String> notes) {
     int count = directory.table().rows().size();
-    int[] unhealthy = IntStream.range(0, count).filter(shard -> !noteOf(shard).isEmpty()).toArray();
+    int[] unhealthy =
+        IntStream.range(0, count).filter(shard -> !notes.apply(shard).isEmpty()).toArray();
     return unhealthy.length == 0
         ? Optional.empty()
         : Optional.of(
@@ -236,6 +250,6 @@ final class ShardInspector {
                 unhealthy.length,
                 count,
                 unhealthy[0],
-                noteOf(unhealthy[0])));
+                notes.apply(unhealthy[0])));
   }
 }

@@ -53,7 +53,8 @@ final class ShardKeeper {
               status.lagsOfFollowing(),
               owners,
               assignment.serving(),
-              space.replicas())
+              space.replicas(),
+              assignment.departingFrom(shard))
           .next()
           .ifPresent(step -> carryOut(shard, step, replica, status));
     } else if (status.leader() == RaftMember.NOBODY

@@ -40,6 +40,12 @@ final class ShardNode {
   private static final Duration QUICK_TICK = Duration.ofMillis(40);
 
   private static final Duration QUICK_PERIOD = Duration.ofSeconds(1);
+
+  /**
+   * Time after the start in which a node without shards takes quick steps to found or find them.
+   */
+  private static final Duration FOUNDING_PERIOD = Duration.ofSeconds(2);
+
   private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
 
@@ -55,7 +61,11 @@ final class ShardNode {
   private final ShardKeeper keeper;
   private final ShardInspector inspector;
   private final ShardRecovery recovery;
+  private final ShardHandover handover;
+  private final CatchUp catchUp;
+  private final EmptyStore emptyStore;
   private final List<ShardClient> clients;
+  private final CompletableFuture<Optional<ShardTable>> replaced = new CompletableFuture<>();
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -64,23 +74,30 @@ final class ShardNode {
   private volatile boolean closed;
 
   // The following fields are used by the timer only, whose runs follow each other.
+  private long startedNanos;
   private long probedNanos;
   private long stayedNanos;
   private boolean newDiskReported;
 
-  /** Reads what the node knows of the members. Blocks. */
+  /**
+   * Reads what the node knows of the members. Blocks.
+   *
+   * @param store the store to join, if this node's own has given way to it
+   */
   ShardNode(
       KernelServices node,
       String name,
       ShardSettings settings,
       Supplier<ReplicatedStateMachine> machines,
-      int version) {
+      int version,
+      Optional<ShardTable> store) {
     this.node = node;
     var disk = new ReplicaDisk(node, name);
     this.context =
         new ReplicaContext(
             name, settings, disk, node.scheduler(), node.metrics(), this::sendRaft, this::onChange);
     this.agreement = new TableAgreement(node, settings.space(), disk.logs());
+    store.ifPresent(agreement::adopt);
     this.versions = new VersionGate(context, version);
     this.registry = new MemberRegistry(disk, versions, node.scheduler().currentTimeMillis());
     this.directory = new MemberDirectory(node, name, agreement, registry, this::onChange);
@@ -90,6 +107,11 @@ final class ShardNode {
     this.inspector = new ShardInspector(context, directory, assignment, replicas);
     this.recovery = new ShardRecovery(context, directory, inspector, replicas);
     this.router = new ShardRouter(context, agreement, registry, directory, replicas);
+    this.handover =
+        new ShardHandover(name, agreement, directory, assignment, inspector, this::onChange);
+    this.catchUp =
+        new CatchUp(settings.space().shards(), directory, assignment, inspector, replicas, router);
+    this.emptyStore = new EmptyStore(agreement, directory, router, node.scheduler().nanoTime());
     this.clients =
         IntStream.range(0, settings.space().shards())
             .mapToObj(shard -> new ShardClient(shard, router, node.scheduler(), settings.timeout()))
@@ -103,11 +125,13 @@ final class ShardNode {
       var _ = stop();
       throw wrong.get();
     }
+    registrations.add(
+        node.addHealthCheck(inspector.checkName(), () -> inspector.findIssue(catchUp.findDelay())));
+    registrations.add(node.beforeRemoval(handover));
     replicas.openStored();
     registrations.add(router.register(node.peers()));
     registrations.add(
         new ShardCommands(inspector, recovery).register(node.admin(), context.name()));
-    registrations.add(node.addHealthCheck(inspector.checkName(), inspector::findIssue));
     registrations.add(node.addKeyOwners(owners));
     registrations.add(node.membership().onChange(this::onMembership));
     registrations.add(node.membership().beforeResize(inspector::consentToResize));
@@ -116,8 +140,17 @@ final class ShardNode {
           leaving = true;
           close();
         }));
-    probedNanos = node.scheduler().nanoTime();
+    startedNanos = node.scheduler().nanoTime();
+    probedNanos = startedNanos;
     tick();
+  }
+
+  /**
+   * Returns a stage that completes when this object has stopped to give way to another store, and
+   * must be replaced. Its value is that store, or empty if this node keeps its own after all.
+   */
+  CompletionStage<Optional<ShardTable>> whenReplaced() {
+    return replaced;
   }
 
   private void sendRaft(long to, ShardRequest.Raft message) {
@@ -204,6 +237,9 @@ final class ShardNode {
       onChange();
     }
     directory.setAvailability(availability());
+    directory.setCondition(
+        MemberCondition.measure(
+            handover.isRemoving(), node.maxHeapBytes(), context.disk(), directory, replicas));
     versions.update(directory.self(), registry.table(), directory.members());
     directory.exchange(view);
     Optional<ShardTable> first = agreement.agreed();
@@ -215,10 +251,46 @@ final class ShardNode {
     if (context.disk().failure().isEmpty()) {
       registry.save();
     }
+    catchUp.update(now);
+    emptyStore.update(view, now).ifPresent(this::giveWayTo);
+    if (first.isEmpty() && now - startedNanos < FOUNDING_PERIOD.toNanos()) {
+      onChange();
+    }
+  }
+
+  private void giveWayTo(ShardTable store) {
+    if (leaving || handover.isRemoving() || closing.getAndSet(true)) {
+      return;
+    }
+    LOG.info(
+        "The store of [{}] on this node is empty, and gives way to store [{}] of the other nodes",
+        context.name(),
+        StoreCensus.nameOf(store));
+    var _ =
+        stop()
+            .thenApplyAsync(
+                _ -> deleteIfEmpty() ? Optional.of(store) : Optional.<ShardTable>empty(),
+                node.scheduler()::execute)
+            .whenComplete((next, failed) -> {
+              if (failed == null) {
+                replaced.complete(next);
+              } else {
+                replaced.completeExceptionally(failed);
+              }
+            });
+  }
+
+  /** Checks the stopped replicas again, since a command may have been accepted before the fence. */
+  private boolean deleteIfEmpty() {
+    boolean empty = replicas.all().stream().allMatch(each -> each.stateBytes() == 0);
+    if (empty) {
+      EmptyStore.delete(context.disk());
+    }
+    return empty;
   }
 
   private Availability availability() {
-    if (leaving) {
+    if (leaving || handover.isRemoving()) {
       return Availability.LEAVING;
     }
     boolean impaired =

@@ -10,6 +10,7 @@ import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.raft.RaftMember;
+import io.cusinart.sharding.raft.RaftMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,8 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
   private final MemberDirectory directory;
   private final LocalReplicas replicas;
   private final Map<Integer, LeaderHint> hints = new ConcurrentHashMap<>();
+  private final AtomicLongArray leaderCommits;
+  private volatile boolean fenced = true;
   private volatile @Nullable PeerClient<ShardRequest, ShardReply> peers;
 
   ShardRouter(
@@ -52,6 +56,7 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
     this.registry = registry;
     this.directory = directory;
     this.replicas = replicas;
+    this.leaderCommits = new AtomicLongArray(context.settings().space().shards());
   }
 
   /** Starts to exchange messages with other nodes. Called before anything is sent. */
@@ -97,6 +102,16 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
     PartitionTable.Row row = registry.table().rowOf(shard);
     LeaderHint hint = hints.get(shard);
     return hint != null && hint.term == row.term() ? hint.member : row.leader();
+  }
+
+  /** Returns the commit index in the latest message from a shard's leader; 0 before the first. */
+  long leaderCommitOf(int shard) {
+    return leaderCommits.get(shard);
+  }
+
+  /** Refuses or admits commands and queries to this node's replicas, see {@link EmptyStore}. */
+  void setFenced(boolean now) {
+    fenced = now;
   }
 
   /** Notes the leader of a shard that a reply has shown, or that the known one has failed. */
@@ -159,6 +174,10 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
   }
 
   private CompletionStage<ShardReply> serve(ShardRequest request) {
+    if (fenced) {
+      return unavailable(
+          "this node may have to join the store of other nodes; see `cusinart status`");
+    }
     if (directory.isOutnumbered()) {
       return unavailable(
           "most workers have begun with other shards than this one; see `cusinart status`");
@@ -198,6 +217,9 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
   private void deliver(ShardRequest.Raft message) {
     ShardReplica replica = replicas.get(message.shard());
     if (replica != null) {
+      if (message.message() instanceof RaftMessage.AppendEntries append) {
+        leaderCommits.lazySet(message.shard(), append.leaderCommit());
+      }
       replica.receive(message);
     } else if (message.isFromLeader()
         && message.shard() < context.settings().space().shards()

@@ -26,7 +26,8 @@ record ShardStatus(
   /**
    * A member of the group.
    *
-   * @param state leader, follower, joining, away, stopped, or lost if its node has another disk now
+   * @param state leader, follower, joining, damaged, away, stopped, or lost if its node has another
+   *     disk now
    * @param lag entries that it lacks; -1 unless the reporting node leads
    */
   record Replica(String node, String state, long lag) {}

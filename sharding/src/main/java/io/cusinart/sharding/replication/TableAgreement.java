@@ -20,12 +20,14 @@ import java.util.concurrent.CompletionStage;
  * The number of this node's disk, and its part in the agreement on the {@link ShardTable}.
  * Thread-safe.
  *
- * <p>The node with the lowest name proposes the table once all configured workers are there. It
- * holds when all of them have accepted it durably, and never changes: a node that has agreed
- * accepts no other, so no other can find all members. Nodes that come later take over what others
- * have agreed on.
+ * <p>The node with the lowest name proposes the table once all configured workers, or else all
+ * seeds, are there and have reported that they have none (Ongaro's thesis, 4.4). It holds when all
+ * of them have accepted it durably, and never changes: a node that has agreed accepts no other, so
+ * no other can find all members. Nodes that come later take over what others have agreed on.
  */
 final class TableAgreement {
+
+  static final String LOG_NAME = "table";
 
   private static final int ROUND_BITS = 20;
 
@@ -43,7 +45,7 @@ final class TableAgreement {
   TableAgreement(KernelServices node, HashSpace space, Storage storage) {
     this.node = node;
     this.space = space;
-    this.stored = new StoredRecord<>(storage.log("table"), TableState.CODEC);
+    this.stored = new StoredRecord<>(storage.log(LOG_NAME), TableState.CODEC);
     Optional<TableState> found = stored.read();
     long mark = storage instanceof VolatileStorage ? VOLATILE_MARK : 0;
     this.newDisk = found.isEmpty();
@@ -91,14 +93,18 @@ final class TableAgreement {
   }
 
   /** Takes over the table on which another node has agreed. */
-  synchronized void adopt(TableState other) {
-    update(new TableState(own.member(), other.accepted(), true));
+  synchronized void adopt(ShardTable table) {
+    update(new TableState(own.member(), table, true));
   }
 
   /** Carries out a request, and returns the state when it is durable. */
   synchronized CompletionStage<TableState> receive(TableRequest request) {
     var reply = new CompletableFuture<TableState>();
-    TableState next = own.after(request);
+    boolean premature =
+        request instanceof TableRequest.ProposeTable(var table)
+            && (table.members().size() < node.membership().now().expectedWorkers()
+                || node.findFoundingObstacle().isPresent());
+    TableState next = premature ? own : own.after(request);
     update(next);
     stored.sync(failure ->
         failure.ifPresentOrElse(reply::completeExceptionally, () -> reply.complete(next)));
@@ -119,6 +125,7 @@ final class TableAgreement {
       PeerClient<TableRequest, TableState> peers) {
     if (own.agreed()
         || proposing
+        || node.findFoundingObstacle().isPresent()
         || !isProposer(view)
         || !others.keySet().containsAll(view.others())) {
       return;

@@ -112,6 +112,7 @@ final class ShardFormatTest {
             table,
             first.members(),
             List.of(6L),
+            null,
             null);
 
     check("TableState", TableState.CODEC, state);

@@ -105,11 +105,11 @@ final class SimulatedMovesTest {
   }
 
   @Test
-  void drainedNodeIsReplacedBeforeItLeavesButADeadOneIsAwaited() {
+  void stoppedNodeIsReplacedBeforeItLeavesButADeadOneIsAwaited() {
     var twelve = new SimulatedShards(5, 1, ShardSettings.DEFAULT);
     twelve.advanceSeconds(10);
 
-    twelve.cluster.node(1).leave();
+    twelve.cluster.node(1).shutDown();
     assertThat(twelve.list(3)).noneMatch(each -> holders(each).contains("node-1"));
 
     twelve.cluster.node(2).kill();

@@ -3,6 +3,7 @@ package io.cusinart.sharding.replication;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.testkit.services.SimulatedCluster;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /** {@link Registers} on the nodes of a simulated cluster. Not thread-safe. */
 final class SimulatedShards {
@@ -32,7 +34,7 @@ final class SimulatedShards {
   }
 
   void open(SimulatedNode node) {
-    shards.put(node, RaftShards.open(node.services(), "shards", settings, Registers::new));
+    shards.put(node, RaftShards.open(node.services(), "shards", settings, PaddedRegisters::new));
   }
 
   RaftShards on(int node) {
@@ -58,6 +60,37 @@ final class SimulatedShards {
 
   String query(int node, String name) {
     return Registers.text(cluster.await(on(node).query(0, Registers.bytes(name))));
+  }
+
+  /** Sets the size of the state and of the snapshots of a shard. */
+  void pad(int node, int shard, int bytes) {
+    cluster.await(PaddedRegisters.pad(on(node), shard, bytes));
+  }
+
+  boolean isReady(int node) {
+    return cluster.node(node).healthIssues().stream().noneMatch(HealthIssue::blocking);
+  }
+
+  /** Lets simulated time pass until a condition holds, for at most two minutes. */
+  void advanceUntil(BooleanSupplier condition) {
+    for (int i = 0; !condition.getAsBoolean(); i++) {
+      if (i == 1_200) {
+        throw new AssertionError(
+            "still waiting: "
+                + cluster.nodes().stream()
+                    .filter(SimulatedNode::isRunning)
+                    .map(each -> each + " " + each.healthIssues())
+                    .toList());
+      }
+      cluster.advance(Duration.ofMillis(100));
+    }
+  }
+
+  /** Returns the nodes that have a replica of each shard, as a node sees them. */
+  List<List<String>> holdersSeenBy(int node) {
+    return list(node).stream()
+        .map(each -> each.replicas().stream().map(ShardStatus.Replica::node).toList())
+        .toList();
   }
 
   void advanceSeconds(int seconds) {

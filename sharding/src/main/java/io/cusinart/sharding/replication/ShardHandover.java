@@ -1,0 +1,146 @@
+package io.cusinart.sharding.replication;
+
+import io.cusinart.core.services.Handover;
+import io.cusinart.sharding.HashSpace;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Takes this node out of all groups before it is removed. A voter may stop only when the
+ * configuration without it is committed (Ongaro's thesis, 4.1). The node reports its removal, and
+ * the leaders follow their {@link GroupPlan}. Thread-safe.
+ */
+final class ShardHandover implements Handover {
+
+  private final String name;
+  private final TableAgreement agreement;
+  private final MemberDirectory directory;
+  private final ShardAssignment assignment;
+  private final ShardInspector inspector;
+  private final Runnable onChange;
+  private volatile boolean removing;
+
+  ShardHandover(
+      String name,
+      TableAgreement agreement,
+      MemberDirectory directory,
+      ShardAssignment assignment,
+      ShardInspector inspector,
+      Runnable onChange) {
+    this.name = name;
+    this.agreement = agreement;
+    this.directory = directory;
+    this.assignment = assignment;
+    this.inspector = inspector;
+    this.onChange = onChange;
+  }
+
+  boolean isRemoving() {
+    return removing;
+  }
+
+  /** Returns the shards that have this node as a member, with its present disk or a former one. */
+  private List<Integer> heldShards() {
+    String self = directory.nodeOf(directory.self());
+    return IntStream.range(0, directory.table().rows().size())
+        .filter(shard ->
+            Stream.of(directory.table().rowOf(shard), inspector.groupOf(shard))
+                .flatMap(row -> row.members().members().stream())
+                .anyMatch(each -> directory.nodeOf(each).equals(self)))
+        .boxed()
+        .toList();
+  }
+
+  @Override
+  public Optional<String> findObjection() {
+    return agreement.agreed().map(ShardTable::space).flatMap(this::findObjection);
+  }
+
+  private Optional<String> findObjection(HashSpace space) {
+    Map<Integer, List<Long>> successors = assignment.successorsOf(directory.self(), space);
+    for (int shard : heldShards()) {
+      Optional<String> found = objectionOf(shard, successors.getOrDefault(shard, List.of()), space);
+      if (found.isPresent()) {
+        return Optional.of("shard %s of %s %s".formatted(shard, name, found.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> objectionOf(int shard, List<Long> successors, HashSpace space) {
+    List<Long> absent =
+        inspector.groupOf(shard).members().without(directory.self()).voters().stream()
+            .filter(assignment::isExpectedBack)
+            .toList();
+    List<Long> outdated =
+        successors.stream().filter(each -> directory.conditionOf(each).isEmpty()).toList();
+    if (inspector.isLost(shard)) {
+      return Optional.of(ShardInspector.NO_MAJORITY);
+    } else if (!absent.isEmpty() && successors.size() <= absent.size()) {
+      return Optional.of(
+          "would lose its majority without %s; start or repair that first, or add a node"
+              .formatted(namesOf(absent)));
+    } else if (successors.isEmpty()) {
+      return Optional.of(
+          "has no other node with enough memory and disk space to move to; add one first");
+    } else if (successors.size() < space.replicas() && !outdated.isEmpty()) {
+      return Optional.of(
+          "cannot shrink with an earlier release on %s; upgrade that first, or add a node"
+              .formatted(namesOf(outdated)));
+    }
+    return Optional.empty();
+  }
+
+  private String namesOf(List<Long> members) {
+    return inspector.namesOf(members, _ -> true);
+  }
+
+  @Override
+  public Optional<String> preview() {
+    List<Integer> held = heldShards();
+    return agreement
+        .agreed()
+        .filter(_ -> !held.isEmpty())
+        .map(first -> describe(held, first.space()));
+  }
+
+  private String describe(List<Integer> held, HashSpace space) {
+    Map<Integer, List<Long>> successors = assignment.successorsOf(directory.self(), space);
+    int fewest =
+        held.stream()
+            .mapToInt(shard -> successors.getOrDefault(shard, List.of()).size())
+            .reduce(space.replicas(), Math::min);
+    return "%s shards of %s are handed over first, which takes additional time"
+            .formatted(held.size(), name)
+        + (fewest < space.replicas()
+            ? "; as few as %s of %s replicas remain".formatted(fewest, space.replicas())
+            : "");
+  }
+
+  @Override
+  public Optional<String> proceed() {
+    if (!directory.isWorker() && heldShards().isEmpty()) {
+      return Optional.empty();
+    }
+    removing = true;
+    onChange.run();
+    // A leader that has not heard of the removal could still give this node a vote.
+    boolean announced = directory.isKnownToMembers(MemberCondition::removing);
+    int held = heldShards().size();
+    if (held > 0) {
+      return Optional.of("shards of %s left to hand over: %s".formatted(name, held));
+    }
+    return announced
+        ? Optional.empty()
+        : Optional.of("the other members of %s have not confirmed the removal".formatted(name));
+  }
+
+  @Override
+  public void cancel() {
+    removing = false;
+    onChange.run();
+  }
+}
