@@ -3,6 +3,7 @@ package io.cusinart.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
@@ -15,9 +16,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -36,7 +41,7 @@ final class ShardList {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_SUMMARY_NOTES = 4;
 
-  private record ShardId(String space, int shard) {}
+  private record ShardId(String space, String store, int shard) {}
 
   /** One shard as a node has described it, with the address and service of that node. */
   record Report(String node, String address, String service, JsonNode shard) {
@@ -52,10 +57,14 @@ final class ShardList {
     String space() {
       return shard.path("space").asText();
     }
+
+    /** Returns the name of the node's store; empty if its release reports none. */
+    String store() {
+      return shard.path("store").asText();
+    }
   }
 
-  private final Map<ShardId, List<Report>> reports =
-      new TreeMap<>(Comparator.comparing(ShardId::space).thenComparingInt(ShardId::shard));
+  private final List<Report> reports = new ArrayList<>();
   private final List<String> silentNodes = new ArrayList<>();
 
   /** Asks all workers that are up, because the leader of a shard knows most about it. Blocks. */
@@ -78,8 +87,11 @@ final class ShardList {
   private ShardList ask(NodeInfo node, OperatorClient client) {
     for (JsonNode service : parse(client.services())) {
       if (SERVICE.matcher(service.asText()).matches()) {
-        for (JsonNode each :
-            parse(client.query(service.asText(), "list", "{}", TIMEOUT)).path("shards")) {
+        JsonNode reply = parse(client.query(service.asText(), "list", "{}", TIMEOUT));
+        for (JsonNode each : reply.path("shards")) {
+          if (each instanceof ObjectNode shard) {
+            shard.put("store", reply.path("store").asText());
+          }
           add(new Report(node.id().value(), node.address(), service.asText(), each));
         }
       }
@@ -87,7 +99,7 @@ final class ShardList {
     return this;
   }
 
-  private static JsonNode parse(String reply) {
+  static JsonNode parse(String reply) {
     try {
       return JsonMapper.builder().build().readTree(reply);
     } catch (JsonProcessingException invalid) {
@@ -98,10 +110,59 @@ final class ShardList {
   }
 
   void add(Report report) {
-    reports
-        .computeIfAbsent(
-            new ShardId(report.space(), report.shard.path("shard").asInt()), _ -> new ArrayList<>())
-        .add(report);
+    reports.add(report);
+  }
+
+  /** Returns the spaces of which nodes hold different stores, which must not be merged. */
+  private Set<String> splitSpaces() {
+    var stores = new HashMap<String, Set<String>>();
+    reports.stream()
+        .filter(each -> !each.store().isEmpty())
+        .forEach(
+            each -> stores.computeIfAbsent(each.space(), _ -> new HashSet<>()).add(each.store()));
+    stores.values().removeIf(each -> each.size() < 2);
+    return stores.keySet();
+  }
+
+  private Collection<List<Report>> reportsByShard() {
+    Set<String> split = splitSpaces();
+    var byShard =
+        new TreeMap<ShardId, List<Report>>(
+            Comparator.comparing(ShardId::space)
+                .thenComparing(ShardId::store)
+                .thenComparingInt(ShardId::shard));
+    for (Report each : reports) {
+      String store = split.contains(each.space()) ? each.store() : "";
+      var id = new ShardId(each.space(), store, each.shard.path("shard").asInt());
+      byShard.computeIfAbsent(id, _ -> new ArrayList<>()).add(each);
+    }
+    return byShard.values();
+  }
+
+  /** Returns the shards by the name of their space, as SPACE/STORE if it has several stores. */
+  Map<String, List<JsonNode>> byStore() {
+    Set<String> split = splitSpaces();
+    var stores = new TreeMap<String, List<JsonNode>>();
+    for (JsonNode each : all()) {
+      String space = each.path("space").asText();
+      String name = split.contains(space) ? space + "/" + each.path("store").asText() : space;
+      stores.computeIfAbsent(name, _ -> new ArrayList<>()).add(each);
+    }
+    return stores;
+  }
+
+  /** Returns a space in which a node has replicas that it has not reported, as during its start. */
+  Optional<String> findUnopenedSpace(String node) {
+    Set<String> opened =
+        reports.stream()
+            .filter(each -> each.node().equals(node))
+            .map(Report::space)
+            .collect(Collectors.toSet());
+    return all().stream()
+        .filter(each -> each.path("replicas").findValuesAsText("node").contains(node))
+        .map(each -> each.path("space").asText())
+        .filter(each -> !opened.contains(each))
+        .findFirst();
   }
 
   /** Returns the workers that are up but have not replied. */
@@ -114,7 +175,7 @@ final class ShardList {
     Comparator<Report> order =
         Comparator.comparingLong((Report each) -> each.number("term"))
             .thenComparing(Report::isOfLeader);
-    return reports.values().stream().map(each -> Collections.max(each, order).shard).toList();
+    return reportsByShard().stream().map(each -> Collections.max(each, order).shard).toList();
   }
 
   /** Returns the most up-to-date replica of each shard that has no majority. */
@@ -122,7 +183,7 @@ final class ShardList {
     Comparator<Report> order =
         Comparator.comparingLong((Report each) -> each.number("last/term"))
             .thenComparingLong(each -> each.number("last/index"));
-    return reports.values().stream()
+    return reportsByShard().stream()
         .filter(each -> each.stream().noneMatch(Report::isOfLeader))
         .map(each -> Collections.max(each, order))
         .filter(each -> each.shard.path("lost").asBoolean())
@@ -132,7 +193,7 @@ final class ShardList {
   /** Returns a few lines for each space: its leaders, replicas and lag, and what moves. */
   List<String> summary() {
     var lines = new ArrayList<String>();
-    groupBy("space", all())
+    byStore()
         .forEach((space, shards) -> {
           lines.add(summarize(space, shards));
           groupBy("note", shards).entrySet().stream()

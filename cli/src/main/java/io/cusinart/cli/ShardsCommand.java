@@ -42,20 +42,20 @@ final class ShardsCommand implements Callable<Integer> {
       out.println("no service of this cluster has shards");
     } else {
       out.printf(ROW, "SPACE", "SHARD", "LEADER", "REPLICAS");
-      shards.all().forEach(each -> print(each, out));
+      shards.byStore().forEach((name, held) -> held.forEach(each -> print(name, each, out)));
     }
     out.flush();
     return ExitStatus.DONE;
   }
 
-  private static void print(JsonNode each, PrintWriter out) {
+  private static void print(String space, JsonNode each, PrintWriter out) {
     var replicas = new StringJoiner(", ");
     each.path("replicas").forEach(replica -> replicas.add(describe(replica)));
     String leader = each.path("leader").asText();
     String note = each.path("note").asText();
     out.printf(
         ROW,
-        each.path("space").asText(),
+        space,
         each.path("shard").asText(),
         leader.isEmpty() ? "(none)" : leader,
         replicas + (note.isEmpty() ? "" : "; " + note));

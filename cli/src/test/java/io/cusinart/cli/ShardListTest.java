@@ -85,6 +85,27 @@ final class ShardListTest {
   }
 
   @Test
+  void differentStoresOfOneSpaceAreShownSeparately() {
+    add("a", report(0, "a", 1, "").put("store", "aa"));
+    add("old", report(0, "a", 1, ""));
+    assertThat(list.byStore()).containsOnlyKeys("kvs");
+
+    add("b", report(0, "b", 2, "").put("store", "bb"));
+    assertThat(list.summary())
+        .anyMatch(each -> each.startsWith("shards of kvs/aa: 1 of 1"))
+        .anyMatch(each -> each.startsWith("shards of kvs/bb: 1 of 1"));
+  }
+
+  @Test
+  void nodeWithReplicasThatItDoesNotReportIsFound() {
+    add("a", lost(0, 3, 90));
+    assertThat(list.findUnopenedSpace("c")).contains("kvs");
+
+    add("c", lost(0, 3, 90));
+    assertThat(list.findUnopenedSpace("c")).isEmpty();
+  }
+
+  @Test
   void summaryNamesLeadersLagAndMoves() {
     ObjectNode moving = report(0, "a", 1, "is copied to b");
     ArrayNode replicas = moving.putArray("replicas");
