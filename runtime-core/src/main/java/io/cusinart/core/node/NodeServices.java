@@ -62,6 +62,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
             new NodeClient(rejoinState.streams()),
             scheduler);
     var _ = addHealthCheck(ServiceStorages.HEALTH_CHECK, storages::findIssue);
+    scheduler.onOutOfMemory(rejoinState.diagnostics().watchdog()::onServiceError);
     MembershipMetrics.register(metrics(), membership());
     rejoinState.identity().ifPresent(this::reloadLater);
   }
