@@ -92,9 +92,14 @@ final class MemberDirectory {
   }
 
   boolean isWorker() {
+    return isListedAs(true);
+  }
+
+  /** A node that rejoins is listed neither as a worker nor as a client. */
+  private boolean isListedAs(boolean worker) {
     MembershipView view = node.membership().now();
     return view.nodes().stream()
-        .anyMatch(each -> each.worker() && each.id().equals(view.self().id()));
+        .anyMatch(each -> each.worker() == worker && each.id().equals(view.self().id()));
   }
 
   /** Returns the other node that is this member, if it is admitted. */
@@ -201,7 +206,8 @@ final class MemberDirectory {
 
   /** Returns the reason why the shards have not been founded. */
   String describeFounding() {
-    return node.findFoundingObstacle()
+    return agreement
+        .findObstacle()
         .map("the shards are not created yet: "::concat)
         .orElse("the shards begin when all workers (cluster.size) have opened them");
   }
@@ -328,7 +334,7 @@ final class MemberDirectory {
     TableState own = agreement.state();
     boolean outlived =
         state.conflictsWith(own)
-            && !isWorker()
+            && isListedAs(false)
             && others.values().stream().allMatch(own::conflictsWith);
     if (state.agreed() && (!own.agreed() || outlived)) {
       agreement.adopt(Objects.requireNonNull(state.accepted()));

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The number of this node's disk, and its part in the agreement on the {@link ShardTable}.
@@ -38,6 +39,10 @@ final class TableAgreement {
   private final HashSpace space;
   private final StoredRecord<TableState> stored;
   private final boolean newDisk;
+
+  /** Names of the workers that were members in this run, and whether each reported its state. */
+  private final Map<String, Boolean> witnesses = new ConcurrentSkipListMap<>();
+
   private volatile TableState own;
   private volatile boolean proposing;
 
@@ -103,7 +108,7 @@ final class TableAgreement {
     boolean premature =
         request instanceof TableRequest.ProposeTable(var table)
             && (table.members().size() < node.membership().now().expectedWorkers()
-                || node.findFoundingObstacle().isPresent());
+                || findObstacle().isPresent());
     TableState next = premature ? own : own.after(request);
     update(next);
     stored.sync(failure ->
@@ -123,9 +128,12 @@ final class TableAgreement {
       MembershipView view,
       Map<PeerId, TableState> others,
       PeerClient<TableRequest, TableState> peers) {
-    if (own.agreed()
-        || proposing
-        || node.findFoundingObstacle().isPresent()
+    if (own.agreed()) {
+      return;
+    }
+    view.others().forEach(each -> witnesses.put(each.id().value(), others.containsKey(each)));
+    if (proposing
+        || findObstacle().isPresent()
         || !isProposer(view)
         || !others.keySet().containsAll(view.others())) {
       return;
@@ -139,6 +147,22 @@ final class TableAgreement {
                     ? askAll(new TableRequest.AgreeOnTable(table), table, others.keySet(), peers)
                     : CompletableFuture.completedStage(false))
             .whenComplete((_, _) -> proposing = false);
+  }
+
+  /** Returns the reason why a node that is not a member now may have a table. */
+  Optional<String> findObstacle() {
+    MembershipView view = node.membership().now();
+    List<String> present = view.others().stream().map(each -> each.id().value()).toList();
+    return node.findFoundingObstacle()
+        .or(() ->
+            witnesses.entrySet().stream()
+                .filter(each -> view.expectedWorkers() <= 1 && !each.getValue())
+                .map(Map.Entry::getKey)
+                .filter(each -> !present.contains(each))
+                .findFirst()
+                .map(
+                    "%s has left and may have data; start it, or restart this node if it has none"
+                        ::formatted));
   }
 
   private static boolean isProposer(MembershipView view) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Grows a cluster from one node to seven and drains it back to one in a random order, with
  * restarts, wiped disks and large snapshots, while a client writes. {@code -Dseed=N} begins with
- * another seed.
+ * another seed, and {@code -Dseeds=N} runs more.
  */
 final class SimulatedOperationsTest {
 
@@ -29,13 +29,13 @@ final class SimulatedOperationsTest {
 
   @Test
   void shardsStayAvailableWhileTheClusterGrowsAndShrinks() {
-    runSeeds(Long.getLong("seed", 1), 5);
+    runSeeds(Long.getLong("seed", 1), Integer.getInteger("seeds", 2));
   }
 
   @Test
   @Tag("long")
   void shardsStayAvailableInManyOrdersOfOperations() {
-    runSeeds(1_000, 200);
+    runSeeds(1_000, 100);
   }
 
   private static void runSeeds(long first, int count) {

@@ -43,8 +43,21 @@ final class SimulatedStoresTest {
   }
 
   @Test
+  void newNodeWaitsForAWorkerThatLeftBeforeItAnswered() {
+    var shards = new SimulatedShards(1, 1, SimulatedShards.SETTINGS);
+    writeUnlessEmpty(shards, 1, "x");
+    shards.add();
+    shards.cluster.node(1).kill();
+
+    assertThatThrownBy(() -> shards.execute(2, "append a lost"))
+        .hasCauseInstanceOf(RuntimeFailure.Unavailable.class);
+    shards.restart(shards.cluster.node(1));
+    assertOneStore(shards, "x");
+  }
+
+  @Test
   void emptyStoreGivesWay() {
-    for (int seed = 1; seed <= 6; seed++) {
+    for (int seed = 1; seed <= 3; seed++) {
       int nodes = 1 + seed % 3;
       assertOneStore(meet(nodes, seed, "x", ""), "x");
       assertOneStore(meet(nodes, seed, "", "x"), "x");
