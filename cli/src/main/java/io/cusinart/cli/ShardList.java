@@ -165,6 +165,11 @@ final class ShardList {
         .findFirst();
   }
 
+  /** Returns the reports of all nodes about all shards. */
+  List<Report> reports() {
+    return List.copyOf(reports);
+  }
+
   /** Returns the workers that are up but have not replied. */
   List<String> silentNodes() {
     return List.copyOf(silentNodes);

@@ -14,7 +14,11 @@ import picocli.CommandLine.Spec;
 /** Shows the leader and the replicas of every shard. */
 @Command(
     name = "shards",
-    subcommands = ShardsRecoverCommand.class,
+    subcommands = {
+      ShardsRecoverCommand.class,
+      ReplicaRepairCommand.Skip.class,
+      ReplicaRepairCommand.Discard.class
+    },
     mixinStandardHelpOptions = true,
     description =
         "Shows the shards of replicated state, such as those of `cusinart kvs-server`: leaders,"

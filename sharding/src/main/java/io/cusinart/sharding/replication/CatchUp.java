@@ -81,6 +81,7 @@ final class CatchUp {
   private boolean hasCaughtUp(int shard, long target) {
     ReplicaStatus own = replicas.statusOf(shard);
     return own.leads()
+        || replicas.faultOf(shard).isPresent() // Waits for an operator, which a warning reports.
         || (target > 0
             && own.commitIndex() >= target
             && own.last().term() == own.term()

@@ -7,6 +7,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +39,8 @@ final class ShardCommands implements Admin.Handler {
 
   @Override
   public boolean changes(String verb) {
-    return verb.equals("recover");
+    // The faults show user data, so they need the same role as changes.
+    return Set.of("recover", "faults", "skip", "discard").contains(verb);
   }
 
   @Override
@@ -50,9 +52,17 @@ final class ShardCommands implements Admin.Handler {
                   new TreeMap<>(
                       Map.of("shards", inspector.describeAll(), "store", inspector.storeName()))));
       case "recover" -> recovery.recover(shardOf(command.json())).thenApply(ShardCommands::toJson);
+      case "faults" ->
+          CompletableFuture.completedStage(toJson(Map.of("faults", recovery.faults())));
+      case "skip" ->
+          recovery
+              .skip(shardOf(command.json()), commandOf(command.json()))
+              .thenApply(ShardCommands::toJson);
+      case "discard" -> recovery.discard(shardOf(command.json())).thenApply(ShardCommands::toJson);
       default ->
           throw new RuntimeFailure.Invalid(
-              "shards have no command [%s], only list and recover".formatted(command.verb()));
+              "shards have no command [%s], only list, recover, faults, skip and discard"
+                  .formatted(command.verb()));
     };
   }
 
@@ -65,7 +75,22 @@ final class ShardCommands implements Admin.Handler {
     } catch (JsonProcessingException _) {
       // Reported below.
     }
-    throw new RuntimeFailure.Invalid("recover needs the number of a shard, such as {\"shard\":3}");
+    throw new RuntimeFailure.Invalid(
+        "the command needs the number of a shard, such as {\"shard\":3}");
+  }
+
+  private static CommandId commandOf(String json) {
+    try {
+      JsonNode command = JSON.readTree(json).path("command");
+      if (command.path("entry").isIntegralNumber() && command.path("position").isInt()) {
+        return new CommandId(
+            command.path("entry").longValue(), command.path("position").intValue());
+      }
+    } catch (JsonProcessingException _) {
+      // Reported below.
+    }
+    throw new RuntimeFailure.Invalid(
+        "skip needs a command from faults, such as {\"shard\":3,\"command\":{\"entry\":41,\"position\":0}}");
   }
 
   private static String toJson(Object value) {

@@ -135,6 +135,10 @@ final class ShardInspector {
 
   /** Returns what keeps a shard from being healthy; empty if nothing does. */
   private String noteOf(int shard) {
+    Optional<ReplicaFault> fault = replicas.faultOf(shard);
+    if (fault.isPresent()) {
+      return fault.get().advice();
+    }
     PartitionTable.Row group = groupOf(shard);
     if (group.leader() == RaftMember.NOBODY) {
       return isLost(shard) ? NO_MAJORITY : "has no leader";
