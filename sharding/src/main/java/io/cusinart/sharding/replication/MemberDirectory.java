@@ -6,6 +6,7 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.sharding.replication.MemberReport.Availability;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +38,11 @@ final class MemberDirectory {
   /** Lets the sequence of a node's reports grow across restarts. */
   private static final long REPORTS_PER_MILLI = 1_000;
 
+  /** Time after which a worker that has never answered is assumed not to run the service. */
+  private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(10);
+
   private final KernelServices node;
+  private final long openedNanos;
   private final String name;
   private final TableAgreement agreement;
   private final MemberRegistry registry;
@@ -67,6 +72,7 @@ final class MemberDirectory {
       MemberRegistry registry,
       Runnable onChange) {
     this.node = node;
+    this.openedNanos = node.scheduler().nanoTime();
     this.name = name;
     this.agreement = agreement;
     this.registry = registry;
@@ -151,6 +157,12 @@ final class MemberDirectory {
 
   void setCondition(MemberCondition now) {
     condition = now;
+  }
+
+  /** Returns false while this node has just started, and its table may be missing or outdated. */
+  boolean hasMetWorkers() {
+    return others.keySet().containsAll(node.membership().now().others())
+        || node.scheduler().nanoTime() - openedNanos > INTRODUCTION_TIMEOUT.toNanos();
   }
 
   /** Returns whether this node, and all admitted members, know it in such a condition. */

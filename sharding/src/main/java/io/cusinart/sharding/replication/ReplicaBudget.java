@@ -26,8 +26,8 @@ final class ReplicaBudget {
   /** Heaps within this factor count as equal, since collectors report one -Xmx differently. */
   private static final double HEAP_TOLERANCE = 1.15;
 
-  /** A replica keeps its latest snapshot while it writes the next. */
-  private static final int COPIES_ON_DISK = 2;
+  /** A replica keeps a snapshot and a log of that size while it writes the next, larger one. */
+  private static final int COPIES_ON_DISK = 4;
 
   private final PartitionTable table;
   private final Map<Long, MemberCondition> members;

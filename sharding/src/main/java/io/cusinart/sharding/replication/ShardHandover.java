@@ -56,7 +56,11 @@ final class ShardHandover implements Handover {
 
   @Override
   public Optional<String> findObjection() {
-    return agreement.agreed().map(ShardTable::space).flatMap(this::findObjection);
+    return agreement
+        .agreed()
+        .filter(_ -> directory.hasMetWorkers())
+        .map(ShardTable::space)
+        .flatMap(this::findObjection);
   }
 
   private Optional<String> findObjection(HashSpace space) {
@@ -128,7 +132,8 @@ final class ShardHandover implements Handover {
     removing = true;
     onChange.run();
     // A leader that has not heard of the removal could still give this node a vote.
-    boolean announced = directory.isKnownToMembers(MemberCondition::removing);
+    boolean announced =
+        directory.hasMetWorkers() && directory.isKnownToMembers(MemberCondition::removing);
     int held = heldShards().size();
     if (held > 0) {
       return Optional.of("shards of %s left to hand over: %s".formatted(name, held));

@@ -64,6 +64,17 @@ final class SimulatedResizingTest {
   }
 
   @Test
+  void drainRightAfterAWipeRemovesTheFormerDisk() {
+    var shards = start(3, SETTINGS);
+    shards.cluster.setLatency(Duration.ofMillis(150), Duration.ofMillis(150));
+    shards.wipe(3);
+    shards.cluster.node(3).drain();
+    shards.advanceSeconds(2);
+
+    assertThat(shards.holdersSeenBy(1)).containsOnly(List.of("node-1", "node-2"));
+  }
+
+  @Test
   void drainIsRefusedWhileAnotherVoterIsExpectedBack() {
     var shards = start(3, SETTINGS.withReplaceAfter(Duration.ofSeconds(30)));
     shards.cluster.node(2).shutDown();
@@ -201,12 +212,12 @@ final class SimulatedResizingTest {
   }
 
   @Test
-  void replicaNeedsTwiceItsSizeOnDisk() {
+  void replicaNeedsFourTimesItsSizeOnDisk() {
     var table =
         PartitionTable.initial(new ShardTable(1, 2, 3, List.of(new ShardTable.Member(1, "a"))));
     var condition =
         new MemberCondition(
-            false, MemberCondition.Content.DATA, 1L << 30, 300, List.of(100L, 100L), List.of());
+            false, MemberCondition.Content.DATA, 1L << 30, 600, List.of(100L, 100L), List.of());
     var budget = new ReplicaBudget(table, Map.of(1L, condition, 2L, condition));
 
     assertThat(budget.fits(2, 0)).isTrue();
