@@ -6,6 +6,7 @@ import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.Registration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +81,16 @@ public final class NodeHandover {
   }
 
   private List<String> askAll(Function<Handover, Optional<String>> question) {
-    return services.stream().map(question).flatMap(Optional::stream).toList();
+    var answers = new ArrayList<String>();
+    for (Handover each : services) {
+      try {
+        question.apply(each).ifPresent(answers::add);
+      } catch (RuntimeException failed) { // from the service's code
+        LOG.debug("The handover of a service threw an exception", failed);
+        answers.add("the handover of a service failed: " + failed);
+      }
+    }
+    return answers;
   }
 
   /**
@@ -148,8 +158,8 @@ public final class NodeHandover {
   private void cancel(String reason) {
     LOG.warn("The handover of this node's data is cancelled: [{}]", reason);
     running = false;
-    services.forEach(Handover::cancel);
     completion.completeExceptionally(new RuntimeFailure.Invalid(reason));
+    services.forEach(Handover::cancel);
   }
 
   private synchronized CompletionStage<String> progress() {
