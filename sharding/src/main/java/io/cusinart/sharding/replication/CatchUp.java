@@ -90,7 +90,11 @@ final class CatchUp {
 
   private boolean isCopying(int shard) {
     PartitionTable.Row group = inspector.groupOf(shard);
-    return group.leader() != RaftMember.NOBODY
+    // A replica that replays a long log has not published its leader yet.
+    boolean replaying =
+        router.leaderCommitOf(shard) > replicas.statusOf(shard).commitIndex()
+            && !inspector.isLost(shard);
+    return (group.leader() != RaftMember.NOBODY || replaying)
         && group.includes(directory.self())
         && inspector.isPresent(directory.self());
   }
