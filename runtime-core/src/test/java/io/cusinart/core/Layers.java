@@ -31,7 +31,8 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("serialization", "storage", "transport", "artery"),
           Set.of("security", "datadir", "configuration"),
           Set.of("settings"),
-          Set.of("services", "json"));
+          Set.of("services", "json"),
+          Set.of("records"));
 
   private final String root;
 

@@ -1,13 +1,7 @@
 package io.cusinart.core.services;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import java.io.IOException;
+import io.cusinart.core.records.RecordFormat;
+import io.cusinart.core.records.RecordMappingException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,18 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message names its class by the position in the list given to {@link #of}. So classes are
  * added at the end and never removed. Components can be added: older nodes ignore them, and newer
- * ones read null or 0 where an older node sent none.
+ * ones read null or 0 where an older node sent none. A message either reads back equal or is
+ * refused when it is encoded.
  *
  * @param <M> the type of the messages
  */
 public final class RecordCodec<M> implements MessageCodec<M> {
-
-  private static final ObjectMapper CBOR =
-      CBORMapper.builder()
-          .addModules(new JavaTimeModule(), new Jdk8Module())
-          .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .build();
 
   private static final int TYPE = 1;
   private static final int BODY = 2;
@@ -60,7 +48,7 @@ public final class RecordCodec<M> implements MessageCodec<M> {
     this.types = types;
   }
 
-  /** Creates a codec for these classes. */
+  /** Creates a codec for these classes. A sealed type stands for all its variants. */
   @SafeVarargs
   @SuppressWarnings("varargs") // the array is copied
   public static <M> RecordCodec<M> of(Class<? extends M>... types) {
@@ -82,23 +70,25 @@ public final class RecordCodec<M> implements MessageCodec<M> {
    * Encodes a message, which can then be measured and written without encoding it again.
    *
    * @throws IllegalArgumentException if its class is not one of this codec, or has a component that
-   *     CBOR cannot express
+   *     would not read back equal
    */
   public Encoded encode(M message) {
     int index = types.indexOf(message.getClass());
+    for (int i = 0; index < 0 && i < types.size(); i++) {
+      if (types.get(i).isSealed() && types.get(i).isInstance(message)) {
+        index = i;
+      }
+    }
     if (index < 0) {
       throw new IllegalArgumentException(
           "%s is not a message of this protocol; its classes are %s"
               .formatted(message.getClass().getName(), types));
     }
-    try {
-      return new Encoded(index + 1, CBOR.writeValueAsBytes(message));
-    } catch (JsonProcessingException failed) {
-      throw new IllegalArgumentException(
-          "%s cannot be written as CBOR: %s"
-              .formatted(message.getClass().getName(), failed.getOriginalMessage()),
-          failed);
-    }
+    return new Encoded(index + 1, encode(message, types.get(index)));
+  }
+
+  private static <T> byte[] encode(Object message, Class<T> type) {
+    return new RecordFormat<>(type).encode(type.cast(message)).bytes();
   }
 
   @Override
@@ -117,10 +107,9 @@ public final class RecordCodec<M> implements MessageCodec<M> {
 
   private M decode(byte[] body, Class<? extends M> type) {
     try {
-      return CBOR.readValue(body, type);
-    } catch (IOException malformed) {
-      throw new ProtocolFailure(
-          "%d bytes that are no %s".formatted(body.length, type.getSimpleName()));
+      return new RecordFormat<>(type).decode(body);
+    } catch (RecordMappingException malformed) {
+      throw new ProtocolFailure("a record cannot be read: " + malformed.getMessage());
     }
   }
 }
