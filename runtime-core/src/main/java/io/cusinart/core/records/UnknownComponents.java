@@ -54,16 +54,20 @@ public final class UnknownComponents {
                   .filter(getter -> missing.isEmpty() || returns(getter, value, each.getValue()))
                   .isPresent());
     }
+    requireNoRename(unknown, missing, path);
+    var origin = new Origin(value.getClass(), path, unknown);
+    byInstance.put(value, origin);
+    if (!unknown.isEmpty()) {
+      byPath.put(path, origin);
+    }
+  }
+
+  private static void requireNoRename(Map<?, ?> unknown, List<?> missing, ValuePath path) {
     if (!unknown.isEmpty() && !missing.isEmpty()) {
       throw new RecordMappingException(
           path,
           "%s is stored but unknown, and %s is not stored, so a component may have been renamed"
               .formatted(unknown.keySet(), missing));
-    }
-    var origin = new Origin(value.getClass(), path, unknown);
-    byInstance.put(value, origin);
-    if (!unknown.isEmpty()) {
-      byPath.put(path, origin);
     }
   }
 
@@ -89,6 +93,12 @@ public final class UnknownComponents {
       var dropped = new LinkedHashMap<Object, @Nullable Object>(before);
       dropped.keySet().removeAll(after.keySet());
       if (!dropped.isEmpty()) {
+        // A new name with a value other than the default was read through an alias.
+        List<?> missing =
+            after.keySet().stream()
+                .filter(name -> !before.containsKey(name) && isDefault(after.get(name)))
+                .toList();
+        requireNoRename(dropped, missing, path);
         byPath.put(path, new Origin(Object.class, path, dropped));
         newPaths.add(path);
       }
@@ -99,6 +109,12 @@ public final class UnknownComponents {
         findDropped(before.get(i), after.get(i), path.index(i));
       }
     }
+  }
+
+  private static boolean isDefault(@Nullable Object node) {
+    return node == null
+        || node.equals(false)
+        || (node instanceof Number number && number.doubleValue() == 0);
   }
 
   /** Returns the components to write in addition to a record's own. */
