@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the logs of services in real processes on real disks. It is in this module because its
  * tests have both.
  */
+@Tag("scaled")
 final class LogFaultsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
