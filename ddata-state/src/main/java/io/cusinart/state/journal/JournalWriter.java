@@ -147,6 +147,9 @@ final class JournalWriter<T> implements AutoCloseable {
       fail(broken);
     } catch (RuntimeException | Error broken) {
       fail(new IOException(broken));
+      if (broken instanceof OutOfMemoryError fatal) {
+        throw fatal; // The process must exit rather than run on without storing anything.
+      }
     } finally {
       journal.close();
     }
