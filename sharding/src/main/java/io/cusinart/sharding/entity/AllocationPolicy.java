@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * The rules that place each shard of in-memory entities on its first owner in the partition table.
@@ -26,6 +27,7 @@ final class AllocationPolicy {
   static final Duration START_DELAY = Duration.ofSeconds(3);
 
   private final IntFunction<Optional<NodeId>> owners;
+  private final Predicate<NodeId> canRun;
   private final Map<Integer, Long> waitingSince = new HashMap<>();
   private final Map<Integer, Long> misplacedSince = new HashMap<>();
 
@@ -33,8 +35,10 @@ final class AllocationPolicy {
    * Creates the policy of a coordinator.
    *
    * @param owners returns the first owner of a shard; empty while there is no table
+   * @param canRun returns false for a node whose region is a standby
    */
-  AllocationPolicy(IntFunction<Optional<NodeId>> owners) {
+  AllocationPolicy(IntFunction<Optional<NodeId>> owners, Predicate<NodeId> canRun) {
+    this.canRun = canRun;
     this.owners = owners;
   }
 
@@ -49,16 +53,21 @@ final class AllocationPolicy {
       int shard, Map<NodeId, List<Integer>> regions, Set<NodeId> staying, long nowNanos) {
     Optional<NodeId> owner = owners.apply(shard);
     boolean starting =
-        owner.map(node -> staying.contains(node) && !regions.containsKey(node)).orElse(true);
+        owner.map(node -> staying.contains(node) && !isHost(node, regions.keySet())).orElse(true);
     if (starting && !hasLasted(waitingSince, shard, START_DELAY, nowNanos)) {
       return Optional.empty();
     }
     waitingSince.remove(shard);
-    return owner.filter(regions::containsKey).or(() -> leastLoaded(regions));
+    return owner.filter(node -> isHost(node, regions.keySet())).or(() -> leastLoaded(regions));
   }
 
-  private static Optional<NodeId> leastLoaded(Map<NodeId, List<Integer>> regions) {
+  private boolean isHost(NodeId node, Set<NodeId> regions) {
+    return regions.contains(node) && canRun.test(node);
+  }
+
+  private Optional<NodeId> leastLoaded(Map<NodeId, List<Integer>> regions) {
     return regions.entrySet().stream()
+        .filter(each -> canRun.test(each.getKey()))
         .min(Comparator.comparingInt(each -> each.getValue().size()))
         .map(Map.Entry::getKey);
   }
@@ -73,7 +82,9 @@ final class AllocationPolicy {
     var misplaced = new TreeSet<Integer>();
     regions.forEach((node, shards) ->
         shards.stream()
-            .filter(shard -> allReachable && hasOwnerElsewhere(shard, node, regions.keySet()))
+            .filter(shard ->
+                allReachable
+                    && (!canRun.test(node) || hasOwnerElsewhere(shard, node, regions.keySet())))
             .forEach(misplaced::add));
     misplacedSince.keySet().retainAll(misplaced);
     return misplaced.stream()
@@ -84,7 +95,7 @@ final class AllocationPolicy {
   private boolean hasOwnerElsewhere(int shard, NodeId node, Set<NodeId> regions) {
     return owners
         .apply(shard)
-        .filter(owner -> !owner.equals(node) && regions.contains(owner))
+        .filter(owner -> !owner.equals(node) && isHost(owner, regions))
         .isPresent();
   }
 

@@ -1,17 +1,23 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.node.ActorAccess;
+import io.cusinart.api.Stages;
+import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.replication.RaftShards;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 
 /**
  * The entities of a cluster, as one node hosts and uses them. Commands end with the node.
@@ -27,55 +33,140 @@ public final class Entities implements AutoCloseable {
   private static final Duration MIN_IDLE = Duration.ofMillis(100);
   private static final Duration MAX_IDLE = Duration.ofDays(30);
 
+  /** The instance of each node. Holds neither strongly: a node keeps its open instance alive. */
+  private static final Map<KernelServices, Slot> SLOTS =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** A node's instance, and the lock for opening and closing it. */
+  private static final class Slot {
+    private WeakReference<Entities> instance = new WeakReference<>(null);
+  }
+
   private final KernelServices node;
-  private final Duration timeout;
+  private final EntitySettings settings;
+  private final Slot slot;
   private final EntityHost host = new EntityHost();
   private final RaftShards shards;
+  private final EntityCatalog catalog;
+  private final EntityCommands commands;
+  private final InMemoryTypes inMemory;
   private final Map<String, EntityClient> clients = new ConcurrentHashMap<>();
-  private final Map<String, InMemoryEntities<?, ?, ?>> inMemory = new ConcurrentHashMap<>();
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
 
-  private Entities(KernelServices node, ShardSettings settings) {
+  /** The calls of {@code open} minus those of {@code close}. Guarded by the slot. */
+  private int users;
+
+  private Entities(KernelServices node, EntitySettings settings, Slot slot) {
     this.node = node;
-    this.timeout = settings.timeout();
+    this.settings = settings;
+    this.slot = slot;
     // Added first to run last, when the shards have handed over their leadership.
     registrations.add(node.beforeLeaving(this::closeClients));
+    var memory = new EntityMemory(node, settings);
+    // Replicas start before the shards are returned.
+    var opened = new CompletableFuture<RaftShards>();
+    var context =
+        new EntityStore.Context(
+            host,
+            memory,
+            () -> opened.thenCompose(all -> all.supports(StoreOperation.VERSION)),
+            settings.keyRetention(),
+            node.scheduler()::execute);
     this.shards =
         RaftShards.open(
-            node, "entities", settings, () -> new EntityStore(host, node.scheduler()::execute));
+            node,
+            "entities",
+            settings.shards(),
+            () -> new EntityStore(context),
+            StoreOperation.VERSION);
+    opened.complete(shards);
+    this.catalog = new EntityCatalog(shards, node.scheduler()::execute);
+    this.commands = new EntityCommands(catalog);
+    this.inMemory = new InMemoryTypes(node, shards);
+    registrations.add(inMemory);
+    registrations.add(node.addHealthCheck("entity-memory", memory::issue));
+    registrations.add(node.admin().register(EntityAdmin.SERVICE, commands));
   }
 
   /**
    * Opens the entities on a node; all workers of the cluster do the same, and the clients that use
-   * them. Blocks while files are read.
+   * them. Returns the node's instance, whatever its settings, if it is already open. Blocks while
+   * files are read.
    */
   public static Entities open(KernelServices node) {
-    return open(node, ShardSettings.DEFAULT);
+    return acquire(node, UnaryOperator.identity());
   }
 
-  /** Opens the entities on a node with other settings, which must be the same on all nodes. */
+  /**
+   * Opens the entities with other shard settings, like {@link #open(KernelServices,
+   * EntitySettings)}.
+   */
   public static Entities open(KernelServices node, ShardSettings settings) {
-    return new Entities(node, settings);
+    return acquire(node, current -> current.withShards(settings));
+  }
+
+  /**
+   * Opens the entities on a node with other settings, which must be the same on all nodes.
+   *
+   * @throws RuntimeFailure.Invalid if they are already open with different settings
+   */
+  public static Entities open(KernelServices node, EntitySettings settings) {
+    return acquire(node, _ -> settings);
+  }
+
+  private static Entities acquire(KernelServices node, UnaryOperator<EntitySettings> configure) {
+    Slot slot = SLOTS.computeIfAbsent(node, _ -> new Slot());
+    synchronized (slot) {
+      Entities entities = slot.instance.get();
+      if (entities == null) {
+        entities = new Entities(node, configure.apply(EntitySettings.DEFAULT), slot);
+        slot.instance = new WeakReference<>(entities);
+      } else if (!configure.apply(entities.settings).equals(entities.settings)) {
+        throw new RuntimeFailure.Invalid(
+            "the entities of this node are already open with %s; pass the same settings everywhere"
+                .formatted(entities.settings));
+      }
+      entities.users++;
+      return entities;
+    }
   }
 
   /**
    * Declares a type of stored entities. Their state is kept with the names of its components, so
-   * that components can be added: older states have null or 0 there.
+   * that components can be added: older states have null or 0 there. Stored components that the
+   * classes lack are preserved. A state that would not read back equal is refused before it is
+   * saved.
    *
    * @param type name of the type, under which the states are stored
    * @param initial state of an entity that was never saved; the same on all nodes
    * @throws RuntimeFailure.Invalid if the name is empty or contains a slash
    */
   public <S extends Entity<S, C, R>, C, R> EntityType<C, R> stored(String type, S initial) {
-    var definition = new EntityDefinition<S, C, R>(type, initial, node.objects());
-    host.add(definition);
-    return clientOf(type).through(new StoredEntities<>(definition, shards, node.scheduler()));
+    return stored(type, initial, Migration.NONE);
   }
 
   /**
-   * Declares a type of in-memory entities; all workers must do the same. An entity begins again
-   * with the initial state when its node ends or its shard moves. Blocks briefly.
+   * Declares a type of stored entities whose components were renamed or have changed their types.
+   *
+   * @see #stored(String, Entity)
+   */
+  public <S extends Entity<S, C, R>, C, R> EntityType<C, R> stored(
+      String type, S initial, Migration migration) {
+    var definition = new EntityDefinition<S, C, R>(type, initial, migration, node);
+    host.add(definition);
+    return new StoredEntities<>(definition, catalog, clientOf(type), settings.keyRetention());
+  }
+
+  /** Returns the operations on the stored entities of all types, such as backup and restore. */
+  public EntityAdmin admin() {
+    return new EntityAdmin((verb, json) ->
+        Stages.join(clientOf("").track(() -> commands.handle(new Admin.Command(verb, json)))));
+  }
+
+  /**
+   * Declares a type of in-memory entities, which run on the workers that declare it. An entity
+   * begins again with the initial state when its node ends or its shard moves. Blocks briefly.
    *
    * @param initial immutable state with which each entity begins
    * @throws RuntimeFailure.Invalid if the name is empty, contains a slash, or was declared
@@ -102,30 +193,18 @@ public final class Entities implements AutoCloseable {
     return declareInMemory(type, initial, Optional.of(idle));
   }
 
-  @SuppressWarnings("unchecked") // Equal initial states have the same types.
   private <S extends Entity<S, C, R>, C, R> EntityType<C, R> declareInMemory(
       String type, S initial, Optional<Duration> idle) {
-    var definition = new EntityDefinition<S, C, R>(type, initial, node.objects());
-    var entities =
-        (InMemoryEntities<S, C, R>) inMemory.computeIfAbsent(type, _ -> start(definition, idle));
-    if (!entities.isDeclaredWith(initial, idle)) {
-      throw new RuntimeFailure.Invalid(
-          "[%s] is declared with another initial state or idle time; choose another name"
-              .formatted(type));
-    }
-    return clientOf(type).through(entities);
-  }
-
-  private <S extends Entity<S, C, R>, C, R> InMemoryEntities<S, C, R> start(
-      EntityDefinition<S, C, R> definition, Optional<Duration> idle) {
-    var entities = new InMemoryEntities<>(definition, idle, shards, node);
-    registrations.add(ActorAccess.of(node).onIncarnation(entities));
-    return entities;
+    InMemoryEntities entities =
+        inMemory.declare(new EntityDefinition<S, C, R>(type, initial, Migration.NONE, node), idle);
+    EntityClient client = clientOf(type);
+    return (id, command) -> client.ask(id, deadline -> entities.send(id, command, deadline));
   }
 
   private EntityClient clientOf(String type) {
     EntityClient client =
-        clients.computeIfAbsent(type, _ -> new EntityClient(type, node.scheduler(), timeout));
+        clients.computeIfAbsent(
+            type, _ -> new EntityClient(type, node.scheduler(), settings.shards().timeout()));
     if (closed) {
       client.close();
     }
@@ -139,12 +218,18 @@ public final class Entities implements AutoCloseable {
 
   /**
    * Fails the open commands of this node and stops its replicas, which blocks for a few seconds.
-   * In-memory entities stay until the node leaves.
+   * In-memory entities stay until the node leaves. If {@code open} was called several times, only
+   * the last matching call of this method has an effect.
    */
   @Override
   public void close() {
-    closeClients();
-    registrations.forEach(Registration::close);
-    shards.close();
+    synchronized (slot) {
+      if (--users == 0) {
+        slot.instance.clear();
+        closeClients();
+        registrations.forEach(Registration::close);
+        shards.close();
+      }
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.sharding.entity;
 
+import io.cusinart.api.RuntimeFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }
  *
- * @param <S> the type of the state: the class itself
+ * @param <S> the type of the state: the class itself, or a sealed interface that all states
+ *     implement
  * @param <C> the type of the commands
  * @param <R> the type of the replies
  */
@@ -36,8 +38,16 @@ public interface Entity<S extends Entity<S, C, R>, C, R> {
    */
   Next<S, R> on(C command);
 
-  /** Saves a new state and then replies. */
+  /**
+   * Saves a new state and then replies.
+   *
+   * @throws RuntimeFailure.Invalid if the state is null; {@link Next#delete} deletes an entity
+   */
   default Next<S, R> save(S state, R reply) {
+    if (state == null) {
+      throw new RuntimeFailure.Invalid(
+          "save needs a state but got null; return Next.delete(reply) to delete the entity");
+    }
     return new Next<>(state, reply);
   }
 
@@ -49,7 +59,30 @@ public interface Entity<S extends Entity<S, C, R>, C, R> {
   /**
    * The result of a command. Immutable.
    *
-   * @param state the new state; null if it does not change
+   * @param state the new state; null if it does not change or the entity is deleted
    */
-  record Next<S, R>(@Nullable S state, R reply) {}
+  record Next<S, R>(@Nullable S state, R reply) {
+
+    /** Held in place of a state, since a third component would break record patterns. */
+    private enum Marker {
+      DELETED
+    }
+
+    /** Deletes the entity and then replies. Its next command finds the initial state. */
+    @SuppressWarnings("unchecked") // The accessor never returns the marker.
+    public static <S, R> Next<S, R> delete(R reply) {
+      return new Next<>((S) Marker.DELETED, reply);
+    }
+
+    /** Returns true if the entity is deleted. */
+    public boolean deletes() {
+      return state instanceof Marker;
+    }
+
+    /** Returns the new state; null if it does not change or the entity is deleted. */
+    @Override
+    public @Nullable S state() {
+      return deletes() ? null : state;
+    }
+  }
 }

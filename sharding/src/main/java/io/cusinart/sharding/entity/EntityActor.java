@@ -8,6 +8,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.LinkedHashMap;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -69,6 +71,19 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
         _ -> Behaviors.receiveMessage(new EntityActor<>(definition, node)::onAsk));
   }
 
+  /**
+   * Creates an entity once its type is declared. Until then commands are dropped, and callers
+   * retry.
+   */
+  static Behavior<Ask> whenDeclared(
+      Supplier<Optional<EntityDefinition<?, ?, ?>>> definition, NodeId node) {
+    return Behaviors.setup(_ ->
+        definition
+            .get()
+            .map(declared -> create(declared, node))
+            .orElseGet(() -> Behaviors.receiveMessage(_ -> whenDeclared(definition, node))));
+  }
+
   private Behavior<Ask> onAsk(Ask ask) {
     Answer latest = answers.get(ask.caller());
     if (ask.number() > (latest == null ? PROBE : latest.number())) {
@@ -86,9 +101,10 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
 
   private Answer execute(Ask ask) {
     try {
-      Next<S, R> next = definition.run(state, definition.decodeCommand(ask.command()));
+      Next<S, R> next = definition.run(ask.id(), state, definition.decodeCommand(ask.command()));
       byte[] reply = requireFits("reply", definition.objects().encode(next.reply()));
-      state = Objects.requireNonNullElse(next.state(), state);
+      state =
+          next.deletes() ? definition.initial() : Objects.requireNonNullElse(next.state(), state);
       return new Answer(ask.number(), reply, null);
     } catch (RuntimeException | Error thrown) { // Pekko would end the node for some errors.
       return new Answer(ask.number(), new byte[0], describe(thrown));

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,14 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class EntityClient {
 
   static final int MAX_OPEN = 10_000;
-
-  /** The way to the entities of one type. */
-  @FunctionalInterface
-  interface Sender<C, R> {
-
-    /** Sends a command, repeatedly if need be, and returns its reply. */
-    CompletionStage<R> send(String id, C command, long deadlineNanos);
-  }
 
   private final String type;
   private final Scheduler scheduler;
@@ -45,13 +38,14 @@ final class EntityClient {
     this.waiting = new Mailboxes(scheduler::execute, MAX_OPEN, MAX_OPEN);
   }
 
-  /** Returns the entities that a sender reaches. */
-  <C, R> EntityType<C, R> through(Sender<C, R> sender) {
-    return (id, command) -> ask(id, deadline -> sender.send(id, command, deadline));
+  /** Sends a command after the earlier ones to its entity. The function receives the deadline. */
+  <R> CompletableFuture<R> ask(String id, LongFunction<CompletionStage<R>> send) {
+    Objects.requireNonNull(id, "id");
+    return track(() -> enqueue(id, send));
   }
 
-  private <R> CompletableFuture<R> ask(String id, LongFunction<CompletionStage<R>> send) {
-    Objects.requireNonNull(id, "id");
+  /** Starts a request that fails when this client is closed. */
+  <R> CompletableFuture<R> track(Supplier<CompletionStage<R>> request) {
     var result = new CompletableFuture<R>();
     // Added before the check, so that a concurrent close either finds the command or is seen here.
     open.add(result);
@@ -59,7 +53,8 @@ final class EntityClient {
       complete(result, null, unavailable("the entities of this node are closed"));
     } else {
       var _ =
-          enqueue(id, send)
+          CompletableFuture.completedStage(request)
+              .thenCompose(Supplier::get)
               .whenCompleteAsync(
                   (reply, failure) -> complete(result, reply, failure), scheduler::execute);
     }

@@ -1,13 +1,16 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.records.UnknownComponents;
+import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.ObjectCodec;
-import io.cusinart.core.services.ProtobufReader;
-import io.cusinart.core.services.ProtobufWriter;
-import io.cusinart.core.services.RecordCodec;
+import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.entity.Entity.Next;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import io.cusinart.sharding.entity.EntityStateCodec.Loaded;
+import io.cusinart.sharding.entity.StoreCommand.Request;
+import io.cusinart.sharding.entity.StoreOperation.Commit;
+import io.cusinart.sharding.entity.StoreReply.State;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -18,13 +21,34 @@ import java.util.Objects;
  * @param objects codec of commands and replies
  */
 record EntityDefinition<S extends Entity<S, C, R>, C, R>(
-    String type, S initial, ObjectCodec objects) {
+    String type, S initial, EntityStateCodec<S> states, ObjectCodec objects, Scheduler clock) {
 
-  private static final int MAX_STATE_BYTES = 256 * 1_024;
+  /**
+   * The result of a command, before its reply is encoded. The state is empty unless it is saved.
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Outcome<R>(String key, long version, byte[] state, boolean deletes, R reply) {
+
+    Commit toCommit(byte[] encodedReply) {
+      return new Commit(key, version, state, deletes, encodedReply, StoreOperation.NO_KEY, 0);
+    }
+  }
 
   /** Checks the name. */
   EntityDefinition {
-    Objects.requireNonNull(initial, "initial");
+    requireValidType(type);
+  }
+
+  EntityDefinition(String type, S initial, Migration migration, KernelServices node) {
+    this(
+        type,
+        Objects.requireNonNull(initial, "initial"),
+        new EntityStateCodec<>(initial, migration),
+        node.objects(),
+        node.scheduler());
+  }
+
+  static void requireValidType(String type) {
     if (type.isEmpty() || type.contains("/")) {
       throw new RuntimeFailure.Invalid(
           "a type of entities needs a name without / but is called [%s]".formatted(type));
@@ -32,12 +56,17 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
   }
 
   /** Returns the key under which an entity is stored. */
-  String keyOf(String id) {
+  static String keyOf(String type, String id) {
+    requireValidType(type);
     return type + "/" + id;
   }
 
   static String typeOf(String key) {
-    return key.substring(0, key.indexOf('/'));
+    return key.substring(0, Math.max(0, key.indexOf('/')));
+  }
+
+  static String idOf(String key) {
+    return key.substring(key.indexOf('/') + 1);
   }
 
   /**
@@ -47,18 +76,24 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
   int fingerprint() {
     int ofClass = initial.getClass().getName().hashCode();
     try {
-      return ofClass ^ Arrays.hashCode(encodeState(type, initial));
+      return ofClass ^ Arrays.hashCode(states.encode(type, initial, new UnknownComponents(false)));
     } catch (IllegalArgumentException | RuntimeFailure.Invalid _) {
       return ofClass; // The initial state is never stored, so it need not be encodable.
     }
   }
 
   /** Runs the entity's own code. */
-  Next<S, R> run(S state, C command) {
-    Next<S, R> next = state.on(command);
-    if (next.state() != null && command instanceof Query) {
+  Next<S, R> run(String id, S state, C command) {
+    Entity<S, C, R> entity = state;
+    Next<S, R> next =
+        entity instanceof ContextualEntity<S, C, R> contextual
+            ? contextual.on(
+                command,
+                new EntityContext(type, id, Instant.ofEpochMilli(clock.currentTimeMillis())))
+            : entity.on(command);
+    if ((next.state() != null || next.deletes()) && command instanceof Query) {
       throw new RuntimeFailure.Invalid(
-          "%s is a Query, but [%s] saves a state for it; use reply, or remove the mark"
+          "%s is a Query, but [%s] changes its state for it; use reply, or remove the mark"
               .formatted(command.getClass().getSimpleName(), type));
     }
     return next;
@@ -69,43 +104,20 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
     return (C) Objects.requireNonNull(objects.decode(command), "command");
   }
 
-  /** Runs an encoded command on a stored state and returns the update for the log. */
-  StoreCommand.Update execute(StoreCommand.Request request, StoreReply.State stored) {
-    String key = request.key();
-    Next<S, R> next = run(decodeState(key, stored), decodeCommand(request.command()));
+  /** Runs an encoded command on a stored state. */
+  Commit execute(Request request, State stored) {
+    Outcome<R> outcome = execute(request.key(), decodeCommand(request.command()), stored);
+    return outcome.toCommit(objects.encode(outcome.reply()));
+  }
+
+  Outcome<R> execute(String key, C command, State stored) {
+    Loaded<S> loaded =
+        stored.version() == 0
+            ? new Loaded<>(initial, new UnknownComponents(false))
+            : states.decode(key, stored.data());
+    Next<S, R> next = run(idOf(key), loaded.state(), command);
     S state = next.state();
-    return new StoreCommand.Update(
-        key,
-        stored.version(),
-        state == null ? new byte[0] : encodeState(key, state),
-        objects.encode(next.reply()));
-  }
-
-  S decodeState(String key, StoreReply.State stored) {
-    if (stored.version() == 0) {
-      return initial;
-    }
-    S state = stateCodec().read(new ProtobufReader(stored.data()));
-    if (state == null) {
-      throw new RuntimeFailure.Invalid(
-          "the state of [%s] was written by a newer version".formatted(key));
-    }
-    return state;
-  }
-
-  byte[] encodeState(String key, S state) {
-    var bytes = Unpooled.buffer();
-    stateCodec().write(state, new ProtobufWriter(bytes));
-    if (bytes.readableBytes() > MAX_STATE_BYTES) {
-      throw new RuntimeFailure.Invalid(
-          "the state of [%s] has %d bytes, the limit is %d; divide it among several entities"
-              .formatted(key, bytes.readableBytes(), MAX_STATE_BYTES));
-    }
-    return ByteBufUtil.getBytes(bytes);
-  }
-
-  @SuppressWarnings("unchecked") // The class of an S.
-  private RecordCodec<S> stateCodec() {
-    return RecordCodec.of((Class<S>) initial.getClass());
+    byte[] encoded = state == null ? new byte[0] : states.encode(key, state, loaded.unknown());
+    return new Outcome<>(key, stored.version(), encoded, next.deletes(), next.reply());
   }
 }

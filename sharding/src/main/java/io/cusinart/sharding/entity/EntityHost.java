@@ -1,7 +1,7 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.sharding.entity.StoreCommand.Request;
-import io.cusinart.sharding.entity.StoreCommand.Update;
+import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreReply.State;
 import java.util.Map;
 import java.util.Optional;
@@ -31,12 +31,12 @@ final class EntityHost {
    * Executes a command. Returns empty, which leaves the command to its caller, if the type is
    * unknown or different here, command or reply cannot travel, or the entity throws.
    */
-  Optional<Update> execute(Request request, State state) {
+  Optional<Commit> execute(Request request, State state) {
     try {
       return Optional.ofNullable(definitions.get(EntityDefinition.typeOf(request.key())))
           .filter(hosted -> hosted.fingerprint() == request.fingerprint())
           .map(hosted -> hosted.definition().execute(request, state))
-          .filter(update -> update.reply().length <= MAX_MESSAGE_BYTES);
+          .filter(commit -> commit.reply().length <= MAX_MESSAGE_BYTES);
     } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError thrown) {
       LOG.debug("A command to [{}] is left to its caller", request.key(), thrown);
       return Optional.empty();

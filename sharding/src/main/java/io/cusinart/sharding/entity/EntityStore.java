@@ -1,27 +1,32 @@
 package io.cusinart.sharding.entity;
 
+import io.cusinart.core.records.RecordFormat;
 import io.cusinart.core.services.Mailboxes;
+import io.cusinart.core.services.PeerClient;
 import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
-import io.cusinart.sharding.entity.StoreCommand.Update;
-import io.cusinart.sharding.entity.StoreReply.Conflict;
+import io.cusinart.sharding.entity.StoreOperation.Commit;
+import io.cusinart.sharding.entity.StoreOperation.Count;
+import io.cusinart.sharding.entity.StoreOperation.Counts;
+import io.cusinart.sharding.entity.StoreOperation.Export;
+import io.cusinart.sharding.entity.StoreOperation.Ids;
+import io.cusinart.sharding.entity.StoreOperation.KeyedRequest;
+import io.cusinart.sharding.entity.StoreOperation.ListIds;
+import io.cusinart.sharding.entity.StoreOperation.Page;
+import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import io.cusinart.sharding.entity.StoreReply.Replied;
-import io.cusinart.sharding.entity.StoreReply.Saved;
 import io.cusinart.sharding.entity.StoreReply.State;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import java.util.NavigableMap;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The stored entities of one shard. Called by one thread at a time.
@@ -38,115 +43,171 @@ final class EntityStore implements PassiveStateMachine {
   /** Keeps the repeated commands to one slow entity from displacing those to all others. */
   private static final int MAX_WAITING_PER_ENTITY = 256;
 
-  private final EntityHost host;
-  private final Executor threads;
+  /** Expired receipts of an idle shard are removed together, after this delay. */
+  private static final long EXPIRY_DELAY_MILLIS = 10_000;
+
+  /**
+   * The parts of a node that its leaders use.
+   *
+   * @param upgraded returns true once all replicas can apply a {@link StoreOperation}
+   */
+  record Context(
+      EntityHost host,
+      EntityMemory memory,
+      Supplier<CompletionStage<Boolean>> upgraded,
+      Duration keyRetention,
+      Executor threads) {}
+
+  private final Context context;
   private final Mailboxes mailboxes;
 
+  /** The growth of the updates that are proposed but not yet applied. */
+  private final AtomicLong reservedBytes = new AtomicLong();
+
   /** Also read by the threads that execute commands. */
-  private volatile NavigableMap<String, State> states = new ConcurrentSkipListMap<>();
+  private volatile EntityTable table = new EntityTable();
 
-  EntityStore(EntityHost host, Executor threads) {
-    this.host = host;
-    this.threads = threads;
-    this.mailboxes = new Mailboxes(threads, MAX_WAITING, MAX_WAITING_PER_ENTITY);
-  }
-
-  private State stateOf(String key) {
-    return states.getOrDefault(key, State.NONE);
+  EntityStore(Context context) {
+    this.context = context;
+    this.mailboxes = new Mailboxes(context.threads(), MAX_WAITING, MAX_WAITING_PER_ENTITY);
   }
 
   @Override
   public boolean execute(byte[] request, Proposer proposer) {
     StoreCommand command = StoreCommand.decode(request);
     return mailboxes
-        .offer(command.key(), () -> proposer.propose(entryFor(command).encode()).thenRun(() -> {}))
+        .offer(
+            command.key(),
+            () -> gate(entryFor(command)).thenCompose(entry -> propose(entry, command, proposer)))
         .isPresent();
   }
 
   private StoreCommand entryFor(StoreCommand command) {
-    if (!(command instanceof Request request)) {
-      return command;
+    return switch (command) {
+      case Request request ->
+          run(request).map(Commit::simplify).orElseGet(() -> declined(request.key()));
+      case KeyedRequest(String key, String idempotencyKey, int fingerprint, byte[] data) ->
+          Optional.of(new Request(key, fingerprint, data))
+              .filter(_ -> data.length > 0 && table.receipts().find(key, idempotencyKey).isEmpty())
+              .flatMap(this::run)
+              .filter(commit -> commit.reply().length <= EntityStateCodec.MAX_STATE_BYTES)
+              .<StoreCommand>map(commit -> commit.withKey(idempotencyKey, context.keyRetention()))
+              .orElseGet(() -> new KeyedRequest(key, idempotencyKey, 0, new byte[0]));
+      case Commit commit -> commit.simplify();
+      default -> command;
+    };
+  }
+
+  private Optional<Commit> run(Request request) {
+    return context.host().execute(request, table.stateOf(request.key()));
+  }
+
+  private static Request declined(String key) {
+    return new Request(key, 0, new byte[0]);
+  }
+
+  /**
+   * Replaces an entry by a refusal while a replica of version 0, which would ignore it, remains.
+   */
+  private CompletionStage<StoreCommand> gate(StoreCommand entry) {
+    return entry instanceof StoreOperation
+        ? context
+            .upgraded()
+            .get()
+            .handle((upgraded, failure) -> {
+              if (failure != null) {
+                return new Refusal(String.valueOf(PeerClient.causeOf(failure).getMessage()), true);
+              }
+              return upgraded ? entry : Refusal.NOT_UPGRADED;
+            })
+        : CompletableFuture.completedStage(entry);
+  }
+
+  /** Proposes an entry, or its refusal if the shard has no memory for it. */
+  private CompletionStage<Void> propose(
+      StoreCommand entry, StoreCommand request, Proposer proposer) {
+    long growth = Math.max(0, table.growthOf(entry));
+    long used = reservedBytes.getAndAdd(growth) + table.sizeBytes();
+    Optional<Refusal> refusal =
+        growth == 0 ? Optional.empty() : context.memory().check(entry.key(), used, growth);
+    if (refusal.isEmpty()) {
+      return proposer
+          .propose(entry.encode())
+          .whenComplete((_, _) -> reservedBytes.addAndGet(-growth))
+          .thenRun(() -> {});
     }
-    Optional<Update> update = host.execute(request, stateOf(request.key()));
-    return update.isPresent() ? update.get() : new Request(request.key(), 0, new byte[0]);
+    reservedBytes.addAndGet(-growth);
+    // A caller of version 0 takes any reply to a save for success, except the current state.
+    StoreCommand refused =
+        request instanceof Save
+            ? new Save(request.key(), Long.MAX_VALUE, new byte[0])
+            : refusal.get();
+    return proposer.propose(refused.encode()).thenRun(() -> {});
   }
 
   @Override
   public byte[] apply(byte[] command, long timeMillis) {
-    return apply(StoreCommand.decode(command)).encode();
+    return table.apply(StoreCommand.decode(command), timeMillis).encode();
   }
 
-  private StoreReply apply(StoreCommand command) {
-    return switch (command) {
-      case Request _ -> State.NONE;
-      case Update(String key, long version, byte[] state, byte[] reply) ->
-          compareAndSet(key, version, state) ? new Replied(reply) : new Conflict();
-      case Save(String key, long version, byte[] state) ->
-          compareAndSet(key, version, state) ? new Saved(version + 1) : stateOf(key);
-    };
-  }
-
-  /**
-   * Returns whether an entity has the expected version, and if so stores a state that is not empty.
-   */
-  private boolean compareAndSet(String key, long expectedVersion, byte[] state) {
-    boolean current = stateOf(key).version() == expectedVersion;
-    if (current && state.length > 0) {
-      states.put(key, new State(expectedVersion + 1, state));
-    }
-    return current;
+  @Override
+  public Optional<byte[]> dueCommand(long timeMillis) {
+    context.memory().report(table.sizeBytes());
+    return table.receipts().hasExpired(timeMillis - EXPIRY_DELAY_MILLIS)
+        ? Optional.of(declined("").encode())
+        : Optional.empty();
   }
 
   @Override
   public CompletionStage<byte[]> queryAsync(byte[] query, long timeMillis) {
-    if (StoreCommand.isRequest(query) && StoreCommand.decode(query) instanceof Request request) {
-      State confirmed = stateOf(request.key());
-      return CompletableFuture.supplyAsync(() -> answer(request, confirmed).encode(), threads);
+    if (!StoreCommand.isRequest(query)) {
+      return CompletableFuture.completedStage(query(query, timeMillis));
     }
-    return CompletableFuture.completedStage(query(query, timeMillis));
+    return switch (StoreCommand.decode(query)) {
+      case Request request -> {
+        State confirmed = table.stateOf(request.key());
+        yield CompletableFuture.supplyAsync(
+            () -> answer(request, confirmed).encode(), context.threads());
+      }
+      case Count _ -> encodeAsync(table.count(), Counts.class);
+      case ListIds list -> encodeAsync(table.list(list), Ids.class);
+      case Export position -> encodeAsync(table.export(position, timeMillis), Page.class);
+      default -> CompletableFuture.completedStage(State.NONE.encode());
+    };
+  }
+
+  private <T> CompletionStage<byte[]> encodeAsync(T reply, Class<T> type) {
+    return CompletableFuture.supplyAsync(
+        () -> new Replied(new RecordFormat<>(type).encode(reply).bytes()).encode(),
+        context.threads());
   }
 
   private StoreReply answer(Request query, State state) {
-    return host.execute(query, state)
-        .<StoreReply>map(update -> new Replied(update.reply()))
+    return context
+        .host()
+        .execute(query, state)
+        .<StoreReply>map(commit -> new Replied(commit.reply()))
         .orElse(State.NONE);
   }
 
   /** Returns the state that is stored under a key. */
   @Override
   public byte[] query(byte[] query, long timeMillis) {
-    return stateOf(new String(query, StandardCharsets.UTF_8)).encode();
+    return table.stateOf(new String(query, StandardCharsets.UTF_8)).encode();
+  }
+
+  @Override
+  public long sizeBytes() {
+    return table.sizeBytes();
   }
 
   @Override
   public Snapshot snapshot() {
-    var copy = new TreeMap<>(states);
-    return target -> {
-      var data = new DataOutputStream(target);
-      data.writeInt(copy.size());
-      for (Map.Entry<String, State> each : copy.entrySet()) {
-        writeBytes(each.getKey().getBytes(StandardCharsets.UTF_8), data);
-        data.writeLong(each.getValue().version());
-        writeBytes(each.getValue().data(), data);
-      }
-      data.flush();
-    };
-  }
-
-  private static void writeBytes(byte[] bytes, DataOutputStream target) throws IOException {
-    target.writeInt(bytes.length);
-    target.write(bytes);
+    return table.snapshot();
   }
 
   @Override
   public void restore(InputStream snapshot) throws IOException {
-    var data = new DataInputStream(snapshot);
-    var restored = new ConcurrentSkipListMap<String, State>();
-    for (int i = data.readInt(); i > 0; i--) {
-      String key = new String(data.readNBytes(data.readInt()), StandardCharsets.UTF_8);
-      long version = data.readLong();
-      restored.put(key, new State(version, data.readNBytes(data.readInt())));
-    }
-    states = restored;
+    table = EntityTable.readFrom(snapshot);
   }
 }

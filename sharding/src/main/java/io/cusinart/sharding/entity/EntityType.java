@@ -1,10 +1,15 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entities of one type. Thread-safe; never blocks.
+ *
+ * <p>In-memory entities support only {@link #ask(String, Object)}; the other methods fail with
+ * {@link RuntimeFailure.Invalid}.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the replies
@@ -21,4 +26,53 @@ public interface EntityType<C, R> {
    * indeterminate.
    */
   CompletableFuture<R> ask(String id, C command);
+
+  /**
+   * Sends a command that takes effect at most once for its key, so that any node can repeat it
+   * after {@link RuntimeFailure.Indeterminate}. For {@link EntitySettings#keyRetention}, every
+   * command to this entity with the same key gets the first reply. Failures are not remembered, and
+   * a {@link Query} ignores its key.
+   *
+   * @param idempotencyKey 1 to 256 characters that identify the command, such as a payment's number
+   */
+  default CompletableFuture<R> ask(String id, C command, String idempotencyKey) {
+    return unsupported("an idempotency key");
+  }
+
+  /**
+   * Deletes an entity, even an unreadable one, and returns true if it existed. Ordered like a
+   * command.
+   */
+  default CompletableFuture<Boolean> delete(String id) {
+    return unsupported("delete");
+  }
+
+  /** Returns true if an entity has saved a state and has not been deleted since. */
+  default CompletableFuture<Boolean> exists(String id) {
+    return unsupported("exists");
+  }
+
+  /**
+   * Returns the number of existing entities. Includes all commands that completed before the call.
+   */
+  default CompletableFuture<Long> count() {
+    return unsupported("count");
+  }
+
+  /**
+   * Returns ids of existing entities in ascending order. A page with fewer ids than the limit is
+   * the last.
+   *
+   * @param after the last id of the previous page; null for the first page
+   * @param limit maximum number of ids, 1 to 10,000
+   */
+  default CompletableFuture<List<String>> list(@Nullable String after, int limit) {
+    return unsupported("list");
+  }
+
+  private static <T> CompletableFuture<T> unsupported(String operation) {
+    return CompletableFuture.failedFuture(
+        new RuntimeFailure.Invalid(
+            operation + " needs stored entities; declare the type with Entities.stored"));
+  }
 }

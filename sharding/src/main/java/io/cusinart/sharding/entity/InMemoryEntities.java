@@ -1,5 +1,6 @@
 package io.cusinart.sharding.entity;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.node.ActorAccess;
@@ -7,6 +8,7 @@ import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.entity.EntityActor.Answer;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -31,14 +34,15 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * <p>Pekko drops messages during a hand-off, so a command is sent again until it has an answer.
  */
-final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
-    implements EntityClient.Sender<C, R>, IncarnationListener {
+final class InMemoryEntities implements IncarnationListener {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
   private static final int MAX_ID_BYTES = 1_024;
 
-  private final EntityDefinition<S, C, R> definition;
+  private final String type;
+  private final ObjectCodec objects;
+  private final Predicate<NodeId> canRun;
   private final Optional<Duration> idle;
   private final RaftShards table;
   private final ActorAccess actors;
@@ -51,12 +55,18 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
   /** Empty while the node is no member. */
   private volatile Optional<EntityRegion> region = Optional.empty();
 
+  /** Empty while the region is a standby; see {@link InMemoryTypes}. */
+  private volatile Optional<EntityDefinition<?, ?, ?>> definition = Optional.empty();
+
   InMemoryEntities(
-      EntityDefinition<S, C, R> definition,
+      String type,
       Optional<Duration> idle,
       RaftShards table,
-      KernelServices node) {
-    this.definition = definition;
+      KernelServices node,
+      Predicate<NodeId> canRun) {
+    this.type = type;
+    this.objects = node.objects();
+    this.canRun = canRun;
     this.idle = idle;
     this.table = table;
     this.actors = ActorAccess.of(node);
@@ -65,20 +75,24 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
     this.declaredNanos = scheduler.nanoTime();
   }
 
-  boolean isDeclaredWith(S initial, Optional<Duration> otherIdle) {
-    return definition.initial().equals(initial) && idle.equals(otherIdle);
+  /** Sets the definition; returns false if one with another initial state is set. */
+  synchronized boolean declare(EntityDefinition<?, ?, ?> declared) {
+    EntityDefinition<?, ?, ?> first = definition.orElse(declared);
+    definition = Optional.of(first);
+    return first.initial().equals(declared.initial());
   }
 
   @Override
   public void began(NodeInfo self) {
     var policy =
-        new AllocationPolicy(shard -> table.firstOwnerOf(shard).filter(_ -> isTableComplete()));
+        new AllocationPolicy(
+            shard -> table.firstOwnerOf(shard).filter(_ -> isTableComplete()), canRun);
     region =
         Optional.of(
             EntityRegion.start(
                 actors.actors(),
-                definition.type(),
-                EntityActor.create(definition, self.id()),
+                type,
+                EntityActor.whenDeclared(() -> definition, self.id()),
                 policy,
                 idle));
     if (self.worker()) {
@@ -122,19 +136,20 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
     region = Optional.empty();
   }
 
-  @Override
-  public CompletionStage<R> send(String id, C command, long deadlineNanos) {
+  /** Sends a command, repeatedly if need be, and returns its reply. */
+  <R> CompletionStage<R> send(String id, Object command, long deadlineNanos) {
     var call = new Call(id, command, deadlineNanos);
     call.attempt();
-    return call.answer.thenApplyAsync(this::decodeReply, scheduler::execute);
+    return call.answer.thenApplyAsync(
+        answer -> EntityClient.<R>decodeReply(objects, replyOf(answer)), scheduler::execute);
   }
 
-  private R decodeReply(Answer answer) {
+  private static byte[] replyOf(Answer answer) {
     EntityActor.Thrown thrown = answer.thrown();
     if (thrown != null) {
       throw thrown.toFailure();
     }
-    return EntityClient.decodeReply(definition.objects(), answer.reply());
+    return answer.reply();
   }
 
   private int shardOf(String id) {
@@ -157,11 +172,11 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
     private final long deadlineNanos;
     private boolean sent;
 
-    Call(String id, C command, long deadlineNanos) {
+    Call(String id, Object command, long deadlineNanos) {
       int shard = shardOf(id);
-      byte[] encoded = EntityActor.requireFits("command", definition.objects().encode(command));
+      byte[] encoded = EntityActor.requireFits("command", objects.encode(command));
       long number = numbers.incrementAndGet();
-      this.key = definition.keyOf(id);
+      this.key = EntityDefinition.keyOf(type, id);
       this.request = replyTo -> new Ask(shard, id, caller, number, encoded, replyTo);
       this.readOnly = command instanceof Query;
       this.deadlineNanos = deadlineNanos;
@@ -187,7 +202,7 @@ final class InMemoryEntities<S extends Entity<S, C, R>, C, R>
         return EntityClient.unavailable("this node is currently not a member of its cluster");
       }
       String text =
-          "[%s] did not reply in time; a node may have failed, or a worker has not declared the type"
+          "[%s] did not reply in time; a node may have failed, or no worker has declared the type"
               .formatted(key);
       return readOnly ? EntityClient.unavailable(text) : new RuntimeFailure.Indeterminate(text);
     }

@@ -17,7 +17,8 @@ import java.util.Arrays;
  * docs/protocols/entities.md}.
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-sealed interface StoreCommand {
+sealed interface StoreCommand
+    permits StoreCommand.Request, StoreCommand.Update, StoreCommand.Save, StoreOperation {
 
   /**
    * The version field of a request, whose lower half is the fingerprint. Its first byte begins no
@@ -25,7 +26,7 @@ sealed interface StoreCommand {
    */
   long REQUEST = Long.MIN_VALUE;
 
-  /** The protobuf field of a reply; a state has the fields 1 and 2. */
+  /** The protobuf field of a reply; a state has the fields 1, 2 and 4. */
   int REPLY_FIELD = 3;
 
   /** Returns the type and id of the entity. */
@@ -52,6 +53,11 @@ sealed interface StoreCommand {
     return switch (this) {
       case Request(_, int fingerprint, byte[] command) ->
           encode(REQUEST | Integer.toUnsignedLong(fingerprint), command);
+      case StoreOperation operation -> {
+        var data = Unpooled.buffer();
+        StoreOperation.CODEC.write(operation, new ProtobufWriter(data));
+        yield new Request("", 0, ByteBufUtil.getBytes(data)).encode();
+      }
       case Save(_, long version, byte[] state) -> encode(version, state);
       case Update(_, long version, byte[] state, byte[] reply) -> {
         var data = Unpooled.buffer();
@@ -102,7 +108,9 @@ sealed interface StoreCommand {
 
   private static StoreCommand decode(String key, long version, byte[] data) {
     if (isRequest(version)) {
-      return new Request(key, (int) version, data);
+      StoreOperation operation =
+          key.isEmpty() ? StoreOperation.CODEC.read(new ProtobufReader(data)) : null;
+      return operation != null ? operation : new Request(key, (int) version, data);
     }
     var fields = new ProtobufReader(data);
     if (fields.next() != REPLY_FIELD) {

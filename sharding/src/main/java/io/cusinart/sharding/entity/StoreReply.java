@@ -1,5 +1,7 @@
 package io.cusinart.sharding.entity;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -12,6 +14,8 @@ sealed interface StoreReply {
 
   long REPLIED = -1;
   long CONFLICT = -2;
+  long INVALID = -3;
+  long UNAVAILABLE = -4;
 
   /** The encoded reply of the entity. */
   record Replied(byte[] reply) implements StoreReply {}
@@ -19,13 +23,19 @@ sealed interface StoreReply {
   /** The refusal of an update that does not build on the current version. */
   record Conflict() implements StoreReply {}
 
+  /**
+   * The leader's refusal. Callers of version 0 read it as a conflict, and retry until their
+   * timeout.
+   */
+  record Refused(StoreOperation.Refusal refusal) implements StoreReply {}
+
   /** The confirmation of a save. */
   record Saved(long version) implements StoreReply {}
 
   /**
    * A stored state. In reply to a command it says that nothing was done.
    *
-   * @param version number of times that the entity was saved
+   * @param version increases with every save; 0 if the entity does not exist
    */
   record State(long version, byte[] data) implements StoreReply {
 
@@ -36,6 +46,8 @@ sealed interface StoreReply {
     return switch (this) {
       case Replied(byte[] reply) -> encode(REPLIED, reply);
       case Conflict() -> encode(CONFLICT, new byte[0]);
+      case Refused(var refusal) ->
+          encode(refusal.temporary() ? UNAVAILABLE : INVALID, refusal.reason().getBytes(UTF_8));
       case Saved(long version) -> encode(version, new byte[0]);
       case State(long version, byte[] data) -> encode(version, data);
     };
@@ -48,6 +60,10 @@ sealed interface StoreReply {
   static StoreReply decode(byte[] encoded) {
     long version = ByteBuffer.wrap(encoded).getLong();
     byte[] data = Arrays.copyOfRange(encoded, Long.BYTES, encoded.length);
+    if (version == INVALID || version == UNAVAILABLE) {
+      return new Refused(
+          new StoreOperation.Refusal(new String(data, UTF_8), version == UNAVAILABLE));
+    }
     if (version < 0) {
       return version == REPLIED ? new Replied(data) : new Conflict();
     }

@@ -1,20 +1,22 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.services.Scheduler;
-import io.cusinart.sharding.ReplicatedShards;
-import io.cusinart.sharding.entity.Entity.Next;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
+import io.cusinart.sharding.entity.StoreOperation.Commit;
+import io.cusinart.sharding.entity.StoreOperation.KeyedRequest;
+import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import io.cusinart.sharding.entity.StoreReply.Conflict;
+import io.cusinart.sharding.entity.StoreReply.Refused;
 import io.cusinart.sharding.entity.StoreReply.Replied;
 import io.cusinart.sharding.entity.StoreReply.Saved;
 import io.cusinart.sharding.entity.StoreReply.State;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way to the stored entities of one type. Thread-safe.
@@ -23,25 +25,70 @@ import java.util.function.Function;
  * cannot execute it, this node does, with optimistic concurrency control: it reads the state, and
  * saves the result with the version that it builds on.
  */
-final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityClient.Sender<C, R> {
+final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityType<C, R> {
+
+  private static final int MAX_KEY_LENGTH = 256;
 
   private final EntityDefinition<S, C, R> definition;
   private final int fingerprint;
-  private final ReplicatedShards shards;
-  private final Scheduler scheduler;
+  private final EntityCatalog catalog;
+  private final EntityClient client;
+  private final Duration keyRetention;
 
   StoredEntities(
-      EntityDefinition<S, C, R> definition, ReplicatedShards shards, Scheduler scheduler) {
+      EntityDefinition<S, C, R> definition,
+      EntityCatalog catalog,
+      EntityClient client,
+      Duration keyRetention) {
     this.definition = definition;
     this.fingerprint = definition.fingerprint();
-    this.shards = shards;
-    this.scheduler = scheduler;
+    this.catalog = catalog;
+    this.client = client;
+    this.keyRetention = keyRetention;
   }
 
   @Override
-  public CompletionStage<R> send(String id, C command, long deadlineNanos) {
-    var call = new Call(id, command, deadlineNanos);
-    return encode(command).map(call::sendToLeader).orElseGet(call::readAndExecute);
+  public CompletableFuture<R> ask(String id, C command) {
+    return client.ask(
+        id, deadline -> new Call(id, command, StoreOperation.NO_KEY, deadline).start());
+  }
+
+  @Override
+  public CompletableFuture<R> ask(String id, C command, String idempotencyKey) {
+    if (idempotencyKey.isEmpty() || idempotencyKey.length() > MAX_KEY_LENGTH) {
+      return CompletableFuture.failedFuture(
+          new RuntimeFailure.Invalid(
+              "an idempotency key must have 1 to %s characters but has %s; use a UUID, for example"
+                  .formatted(MAX_KEY_LENGTH, idempotencyKey.length())));
+    }
+    return command instanceof Query
+        ? ask(id, command)
+        : client.ask(id, deadline -> new Call(id, command, idempotencyKey, deadline).start());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> delete(String id) {
+    return client.ask(id, _ -> catalog.delete(keyOf(id)));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> exists(String id) {
+    return client.ask(id, _ -> catalog.read(keyOf(id)).thenApply(state -> state.version() > 0));
+  }
+
+  @Override
+  public CompletableFuture<Long> count() {
+    return client.track(
+        () -> catalog.count().thenApply(counts -> counts.getOrDefault(definition.type(), 0L)));
+  }
+
+  @Override
+  public CompletableFuture<List<String>> list(@Nullable String after, int limit) {
+    return client.track(() -> catalog.list(definition.type(), after, limit));
+  }
+
+  private String keyOf(String id) {
+    return EntityDefinition.keyOf(definition.type(), id);
   }
 
   private Optional<byte[]> encode(C command) {
@@ -59,65 +106,99 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityCli
    */
   private final class Call {
 
-    private final int shard;
     private final String key;
     private final C command;
+    private final String idempotencyKey;
     private final long deadlineNanos;
 
-    Call(String id, C command, long deadlineNanos) {
-      this.shard = shards.shardOf(id.getBytes(StandardCharsets.UTF_8));
-      this.key = definition.keyOf(id);
+    Call(String id, C command, String idempotencyKey, long deadlineNanos) {
+      this.key = keyOf(id);
       this.command = command;
+      this.idempotencyKey = idempotencyKey;
       this.deadlineNanos = deadlineNanos;
     }
 
-    CompletionStage<R> sendToLeader(byte[] encoded) {
+    CompletionStage<R> start() {
       checkDeadline();
-      byte[] request = new Request(key, fingerprint, encoded).encode();
-      return onReply(
-          command instanceof Query ? shards.query(shard, request) : shards.execute(shard, request),
-          reply ->
-              switch (reply) {
-                case Replied(byte[] value) ->
-                    CompletableFuture.completedStage(
-                        EntityClient.<R>decodeReply(definition.objects(), value));
-                case Conflict _ -> sendToLeader(encoded);
-                case State _ -> readAndExecute();
-                case Saved _ ->
-                    throw new RuntimeFailure.Indeterminate(
-                        "[%s] was saved, but its new leader has an older version and lacks the reply"
-                            .formatted(key));
-              });
+      Optional<byte[]> encoded = encode(command);
+      if (!idempotencyKey.isEmpty()) {
+        return catalog
+            .execute(
+                new KeyedRequest(key, idempotencyKey, fingerprint, encoded.orElse(new byte[0])))
+            .thenCompose(this::onLeaderReply);
+      }
+      if (encoded.isEmpty()) {
+        return readAndExecute();
+      }
+      var request = new Request(key, fingerprint, encoded.get());
+      return (command instanceof Query ? catalog.query(request) : catalog.execute(request))
+          .thenCompose(this::onLeaderReply);
     }
 
-    CompletionStage<R> readAndExecute() {
-      return onReply(
-          shards.query(shard, key.getBytes(StandardCharsets.UTF_8)),
-          state -> execute((State) state));
+    private CompletionStage<R> onLeaderReply(StoreReply reply) {
+      return switch (reply) {
+        case Replied(byte[] value) ->
+            CompletableFuture.completedStage(
+                EntityClient.<R>decodeReply(definition.objects(), value));
+        case Conflict _ -> start();
+        case State _ -> readAndExecute();
+        case Refused(Refusal refusal) -> throw refusal.toFailure();
+        case Saved _ ->
+            throw new RuntimeFailure.Indeterminate(
+                "[%s] was saved, but its new leader has an older version and lacks the reply"
+                    .formatted(key));
+      };
+    }
+
+    private CompletionStage<R> readAndExecute() {
+      return catalog.read(key).thenCompose(this::execute);
     }
 
     private CompletionStage<R> execute(State stored) {
       checkDeadline();
-      Next<S, R> next = definition.run(definition.decodeState(key, stored), command);
-      CompletionStage<R> done = CompletableFuture.completedStage(next.reply());
-      S state = next.state();
-      if (state == null) {
+      EntityDefinition.Outcome<R> outcome = definition.execute(key, command, stored);
+      CompletionStage<R> done = CompletableFuture.completedStage(outcome.reply());
+      boolean keyed = !idempotencyKey.isEmpty();
+      if (outcome.state().length == 0 && !outcome.deletes() && !keyed) {
         return done;
       }
-      var save = new Save(key, stored.version(), definition.encodeState(key, state));
-      return onReply(
-          shards.execute(shard, save.encode()),
-          reply -> reply instanceof State newer ? execute(newer) : done);
+      Commit commit =
+          outcome
+              .toCommit(keyed ? encodeReceipt(outcome.reply()) : new byte[0])
+              .withKey(idempotencyKey, keyRetention);
+      return catalog
+          .execute(commit)
+          .thenCompose(reply ->
+              switch (reply) {
+                case Saved _, Replied _ when !keyed -> done;
+                case State newer when newer.version() > 0 -> execute(newer);
+                case State _ -> saveAsVersion0(commit, done);
+                default -> onLeaderReply(reply);
+              });
     }
 
-    /** Continues on a virtual thread, since the next step runs the user's code. */
-    private CompletionStage<R> onReply(
-        CompletionStage<byte[]> reply, Function<StoreReply, CompletionStage<R>> next) {
-      return reply.thenApply(StoreReply::decode).thenComposeAsync(next, scheduler::execute);
+    /** Repeats a commit that the leader may not have understood. */
+    private CompletionStage<R> saveAsVersion0(Commit commit, CompletionStage<R> done) {
+      if (!(commit.simplify() instanceof Save save)) {
+        throw Refusal.NOT_UPGRADED.toFailure();
+      }
+      return catalog
+          .execute(save)
+          .thenCompose(reply -> reply instanceof State newer ? execute(newer) : done);
+    }
+
+    private byte[] encodeReceipt(R reply) {
+      byte[] encoded = definition.objects().encode(reply);
+      if (encoded.length > EntityStateCodec.MAX_STATE_BYTES) {
+        throw new RuntimeFailure.Invalid(
+            "the reply of [%s] has %s bytes, the limit with an idempotency key is %s; fetch the data with a Query"
+                .formatted(key, encoded.length, EntityStateCodec.MAX_STATE_BYTES));
+      }
+      return encoded;
     }
 
     private void checkDeadline() {
-      if (scheduler.nanoTime() - deadlineNanos >= 0) {
+      if (definition.clock().nanoTime() - deadlineNanos >= 0) {
         throw EntityClient.unavailable(
             "[%s] was busy until the timeout; nothing was changed".formatted(key));
       }

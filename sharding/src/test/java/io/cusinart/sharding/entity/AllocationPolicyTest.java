@@ -6,6 +6,7 @@ import io.cusinart.api.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests where and when shards of in-memory entities are placed. */
@@ -20,7 +21,7 @@ final class AllocationPolicyTest {
       Map.of(OWNER, List.of(2, 3), BUSY, List.of(1), IDLE, List.of());
   private static final long MOVE = AllocationPolicy.MOVE_DELAY.toNanos();
 
-  private final AllocationPolicy policy = new AllocationPolicy(_ -> Optional.of(OWNER));
+  private final AllocationPolicy policy = new AllocationPolicy(_ -> Optional.of(OWNER), _ -> true);
 
   @Test
   void shardGoesToItsOwnerRegardlessOfLoad() {
@@ -51,5 +52,17 @@ final class AllocationPolicyTest {
   void shardStaysWhileItsOwnerHasNoRegion() {
     assertThat(policy.rebalance(OTHERS, true, 0)).isEmpty();
     assertThat(policy.rebalance(OTHERS, true, MOVE)).isEmpty();
+  }
+
+  @Test
+  void standbyRegionNeitherGetsNorKeepsShards() {
+    var host = new NodeId("host");
+    var standby = new AllocationPolicy(_ -> Optional.of(OWNER), host::equals);
+    var regions = Map.of(OWNER, List.of(1), host, List.of(2, 3));
+
+    assertThat(standby.allocate(0, regions, Set.of(), 0)).contains(host);
+    assertThat(standby.rebalance(regions, true, 0)).isEmpty();
+    assertThat(standby.rebalance(regions, true, AllocationPolicy.MOVE_DELAY.toNanos()))
+        .containsExactly(1);
   }
 }

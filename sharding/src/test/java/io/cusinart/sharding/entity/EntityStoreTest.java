@@ -2,10 +2,12 @@ package io.cusinart.sharding.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
 import io.cusinart.sharding.entity.StoreCommand.Update;
+import io.cusinart.testkit.services.SimulatedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Tests the state machine of stored entities and its bytes. */
@@ -25,7 +28,18 @@ final class EntityStoreTest {
   private static final byte[] STATE = HEX.parseHex("08011201a0");
   private static final byte[] REPLY = {7};
 
-  private final EntityStore store = new EntityStore(new EntityHost(), Runnable::run);
+  private final EntityStore store =
+      storeOf(new SimulatedCluster(1, 1).node(1).services(), EntitySettings.DEFAULT, true);
+
+  static EntityStore storeOf(KernelServices node, EntitySettings settings, boolean upgraded) {
+    return new EntityStore(
+        new EntityStore.Context(
+            new EntityHost(),
+            new EntityMemory(node, settings),
+            () -> CompletableFuture.completedStage(upgraded),
+            settings.keyRetention(),
+            node.scheduler()::execute));
+  }
 
   private String apply(StoreCommand command) {
     return HEX.formatHex(store.apply(command.encode(), 0));
@@ -41,7 +55,8 @@ final class EntityStoreTest {
             new Update("t/a", 1, STATE, REPLY),
             new Update("t/a", 2, new byte[0], REPLY),
             new Update("t/a", 0, STATE, REPLY),
-            new Request("t/a", 5, new byte[] {9}))) {
+            new Request("t/a", 5, new byte[] {9}),
+            new StoreOperation.Delete("t/a"))) {
       assertThat(page).contains("`" + HEX.formatHex(each.encode()) + "`|`" + apply(each) + "`");
       assertThat(StoreCommand.decode(each.encode())).usingRecursiveComparison().isEqualTo(each);
     }
@@ -85,5 +100,40 @@ final class EntityStoreTest {
       }
     }
     assertThat(refused).isPositive();
+  }
+
+  @Test
+  void snapshotKeepsReceiptsAndFencesUpdatesOfADeletedEntity() throws IOException {
+    var keyed = new StoreOperation.Commit("t/a", 0, STATE, false, REPLY, "key", 1_000);
+    String first = apply(keyed);
+    apply(new StoreOperation.Delete("t/a"));
+    var written = new ByteArrayOutputStream();
+    store.snapshot().writeTo(written);
+    store.restore(new ByteArrayInputStream(written.toByteArray()));
+    apply(new Save("t/a", 0, STATE));
+
+    assertThat(apply(keyed)).isEqualTo(first);
+    assertThat(apply(new Update("t/a", 1, STATE, REPLY)))
+        .isEqualTo(HEX.formatHex(new StoreReply.Conflict().encode()));
+    apply(new StoreOperation.Delete("t/a"));
+    store.apply(store.dueCommand(60_000).orElseThrow(), 60_000);
+    assertThat(store.sizeBytes()).isZero();
+  }
+
+  @Test
+  void refusedSaveOfAVersionZeroCallerIsAnsweredWithTheCurrentState() {
+    var cluster = new SimulatedCluster(1, 1);
+    var full =
+        storeOf(cluster.node(1).services(), EntitySettings.DEFAULT.withMaxMemoryBytes(1), true);
+    full.apply(new Save("t/a", 0, STATE).encode(), 0);
+    var reply = new CompletableFuture<byte[]>();
+    full.execute(
+        new Save("t/a", 1, HEX.parseHex("08011202bfff")).encode(),
+        entry -> {
+          reply.complete(full.apply(entry, 0));
+          return reply;
+        });
+
+    assertThat(cluster.await(reply)).isEqualTo(new StoreReply.State(1, STATE).encode());
   }
 }

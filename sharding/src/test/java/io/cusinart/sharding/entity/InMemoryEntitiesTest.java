@@ -110,7 +110,7 @@ final class InMemoryEntitiesTest {
   void repeatedAndLateCopiesOfACommandAreNotApplied() {
     KernelServices node = cluster.nodes().getFirst().services();
     var system = ActorAccess.of(node).actors();
-    var definition = new EntityDefinition<>("copies", TextRegister.EMPTY, node.objects());
+    var definition = new EntityDefinition<>("copies", TextRegister.EMPTY, Migration.NONE, node);
     var entity =
         new EntityRegion(
             system,
@@ -147,5 +147,17 @@ final class InMemoryEntitiesTest {
     assertThatThrownBy(() -> first.inMemory("text régister", new TextRegister("other")))
         .hasMessageContaining("another initial state");
     assertThatThrownBy(() -> ask(0, "x".repeat(1_025), new Read())).hasMessageContaining("shorter");
+  }
+
+  @Test
+  void typeThatOnlyTheYoungestWorkerDeclaresRunsThere() {
+    var notes = entities.getLast().inMemory("note", new EntityLifecycleTest.Note(""));
+
+    for (String id : List.of("a", "b", "c", "d", "e", "f")) {
+      assertThat(notes.ask(id, "x").join()).isEqualTo("x");
+      assertThat(notes.ask(id, "context").join()).startsWith(id);
+      notes.ask(id, "delete").join();
+      assertThat(notes.ask(id, "").join()).isEmpty();
+    }
   }
 }

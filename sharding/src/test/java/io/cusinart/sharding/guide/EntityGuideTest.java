@@ -6,12 +6,17 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.entity.ContextualEntity;
 import io.cusinart.sharding.entity.Entities;
 import io.cusinart.sharding.entity.Entity;
+import io.cusinart.sharding.entity.EntityContext;
 import io.cusinart.sharding.entity.EntityType;
+import io.cusinart.sharding.entity.Migration;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The code of the guide to entities; its regions stand there word for word. */
@@ -65,6 +70,68 @@ final class EntityGuideTest {
     // end::ask
 
     assertThat(cluster.await(reply)).isEqualTo(new Account.Balance(200));
+  }
+
+  // tag::context
+  /** A seat that is held for ten minutes. */
+  sealed interface Seat extends ContextualEntity<Seat, Seat.Action, String> {
+
+    enum Action {
+      HOLD,
+      RELEASE
+    }
+
+    record Free() implements Seat {}
+
+    record Held(Instant until) implements Seat {}
+
+    @Override
+    default Next<Seat, String> on(Action action, EntityContext context) {
+      if (action == Action.RELEASE) {
+        return Next.delete("released");
+      }
+      return this instanceof Held(Instant until) && until.isAfter(context.time())
+          ? reply(context.id() + " is taken")
+          : save(new Held(context.time().plus(Duration.ofMinutes(10))), "held");
+    }
+  }
+
+  // end::context
+
+  @Test
+  void seatIsTakenUntilItIsReleased() {
+    var cluster = new SimulatedCluster(1, 1);
+    var seats = Entities.open(cluster.node(1).services()).stored("seat", new Seat.Free());
+
+    assertThat(Stream.of(Seat.Action.HOLD, Seat.Action.HOLD, Seat.Action.RELEASE, Seat.Action.HOLD))
+        .map(each -> cluster.await(seats.ask("7A", each)))
+        .containsExactly("held", "7A is taken", "released", "held");
+  }
+
+  record FormerAccount(long balance, String currency) implements Entity<FormerAccount, Long, Long> {
+
+    @Override
+    public Next<FormerAccount, Long> on(Long amount) {
+      return save(new FormerAccount(amount, currency), amount);
+    }
+  }
+
+  @Test
+  void migratedAccountTakesARepeatedDepositOnce() {
+    var cluster = new SimulatedCluster(1, 1);
+    var entities = Entities.open(cluster.node(1).services());
+    cluster.await(entities.stored("account", new FormerAccount(0, "EUR")).ask("alice", 7L));
+    // tag::migration
+    var migration = Migration.rename("balance", "cents").andThen(state -> state.remove("currency"));
+    var accounts = entities.stored("account", new Account(0), migration);
+    // end::migration
+
+    for (int i = 0; i < 2; i++) {
+      // tag::key
+      var reply = accounts.ask("alice", new Account.Deposit(500), "payment-4711");
+      // end::key
+      assertThat(cluster.await(reply)).isEqualTo(new Account.Balance(507));
+    }
   }
 
   // tag::memory

@@ -1,0 +1,138 @@
+package io.cusinart.sharding.entity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.records.RecordFormat;
+import io.cusinart.sharding.ReplicatedShards;
+import io.cusinart.sharding.entity.StoreCommand.Request;
+import io.cusinart.sharding.entity.StoreOperation.Count;
+import io.cusinart.sharding.entity.StoreOperation.Counts;
+import io.cusinart.sharding.entity.StoreOperation.Delete;
+import io.cusinart.sharding.entity.StoreOperation.Export;
+import io.cusinart.sharding.entity.StoreOperation.Ids;
+import io.cusinart.sharding.entity.StoreOperation.Item;
+import io.cusinart.sharding.entity.StoreOperation.ListIds;
+import io.cusinart.sharding.entity.StoreOperation.Page;
+import io.cusinart.sharding.entity.StoreOperation.Refusal;
+import io.cusinart.sharding.entity.StoreOperation.Restore;
+import io.cusinart.sharding.entity.StoreReply.Refused;
+import io.cusinart.sharding.entity.StoreReply.Replied;
+import io.cusinart.sharding.entity.StoreReply.State;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The operations on stored entities that need none of the application's classes. Thread-safe. */
+final class EntityCatalog {
+
+  static final int MAX_LISTED = 10_000;
+
+  private final ReplicatedShards shards;
+  private final Executor threads;
+
+  EntityCatalog(ReplicatedShards shards, Executor threads) {
+    this.shards = shards;
+    this.threads = threads;
+  }
+
+  int shardCount() {
+    return shards.count();
+  }
+
+  private int shardOf(String key) {
+    return shards.shardOf(EntityDefinition.idOf(key).getBytes(UTF_8));
+  }
+
+  /**
+   * Sends a command to an entity's shard. Like all stages here, it completes on a virtual thread.
+   */
+  CompletionStage<StoreReply> execute(StoreCommand command) {
+    return decode(shards.execute(shardOf(command.key()), command.encode()));
+  }
+
+  CompletionStage<StoreReply> query(Request request) {
+    return decode(shards.query(shardOf(request.key()), request.encode()));
+  }
+
+  CompletionStage<State> read(String key) {
+    return decode(shards.query(shardOf(key), key.getBytes(UTF_8))).thenApply(State.class::cast);
+  }
+
+  CompletionStage<Boolean> delete(String key) {
+    return execute(new Delete(key)).thenApply(reply -> dataOf(reply).length > 0);
+  }
+
+  CompletionStage<Map<String, Long>> count() {
+    return queryAll(new Count(), Counts.class)
+        .thenApply(replies -> {
+          var total = new TreeMap<String, Long>();
+          replies.forEach(
+              each -> each.byType().forEach((type, count) -> total.merge(type, count, Long::sum)));
+          return total;
+        });
+  }
+
+  CompletionStage<List<String>> list(String type, @Nullable String after, int limit) {
+    if (limit < 1 || limit > MAX_LISTED) {
+      throw new RuntimeFailure.Invalid(
+          "the limit must be 1 to %s but is %s; list the entities in pages"
+              .formatted(MAX_LISTED, limit));
+    }
+    EntityDefinition.requireValidType(type);
+    return queryAll(new ListIds(type, after == null ? "" : after + '\0', limit), Ids.class)
+        .thenApply(replies ->
+            replies.stream().flatMap(each -> each.ids().stream()).sorted().limit(limit).toList());
+  }
+
+  CompletionStage<Page> export(int shard, Export position) {
+    return queryShard(shard, position, Page.class);
+  }
+
+  /** Stores items in their shards, whose number may differ from that of the backup's cluster. */
+  CompletionStage<?> restore(List<Item> items) {
+    return all(
+        items.stream()
+            .collect(Collectors.groupingBy(each -> shardOf(each.key())))
+            .entrySet()
+            .stream()
+            .map(each ->
+                decode(shards.execute(each.getKey(), new Restore(each.getValue()).encode()))
+                    .thenApply(EntityCatalog::dataOf)));
+  }
+
+  private <T> CompletionStage<List<T>> queryAll(StoreOperation query, Class<T> type) {
+    return all(
+        IntStream.range(0, shards.count()).mapToObj(shard -> queryShard(shard, query, type)));
+  }
+
+  private <T> CompletionStage<T> queryShard(int shard, StoreOperation query, Class<T> type) {
+    return decode(shards.query(shard, query.encode()))
+        .thenApply(reply -> new RecordFormat<>(type).decode(dataOf(reply)));
+  }
+
+  private static <T> CompletionStage<List<T>> all(Stream<CompletionStage<T>> stages) {
+    List<CompletableFuture<T>> futures = stages.map(CompletionStage::toCompletableFuture).toList();
+    return CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new))
+        .thenApply(_ -> futures.stream().map(CompletableFuture::resultNow).toList());
+  }
+
+  private CompletionStage<StoreReply> decode(CompletionStage<byte[]> reply) {
+    return reply.thenApplyAsync(StoreReply::decode, threads);
+  }
+
+  private static byte[] dataOf(StoreReply reply) {
+    return switch (reply) {
+      case Replied(byte[] data) -> data;
+      case Refused(Refusal refusal) -> throw refusal.toFailure();
+      default -> throw Refusal.NOT_UPGRADED.toFailure();
+    };
+  }
+}

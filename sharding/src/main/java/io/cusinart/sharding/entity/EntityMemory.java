@@ -1,0 +1,126 @@
+package io.cusinart.sharding.entity;
+
+import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.entity.StoreOperation.Refusal;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Limits the memory of stored entities. Each shard gets an equal share of a worker's limit, so that
+ * its leader can decide alone and still protect the followers. Thread-safe.
+ */
+final class EntityMemory {
+
+  private static final Logger LOG = LoggerFactory.getLogger(EntityMemory.class);
+
+  /** The rest of the heap is left for logs, snapshots in transfer and the application. */
+  private static final int HEAP_DIVISOR = 4;
+
+  private static final double WARNING_FRACTION = 0.8;
+
+  /**
+   * Leaders report about ten times a second; an older reading is of a shard that shrank or moved.
+   */
+  private static final long MAX_AGE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private record Reading(long bytes, long nanos) {}
+
+  private final KernelServices node;
+  private final EntitySettings settings;
+  private @Nullable Reading share;
+  private @Nullable Reading fullest;
+
+  EntityMemory(KernelServices node, EntitySettings settings) {
+    this.node = node;
+    this.settings = settings;
+  }
+
+  /** Returns the refusal of a command that would take a shard beyond its share. */
+  synchronized Optional<Refusal> check(String key, long usedBytes, long growthBytes) {
+    if (usedBytes + growthBytes <= shareBytes()) {
+      report(usedBytes + growthBytes);
+      return Optional.empty();
+    }
+    String subject = key.isEmpty() ? "the restored entities" : "[" + key + "]";
+    return Optional.of(
+        new Refusal(
+            String.format(
+                Locale.ROOT,
+                "no memory for %,d more bytes of %s: %s",
+                growthBytes,
+                subject,
+                describe(usedBytes)),
+            false));
+  }
+
+  /** Notes the size of a shard that this node leads, and logs the start of a shortage. */
+  synchronized void report(long usedBytes) {
+    if (usedBytes < shareBytes() * WARNING_FRACTION) {
+      return;
+    }
+    Optional<Long> known = recent(fullest);
+    if (fullest == null) {
+      LOG.warn("Stored entities are near their memory limit: {}", describe(usedBytes));
+    }
+    if (usedBytes >= known.orElse(0L)) {
+      fullest = new Reading(usedBytes, node.scheduler().nanoTime());
+    }
+  }
+
+  /** Returns a warning while a shard that this node leads is nearly full. */
+  synchronized Optional<HealthIssue> issue() {
+    Optional<Long> usedBytes = recent(fullest);
+    if (usedBytes.isEmpty()) {
+      fullest = null;
+    }
+    return usedBytes.map(bytes -> HealthIssue.warns("entity-memory", describe(bytes)));
+  }
+
+  private String describe(long usedBytes) {
+    return String.format(
+        Locale.ROOT,
+        "a shard of stored entities uses %,d of its %,d KiB, and cannot grow beyond that; delete entities, or raise %s on all workers",
+        usedBytes >> 10,
+        shareBytes() >> 10,
+        settings.maxMemoryBytes() > 0 ? "EntitySettings.maxMemoryBytes" : "the heap (-Xmx)");
+  }
+
+  private long shareBytes() {
+    return recent(share)
+        .orElseGet(() -> {
+          HashSpace space = settings.shards().space();
+          MembershipView view = node.membership().now();
+          int workers = Math.max(view.expectedWorkers(), view.others().size() + 1);
+          int shardsPerWorker =
+              Math.ceilDiv(space.shards() * Math.min(space.replicas(), workers), workers);
+          long bytes = limitBytes() / shardsPerWorker;
+          share = new Reading(bytes, node.scheduler().nanoTime());
+          return bytes;
+        });
+  }
+
+  private long limitBytes() {
+    if (settings.maxMemoryBytes() > 0) {
+      return settings.maxMemoryBytes();
+    }
+    long heap =
+        node instanceof ActorAccess real
+            ? real.leastWorkerHeapBytes()
+            : Runtime.getRuntime().maxMemory();
+    return heap / HEAP_DIVISOR;
+  }
+
+  private Optional<Long> recent(@Nullable Reading reading) {
+    return Optional.ofNullable(reading)
+        .filter(each -> node.scheduler().nanoTime() - each.nanos() < MAX_AGE_NANOS)
+        .map(Reading::bytes);
+  }
+}

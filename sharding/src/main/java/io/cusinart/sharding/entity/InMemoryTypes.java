@@ -1,0 +1,144 @@
+package io.cusinart.sharding.entity;
+
+import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.core.services.Registration;
+import io.cusinart.sharding.replication.RaftShards;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The in-memory types of one node. Thread-safe.
+ *
+ * <p>Pekko runs the coordinator of a type on the oldest worker, and only if that worker has a
+ * region for the type. Workers therefore announce their types, and one that lacks a type starts a
+ * standby region, to which no shards are allocated until the type is declared there.
+ */
+final class InMemoryTypes
+    implements PeerHandler<InMemoryTypes.Declared, InMemoryTypes.Declared>, Registration {
+
+  /** The types that a worker has declared, with their idle times. */
+  record Declared(Map<String, Optional<Duration>> types) {}
+
+  private static final PeerProtocol<Declared, Declared> PROTOCOL =
+      PeerProtocol.of(
+          "entity-types", RecordCodec.of(Declared.class), RecordCodec.of(Declared.class));
+
+  /** Also the time that a starting worker has to declare a type with its own idle time. */
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final KernelServices node;
+  private final RaftShards table;
+  private final Map<String, InMemoryEntities> regions = new HashMap<>();
+  private final List<Registration> registrations = new ArrayList<>();
+  private final Map<String, Optional<Duration>> own = new ConcurrentHashMap<>();
+  private final Map<NodeId, Declared> announced = new ConcurrentHashMap<>();
+  private final AtomicBoolean announcing = new AtomicBoolean();
+  private final PeerClient<Declared, Declared> peers;
+  private boolean closed;
+
+  InMemoryTypes(KernelServices node, RaftShards table) {
+    this.node = node;
+    this.table = table;
+    this.peers = node.peers().register(PROTOCOL, this);
+  }
+
+  /** Declares a type, or returns it if it was declared in the same way before. Blocks briefly. */
+  synchronized InMemoryEntities declare(
+      EntityDefinition<?, ?, ?> definition, Optional<Duration> idle) {
+    String type = definition.type();
+    InMemoryEntities entities = regionOf(type, idle);
+    if (!own.getOrDefault(type, idle).equals(idle) || !entities.declare(definition)) {
+      throw new RuntimeFailure.Invalid(
+          "[%s] is declared with another initial state or idle time; choose another name"
+              .formatted(type));
+    }
+    if (own.put(type, idle) == null && isWorker()) {
+      announce();
+      startAnnouncing();
+    }
+    return entities;
+  }
+
+  private InMemoryEntities regionOf(String type, Optional<Duration> idle) {
+    return regions.computeIfAbsent(
+        type,
+        _ -> {
+          var entities =
+              new InMemoryEntities(type, idle, table, node, worker -> canRun(worker, type));
+          registrations.add(ActorAccess.of(node).onIncarnation(entities));
+          return entities;
+        });
+  }
+
+  /** A worker that announces nothing has an earlier version, which has no standby regions. */
+  private boolean canRun(NodeId worker, String type) {
+    if (worker.equals(node.membership().now().self().id())) {
+      return own.containsKey(type);
+    }
+    Declared declared = announced.get(worker);
+    return declared == null || declared.types().containsKey(type);
+  }
+
+  private boolean isWorker() {
+    MembershipView view = node.membership().now();
+    return view.nodes().stream()
+        .noneMatch(each -> each.id().equals(view.self().id()) && !each.worker());
+  }
+
+  @Override
+  public CompletionStage<Declared> onRequest(PeerId from, Declared declared) {
+    announced.put(from.id(), declared);
+    startAnnouncing();
+    return CompletableFuture.completedStage(new Declared(Map.copyOf(own)));
+  }
+
+  private void startAnnouncing() {
+    if (announcing.compareAndSet(false, true)) {
+      var _ = node.scheduler().after(INTERVAL, this::tick);
+    }
+  }
+
+  private synchronized void tick() {
+    if (closed) {
+      return;
+    }
+    var _ = node.scheduler().after(INTERVAL, this::tick);
+    announced
+        .keySet()
+        .retainAll(node.membership().now().others().stream().map(PeerId::id).toList());
+    announce();
+    announced.values().forEach(each -> each.types().forEach(this::regionOf));
+  }
+
+  private void announce() {
+    peers
+        .broadcast(new Declared(Map.copyOf(own)))
+        .forEach((peer, reply) -> {
+          var _ = reply.thenAccept(declared -> announced.put(peer.id(), declared));
+        });
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    peers.close();
+    registrations.forEach(Registration::close);
+  }
+}

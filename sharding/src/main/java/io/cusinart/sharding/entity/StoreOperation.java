@@ -1,0 +1,146 @@
+package io.cusinart.sharding.entity;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.RecordCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands and queries of {@linkplain #VERSION version 1} of the {@link EntityStore}.
+ * Immutable. The component names are part of the log format.
+ *
+ * <p>An operation is encoded as a {@link StoreCommand.Request} with an empty key. A leader of
+ * version 0 declines such a request, and a replica of version 0 ignores it.
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+sealed interface StoreOperation extends StoreCommand {
+
+  /** The version that all replicas need before an operation that changes state is logged. */
+  int VERSION = 1;
+
+  /** The idempotency key of a command that has none. */
+  String NO_KEY = "";
+
+  /** The codec; classes are only added at its end. */
+  RecordCodec<StoreOperation> CODEC =
+      RecordCodec.of(
+          KeyedRequest.class,
+          Commit.class,
+          Delete.class,
+          Restore.class,
+          Refusal.class,
+          Count.class,
+          ListIds.class,
+          Export.class);
+
+  @Override
+  default String key() {
+    return "";
+  }
+
+  /**
+   * A user's command with an idempotency key.
+   *
+   * @param command empty if only the caller can execute it
+   */
+  record KeyedRequest(String key, String idempotencyKey, int fingerprint, byte[] command)
+      implements StoreOperation {}
+
+  /**
+   * The result of a command.
+   *
+   * @param state empty if the entity has only replied, or is deleted
+   * @param reply empty if the caller has executed a command without an idempotency key
+   * @param retentionMillis time for which the idempotency key is remembered
+   */
+  record Commit(
+      String key,
+      long expectedVersion,
+      byte[] state,
+      boolean deletes,
+      byte[] reply,
+      String idempotencyKey,
+      long retentionMillis)
+      implements StoreOperation {
+
+    Commit withKey(String newKey, Duration retention) {
+      return new Commit(key, expectedVersion, state, deletes, reply, newKey, retention.toMillis());
+    }
+
+    /** Returns the equivalent command of version 0, or this one if there is none. */
+    StoreCommand simplify() {
+      if (deletes || !idempotencyKey.isEmpty()) {
+        return this;
+      }
+      return reply.length == 0
+          ? new Save(key, expectedVersion, state)
+          : new Update(key, expectedVersion, state, reply);
+    }
+  }
+
+  /** Deletes an entity regardless of its state. The reply is one byte if it existed, or empty. */
+  record Delete(String key) implements StoreOperation {}
+
+  /** Stores items of a backup. */
+  record Restore(List<Item> items) implements StoreOperation {}
+
+  /** The leader's refusal of a command. It is logged so that a late duplicate cannot succeed. */
+  record Refusal(String reason, boolean temporary) implements StoreOperation {
+
+    static final Refusal NOT_UPGRADED =
+        new Refusal(
+            "deletion, idempotency keys, listing and backups of entities need all workers upgraded; finish the upgrade",
+            true);
+
+    RuntimeFailure toFailure() {
+      return temporary ? EntityClient.unavailable(reason) : new RuntimeFailure.Invalid(reason);
+    }
+  }
+
+  /** Queries the {@link Counts}. */
+  record Count() implements StoreOperation {}
+
+  /** Queries the first {@link Ids} of a type that are not less than {@code from}. */
+  record ListIds(String type, String from, int limit) implements StoreOperation {}
+
+  /**
+   * Queries the {@link Page} of a backup that follows an item.
+   *
+   * @param lastReceipt number of the shard's latest receipt when that entity's state was read
+   */
+  record Export(String key, String idempotencyKey, long lastReceipt) implements StoreOperation {
+
+    static final Export START = new Export("", NO_KEY, 0);
+  }
+
+  /** The number of entities of each type. */
+  record Counts(Map<String, Long> byType) {}
+
+  record Ids(List<String> ids) {}
+
+  /** A part of a backup, with the query for the next part unless it is the shard's last. */
+  record Page(List<Item> items, @Nullable Export next) {}
+
+  /** A state or, with an idempotency key, a reply and the rest of its retention. */
+  record Item(String key, String idempotencyKey, byte[] data, long retentionMillis) {
+
+    /** Checks an item from a file, which must not stop the replicas that apply it. */
+    public Item {
+      EntityDefinition.requireValidType(EntityDefinition.typeOf(key));
+      requireNonNull(idempotencyKey, "idempotencyKey");
+      requireNonNull(data, "data");
+    }
+
+    boolean isState() {
+      return idempotencyKey.isEmpty();
+    }
+
+    long sizeBytes() {
+      return EntityTable.sizeOf(key, idempotencyKey, data);
+    }
+  }
+}
