@@ -46,6 +46,7 @@ public final class Main implements Runnable {
           WhyCommand.class,
           RunCommand.class,
           StateCommand.class,
+          EntitiesCommand.class,
           ChatCommand.class,
           KvsServerCommand.class,
           KvsCommand.class,

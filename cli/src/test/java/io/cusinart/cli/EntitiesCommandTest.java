@@ -1,0 +1,53 @@
+package io.cusinart.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.sharding.entity.Entities;
+import io.cusinart.sharding.entity.Entity;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
+
+/** Runs the commands of the guide to entities against a node. */
+@ResourceLock(Resources.SYSTEM_PROPERTIES)
+@Timeout(120)
+final class EntitiesCommandTest extends CommandFixture {
+
+  record Account(long cents) implements Entity<Account, Long, Long> {
+
+    @Override
+    public Next<Account, Long> on(Long more) {
+      return save(new Account(cents + more), cents + more);
+    }
+  }
+
+  @Test
+  void deletedEntityReturnsWithItsBackup(@TempDir Path directory) {
+    String file = directory.resolve("entities.backup").toString();
+    try (var node = Cusinart.start(NodeSettings.defaults().withPort(0));
+        var entities = Entities.open(node.services())) {
+      var accounts = entities.stored("account", new Account(0));
+      accounts.ask("alice", 500L).join();
+      accounts.ask("bob", 7L).join();
+      String at = "--at=" + node.self().address();
+
+      assertThat(run("entities", at, "backup", file)).as(err).isZero();
+      assertThat(run("entities", at, "delete", "account", "alice")).as(err).isZero();
+      assertThat(run("entities", at, "show", "account", "alice")).isNotZero();
+      assertThat(err).contains("[account/alice] does not exist");
+      assertThat(run("entities", at, "restore", file)).as(err).isZero();
+      run("entities", at, "show", "account", "alice");
+      assertThat(out.lines()).containsExactly("{\"cents\":500}");
+      run("entities", at, "list", "account");
+      assertThat(out.lines()).containsExactly("alice", "bob");
+      run("entities", at);
+      assertThat(out).containsPattern("account +2");
+      assertThat(run("entities", at, "list")).isEqualTo(ExitStatus.MISUSED);
+    }
+  }
+}
