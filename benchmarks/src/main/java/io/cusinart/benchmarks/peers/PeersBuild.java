@@ -31,13 +31,11 @@ public final class PeersBuild {
   public static void buildIfNeeded(
       Path home, List<BenchmarkedSystem> systems, Consumer<String> progress)
       throws IOException, InterruptedException {
-    if (systems.stream().anyMatch(BenchmarkedSystem::isPeer)) {
-      String modules =
-          Stream.of(BenchmarkedSystem.values())
-              .filter(BenchmarkedSystem::isPeer)
-              .map(each -> PEERS + each.word())
-              .collect(Collectors.joining(","));
-      build(home, modules, ".built", progress);
+    List<String> peers =
+        systems.stream().filter(BenchmarkedSystem::isPeer).map(BenchmarkedSystem::word).toList();
+    if (!peers.isEmpty()) {
+      String modules = peers.stream().map(PEERS::concat).collect(Collectors.joining(","));
+      build(home, modules, ".built-" + String.join("-", peers), progress);
     }
   }
 
@@ -101,7 +99,7 @@ public final class PeersBuild {
 
   private static int runMaven(Path home, Path log, String modules, String... more)
       throws IOException, InterruptedException {
-    var words = new ArrayList<>(List.of("mvn", "-B", "-q", "-Ppeers", "-DskipTests"));
+    var words = new ArrayList<>(List.of("mvn", "-B", "-q", "-Ppeers,quick", "-Dmaven.test.skip"));
     words.add("-Dspotless.check.skip=true");
     words.addAll(List.of(more));
     words.addAll(List.of("-pl", modules, "-am", "package"));

@@ -76,6 +76,10 @@ public final class HazelcastPeer implements Peer {
   }
 
   static HazelcastInstance start(MemberAddress address) {
+    return Hazelcast.newHazelcastInstance(config(address));
+  }
+
+  static Config config(MemberAddress address) {
     LOGGER.setLevel(Level.WARNING);
     var config = new Config();
     config.setClusterName("peers").setInstanceName(address.name()).setLiteMember(address.driver());
@@ -104,7 +108,7 @@ public final class HazelcastPeer implements Peer {
         .setReplicationPeriodMillis(REPLICATION_MILLIS)
         .setMaxConcurrentReplicationTargets(address.members() - 1);
     HazelcastTasks.register(config.getSerializationConfig());
-    return Hazelcast.newHazelcastInstance(config);
+    return config;
   }
 
   private record Driver(

@@ -37,7 +37,10 @@ public final class IgnitePeer implements Peer {
   private static final String CACHE = "work";
   private static final BulkLoop CHUNKS = new BulkLoop(1_000, 8);
 
-  /** Offset of the communication port from the discovery port, which is below 32768. */
+  /**
+   * Offset of the communication port from the discovery port, which is below 32768. If an outgoing
+   * connection occupies that port, Ignite takes the next.
+   */
   private static final int COMMUNICATION = 20_000;
 
   @Override
@@ -79,26 +82,28 @@ public final class IgnitePeer implements Peer {
   }
 
   static Ignite start(MemberAddress address) {
+    return Ignition.start(config(address));
+  }
+
+  static IgniteConfiguration config(MemberAddress address) {
     var finder = new TcpDiscoveryVmIpFinder().setAddresses(address.addresses());
-    var config =
-        new IgniteConfiguration()
-            .setIgniteInstanceName(address.name())
-            .setConsistentId(address.name())
-            .setClientMode(address.driver())
-            .setLocalHost(MemberAddress.HOST)
-            .setWorkDirectory(address.directory().toString())
-            .setMetricsLogFrequency(0)
-            .setPublicThreadPoolSize(MemberAddress.bodyThreads())
-            .setDiscoverySpi(
-                new TcpDiscoverySpi()
-                    .setLocalPort(address.port())
-                    .setLocalPortRange(0)
-                    .setIpFinder(finder))
-            .setCommunicationSpi(
-                new TcpCommunicationSpi()
-                    .setLocalPort(address.port() + COMMUNICATION)
-                    .setLocalPortRange(0));
-    return Ignition.start(config);
+    return new IgniteConfiguration()
+        .setIgniteInstanceName(address.name())
+        .setConsistentId(address.name())
+        .setClientMode(address.driver())
+        .setLocalHost(MemberAddress.HOST)
+        .setWorkDirectory(address.directory().toString())
+        .setMetricsLogFrequency(0)
+        .setConnectorConfiguration(null)
+        .setClientConnectorConfiguration(null)
+        .setPublicThreadPoolSize(MemberAddress.bodyThreads())
+        .setDiscoverySpi(
+            new TcpDiscoverySpi()
+                .setLocalPort(address.port())
+                .setLocalPortRange(0)
+                .setIpFinder(finder))
+        .setCommunicationSpi(
+            new TcpCommunicationSpi().setLocalPort(address.port() + COMMUNICATION));
   }
 
   private record Driver(Ignite ignite, IgniteCompute compute, IgniteCache<Integer, Integer> cache)
