@@ -61,7 +61,7 @@
 
     <!-- Build -->
     <errorprone.version>2.50.0</errorprone.version>
-    <!-- Tests are analysed with -Plong only, because that takes four times as long as compiling them. -->
+    <!-- Tests are analysed only with -Plong, as in .ci/run, because that takes four times as long as compiling them. -->
     <errorprone.excluded>.*/(generated-sources|src/test)/.*</errorprone.excluded>
     <compiler.checks>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec -XepExcludedPaths:${errorprone.excluded}</compiler.checks>
     <nullaway.version>0.13.8</nullaway.version>
@@ -469,7 +469,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- What `cusinart bench peers` is measured beside; nothing else fetches it. -->
+      <!-- The systems that the benchmarks compare Cusinart with. -->
       <id>peers</id>
       <modules>
         <module>benchmarks/peers</module>
@@ -506,6 +506,51 @@
         <errorprone.excluded>.*/generated-sources/.*</errorprone.excluded>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>
       </properties>
+    </profile>
+    <profile>
+      <!-- With -Plong: omits the short tests, and runs all long ones under Failsafe. See .ci/long. -->
+      <id>long-only</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>true</skipTests>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- A scaled test is in every build, and makes more runs with -Plong. -->
+              <groups>long,scaled</groups>
+              <includes>
+                <include>**/*Test.java</include>
+                <include>**/*IT.java</include>
+              </includes>
+              <failIfNoTests>false</failIfNoTests>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+              <forkedProcessTimeoutInSeconds>7200</forkedProcessTimeoutInSeconds>
+              <reportsDirectory>${project.build.directory}/long-tests</reportsDirectory>
+              <summaryFile>${project.build.directory}/long-tests/summary.xml</summaryFile>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Uses the classes of the previous build, whatever has changed. -->
+      <id>no-compile</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>
