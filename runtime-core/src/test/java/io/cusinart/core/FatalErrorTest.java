@@ -58,6 +58,17 @@ final class FatalErrorTest {
   }
 
   @Test
+  void nodeEndsAndNamesMemoryIfAServiceRunsOutOfIt() throws Exception {
+    try (Cusinart node = Cusinart.start(SETTINGS)) {
+      node.services().scheduler().execute(FatalErrorTest::runOutOfMemory);
+
+      assertThat(node.whenEnded().toCompletableFuture().get(30, TimeUnit.SECONDS)).isFalse();
+      assertThat(log.lines())
+          .anyMatch(line -> line.contains("a service has failed after an OutOfMemoryError"));
+    }
+  }
+
+  @Test
   void nodeIsLiveButNotReadyUntilItsServicesHaveStarted() {
     var started = new CompletableFuture<Void>();
     try (Cusinart node = Cusinart.start(SETTINGS, Extensions.NONE.withReadyAfter(started))) {

@@ -4,7 +4,8 @@ import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,21 +18,30 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A full heap throws in whichever thread allocates next. If that is one of Pekko's, the actor
  * system starts a shutdown that may never finish, or an actor stops processing messages. The
- * watchdog therefore has a platform thread of its own. Its limits count checks instead of time, so
- * that garbage collection pauses do not count.
+ * watchdog therefore has a platform thread of its own.
  */
 final class NodeWatchdog implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeWatchdog.class);
   private static final long INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
-  private static final int MAX_UNANSWERED_CHECKS = 30;
+  private static final long STALL_NANOS = Duration.ofSeconds(15).toNanos();
+
+  /** A stall must also last this many checks, so that one long garbage collection is no failure. */
+  private static final int STALL_CHECKS = 6;
 
   /** Number of checks for which a full heap counts as the cause of a failure. */
   private static final int CHECKS_AFTER_FULL_HEAP = 240;
 
   private static final int CANARY_BYTES = 64 * 1_024;
+  private static final int RESERVE_BYTES = 2_000_000;
 
   private final String node;
+  private final AtomicBoolean answered = new AtomicBoolean();
+
+  /** Released on failure, so that the node can log and stop although the heap stays full. */
+  private final AtomicReference<byte @Nullable []> reserve =
+      new AtomicReference<>(new byte[RESERVE_BYTES]);
+
   private volatile @Nullable String failure;
   private volatile @Nullable OutOfMemoryError serviceError;
   private volatile int remainingChecks;
@@ -44,8 +54,8 @@ final class NodeWatchdog implements AutoCloseable {
   private boolean logged;
 
   // Confined to the watchdog's thread.
-  private CompletableFuture<?> ping = CompletableFuture.completedFuture(null);
-  private int unansweredChecks;
+  private int stalledChecks;
+  private long responsiveNanos = System.nanoTime();
 
   NodeWatchdog(String node) {
     this.node = node;
@@ -64,8 +74,11 @@ final class NodeWatchdog implements AutoCloseable {
     while (!closed) {
       try {
         LockSupport.parkNanos(INTERVAL_NANOS);
-        check(current.get());
+        if (failure == null) {
+          check(current.get());
+        }
         if (failure != null) {
+          reserve.set(null);
           logFailure();
           stop.run();
           return;
@@ -76,14 +89,24 @@ final class NodeWatchdog implements AutoCloseable {
     }
   }
 
+  /** The first two tests allocate nothing, so they also work while the heap is full. */
   private void check(Incarnation current) {
     if (serviceError != null) {
+      reserve.set(null);
       failure = "a service has failed";
+    } else if (isStalled()) {
+      reserve.set(null);
+      failure = "its actors no longer respond";
     } else if (current.hasCrashed()) {
       failure = "its actor system has failed";
-    } else if (checkHeap() && isUnresponsive(current)) {
-      failure = "its actors no longer respond";
+    } else if (!checkHeap() || current.hasEnded() || pingActors(current)) {
+      stalledChecks = 0;
+      responsiveNanos = System.nanoTime();
     }
+  }
+
+  private boolean isStalled() {
+    return ++stalledChecks > STALL_CHECKS && System.nanoTime() - responsiveNanos > STALL_NANOS;
   }
 
   /** Returns whether the heap was full recently. */
@@ -104,18 +127,12 @@ final class NodeWatchdog implements AutoCloseable {
     return true;
   }
 
-  /** Pings at every check, because a single lost message is no failure. */
-  private boolean isUnresponsive(Incarnation current) {
-    if (ping.isDone() || current.hasEnded()) {
-      ping = new CompletableFuture<>();
-      unansweredChecks = 0;
-    }
-    if (++unansweredChecks > MAX_UNANSWERED_CHECKS) {
-      return true;
-    }
-    CompletableFuture<?> pending = ping;
-    current.ping(() -> pending.complete(null));
-    return false;
+  /**
+   * Sends another ping, since one may get lost, and returns whether an earlier one was answered.
+   */
+  private boolean pingActors(Incarnation current) {
+    current.ping(() -> answered.set(true));
+    return answered.getAndSet(false);
   }
 
   /** Records that an action of a service was aborted halfway. Allocates nothing. */
