@@ -17,6 +17,7 @@ final class CheckState {
   private boolean running;
   private boolean completed;
   private boolean hasResult;
+  private boolean starting;
   private long startNanos;
   private @Nullable Class<?> lastFailure;
 
@@ -31,6 +32,7 @@ final class CheckState {
   static CheckState added(HealthCheck check) {
     var state = new CheckState(check);
     state.completed = true;
+    state.starting = true;
     return state;
   }
 
@@ -66,7 +68,13 @@ final class CheckState {
     running = false;
     completed = true;
     hasResult = true;
+    starting &= found.filter(HealthIssue::blocking).isPresent();
     lastResult = found;
+  }
+
+  /** Returns whether the check was added to a running node and has blocked readiness ever since. */
+  synchronized boolean isStarting() {
+    return starting;
   }
 
   synchronized boolean hasResult() {

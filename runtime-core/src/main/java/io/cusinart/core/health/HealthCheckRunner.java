@@ -28,6 +28,8 @@ public final class HealthCheckRunner implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HealthCheckRunner.class);
 
+  private static final long STARTING_INTERVAL_MILLIS = 50;
+
   private static final List<HealthIssue> PENDING =
       List.of(
           HealthIssue.blocks(
@@ -92,11 +94,28 @@ public final class HealthCheckRunner implements AutoCloseable {
     CheckState added = CheckState.added(check);
     checks.add(added);
     start(added);
+    repeatWhileStarting(added);
     return () -> {
       if (checks.remove(added)) {
         publish();
       }
     };
+  }
+
+  /**
+   * Repeats a new check at short intervals, so that the node is ready as soon as its service is.
+   */
+  private void repeatWhileStarting(CheckState check) {
+    var _ =
+        executor.schedule(
+            () -> {
+              if (check.isStarting() && checks.contains(check)) {
+                start(check);
+                repeatWhileStarting(check);
+              }
+            },
+            STARTING_INTERVAL_MILLIS,
+            TimeUnit.MILLISECONDS);
   }
 
   /** Returns the current issues, in the order of the checks. */

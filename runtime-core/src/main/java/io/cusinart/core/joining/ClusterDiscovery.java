@@ -83,8 +83,8 @@ public final class ClusterDiscovery implements AutoCloseable {
    * Leaves the cluster as if the other nodes had removed this one, and joins the cluster of the
    * given member.
    */
-  private void joinOther(HostPort member) {
-    if (!settings.kernel().cluster().comeBack()) {
+  private synchronized void joinOther(HostPort member) {
+    if (!settings.kernel().cluster().comeBack() || isInvited()) {
       return;
     }
     LOG.info(

@@ -48,6 +48,9 @@ final class ClusterReunion implements AutoCloseable {
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
+  /** A node also declines for a moment while it follows an earlier invitation. */
+  private static final int REFUSALS_BEFORE_WARNING = 12;
+
   /** Runs DNS lookups, which may take long. */
   private static final Executor ON_VIRTUAL_THREADS = task -> Thread.ofVirtual().start(task);
 
@@ -104,8 +107,8 @@ final class ClusterReunion implements AutoCloseable {
    */
   private final Set<Long> seenOutside = ConcurrentHashMap.newKeySet();
 
-  /** Incarnations that declined an invitation; each is logged once. */
-  private final Set<Long> declined = ConcurrentHashMap.newKeySet();
+  /** The number of invitations that each incarnation has declined. */
+  private final Map<Long, Long> declined = new ConcurrentHashMap<>();
 
   private volatile long memberSinceNanos = System.nanoTime();
 
@@ -249,7 +252,8 @@ final class ClusterReunion implements AutoCloseable {
         ask(address, invite)
             .thenAccept(reply -> {
               if (reply instanceof OperatorReply.Refused(String why)
-                  && declined.add(other.incarnation())) {
+                  && declined.merge(other.incarnation(), 1L, Long::sum)
+                      == REFUSALS_BEFORE_WARNING) {
                 LOG.warn(
                     "Node [{}] at [{}] is in a different cluster named [{}] than node [{}] and does not leave it: [{}]; restart the nodes of the smaller cluster",
                     other.node(),

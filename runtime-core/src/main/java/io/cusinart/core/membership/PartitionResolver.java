@@ -23,6 +23,8 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.Reachability;
 import org.apache.pekko.cluster.sbr.SplitBrainResolverProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The actor that applies the {@link DowningPolicy} to this node's view of the cluster. */
 public final class PartitionResolver extends AbstractMatchingBehavior<PartitionResolver.Tick> {
@@ -30,6 +32,7 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
   /** The name of this actor. */
   public static final String NAME = "partition-resolver";
 
+  private static final Logger LOG = LoggerFactory.getLogger(PartitionResolver.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final String PEKKO = "pekko.cluster.split-brain-resolver.";
   private static final String ROLES = "pekko.cluster.roles";
@@ -159,13 +162,11 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
             .filter(each -> decision.members().contains(vertexOf(each)))
             .sorted(Comparator.comparing(cluster.selfMember()::equals))
             .toList();
-    getContext()
-        .getLog()
-        .warn(
-            "Node [{}] marks {} as down: [{}]",
-            MemberObserver.describe(cluster.selfMember()).id(),
-            down.stream().map(each -> MemberObserver.describe(each).id()).toList(),
-            decision.reason().text());
+    LOG.warn(
+        "Node [{}] marks {} as down: [{}]",
+        MemberObserver.describe(cluster.selfMember()).id(),
+        down.stream().map(each -> MemberObserver.describe(each).id()).toList(),
+        decision.reason().text());
     down.forEach(each -> cluster.down(each.address()));
   }
 }

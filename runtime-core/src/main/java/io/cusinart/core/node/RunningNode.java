@@ -48,6 +48,8 @@ public final class RunningNode implements AutoCloseable {
 
   private static final Duration LISTENERS_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final Duration MIN_SERVICE_START = Duration.ofSeconds(3);
+  private static final Duration MAX_SERVICE_START = Duration.ofSeconds(20);
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RESTART_DELAY = Duration.ofMillis(200);
   private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
@@ -133,7 +135,7 @@ public final class RunningNode implements AutoCloseable {
         KernelSettings::transport,
         kernel -> restartSoon(rejoinState.streams(), kernel.transport()));
     try {
-      return start(rejoinState);
+      return start(rejoinState, extensions.readyAfter());
     } catch (RuntimeException | Error failed) {
       rejoinState.close();
       throw failed;
@@ -161,15 +163,27 @@ public final class RunningNode implements AutoCloseable {
         });
   }
 
-  private static RunningNode start(RejoinState rejoinState) {
+  private static RunningNode start(RejoinState rejoinState, CompletionStage<?> servicesStarted) {
     var node = new RunningNode(rejoinState, Incarnation.start(rejoinState, START_TIMEOUTS));
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);
-    rejoinState.onLeave(node::down);
+    CompletionStage<?> mayLeave = whenMayLeave(servicesStarted);
+    rejoinState.onLeave(() -> mayLeave.thenRun(node.current::down));
     rejoinState.diagnostics().watchdog().start(() -> node.current, node::abort);
     node.onMember(node.current);
     node.openConsole();
     return node;
+  }
+
+  /**
+   * Returns the stage after which a new node may follow an invitation to another cluster. Services
+   * cannot start on an incarnation that is ending, but one may also be waiting for that cluster.
+   */
+  private static CompletionStage<?> whenMayLeave(CompletionStage<?> servicesStarted) {
+    return new CompletableFuture<Void>()
+        .completeOnTimeout(null, MIN_SERVICE_START.toMillis(), TimeUnit.MILLISECONDS)
+        .runAfterBoth(servicesStarted, () -> {})
+        .completeOnTimeout(null, MAX_SERVICE_START.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void onMember(Incarnation next) {
