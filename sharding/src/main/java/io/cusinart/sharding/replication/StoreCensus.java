@@ -95,23 +95,26 @@ record StoreCensus(Map<PeerId, TableState> states) {
                 Comparator.<ShardTable, Content>comparing(this::contentOf)
                     .thenComparingLong(this::bytesOf))
             .toList();
-    return stores.size() < 2
-        ? Optional.empty()
-        : Optional.of(
-            "%s has other shards than %s. To keep the first, back up the second and restart %s with an empty data directory"
-                .formatted(
-                    describe(stores.getLast()),
-                    describe(stores.getFirst()),
-                    nodesOf(stores.getFirst())));
+    if (stores.size() < 2) {
+      return Optional.empty();
+    }
+    ShardTable smallest = stores.getFirst();
+    String advice =
+        contentOf(smallest) == Content.EMPTY && smallest.shards() == stores.getLast().shards()
+            ? "An empty store gives way in a few seconds"
+            : "To keep the first, back up the second and restart %s with an empty data directory"
+                .formatted(nodesOf(smallest));
+    return Optional.of(
+        "%s has other shards than %s. %s"
+            .formatted(describe(stores.getLast()), describe(smallest), advice));
   }
 
   private String describe(ShardTable store) {
     long bytes = bytesOf(store);
+    String without = contentOf(store) == Content.EMPTY ? "empty" : "size unknown";
     return "store %s on %s (%s)"
         .formatted(
-            nameOf(store),
-            nodesOf(store),
-            bytes > 0 ? "about " + bytes + " bytes" : "size unknown");
+            nameOf(store), nodesOf(store), bytes > 0 ? "about " + bytes + " bytes" : without);
   }
 
   private List<String> nodesOf(ShardTable store) {
