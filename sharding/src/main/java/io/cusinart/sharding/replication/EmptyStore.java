@@ -5,7 +5,6 @@ import io.cusinart.core.services.Storage;
 import io.cusinart.sharding.replication.MemberCondition.Content;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -55,14 +54,13 @@ final class EmptyStore {
   }
 
   /**
-   * Deletes the logs and snapshots of a closed store. Blocks. The table goes last, so that a crash
-   * leaves no replica to a node that could adopt another store.
+   * Deletes the logs of a closed store. Blocks. The table goes last, so that a crash leaves no
+   * replica to a node that could adopt another store. Snapshots stay, since some may hold the data
+   * of an earlier store, see {@link SnapshotOwner}.
    */
-  static void delete(ReplicaDisk disk) {
-    for (Storage storage : List.of(disk.snapshots(), disk.logs())) {
-      storage.logs().stream()
-          .sorted(Comparator.comparing(TableAgreement.LOG_NAME::equals))
-          .forEach(name -> storage.log(name).delete());
-    }
+  static void deleteLogs(Storage storage) {
+    storage.logs().stream()
+        .sorted(Comparator.comparing(TableAgreement.LOG_NAME::equals))
+        .forEach(name -> storage.log(name).delete());
   }
 }

@@ -83,8 +83,7 @@ record GroupPlan(
   private Optional<Step> removeOther() {
     List<Long> present = owners.stream().filter(reachable::contains).toList();
     long complete = present.stream().filter(this::isCurrentVoter).count();
-    // With fewer nodes than replicas, a voter that may return goes only if it is beyond their
-    // number.
+    // With fewer nodes than replicas, a voter that may return goes only if it is surplus.
     boolean replaced =
         complete >= (configuration.voters().size() > replicas ? owners.size() : replicas);
     return configuration.members().stream()

@@ -284,7 +284,7 @@ final class ShardNode {
   private boolean deleteIfEmpty() {
     boolean empty = replicas.all().stream().allMatch(each -> each.stateBytes() == 0);
     if (empty) {
-      EmptyStore.delete(context.disk());
+      EmptyStore.deleteLogs(context.disk().logs());
     }
     return empty;
   }

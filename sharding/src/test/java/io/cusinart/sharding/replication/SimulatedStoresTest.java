@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.AppendLog;
+import io.cusinart.core.services.Storage;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,19 @@ final class SimulatedStoresTest {
     assertThatThrownBy(() -> shards.execute(1, "append a lost"))
         .hasCauseInstanceOf(RuntimeFailure.Unavailable.class);
     assertOneStore(shards, "x");
+  }
+
+  @Test
+  void emptyStoreLeavesTheSnapshotsOfOtherStoresAlone() {
+    var shards = meet(1, 1, "", "x");
+    Storage snapshots = shards.cluster.node(1).services().storage("shards-snapshots").orElseThrow();
+    String foreign = SnapshotStore.nameOf(0, 0) + "-0123456789abcdef";
+    try (AppendLog log = snapshots.log(foreign)) {
+      var _ = log.append(new byte[] {0, 1});
+    }
+
+    assertOneStore(shards, "x");
+    assertThat(snapshots.logs()).contains(foreign);
   }
 
   @Test
