@@ -120,4 +120,23 @@ final class JournalWriterTest {
     assertThat(resultOf(store("c", 3))).contains("the node is shutting down");
     assertThat(Journal.open(disk, NumberedValue.CODEC, SETTINGS).values()).hasSize(2);
   }
+
+  @Test
+  void outOfMemoryErrorReachesTheUncaughtExceptionHandler() throws Exception {
+    var uncaught = new CompletableFuture<Throwable>();
+    var error = new OutOfMemoryError("test");
+    writer.store(
+        "a",
+        new NumberedValue(1),
+        refusal -> {
+          if (refusal.isEmpty()) {
+            Thread.currentThread()
+                .setUncaughtExceptionHandler((_, thrown) -> uncaught.complete(thrown));
+            throw error;
+          }
+        });
+
+    assertThat(uncaught.get(10, TimeUnit.SECONDS)).isSameAs(error);
+    assertThat(failure).isDone();
+  }
 }
