@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Logs a node's health issues, each with its value, its limit and what to do. An issue that appears
@@ -26,9 +27,13 @@ final class HealthIssueLogger implements HealthCheckRunner.Listener {
    */
   private static final Set<String> LOGGED_ELSEWHERE = Set.of("member");
 
+  /** These checks block at every start, until the replicas have caught up. */
+  private static final String CATCH_UP_PREFIX = "shards-";
+
   private final String node;
   private final Logger log;
   private final LongSupplier nanos;
+  private final Set<String> seenChecks = new HashSet<>();
   private final Map<String, Long> loggedNanos = new HashMap<>();
   private final Set<String> logged = new HashSet<>();
 
@@ -52,8 +57,12 @@ final class HealthIssueLogger implements HealthCheckRunner.Listener {
     }
   }
 
+  private static String keyOf(HealthIssue issue) {
+    return issue.check() + " " + issue.blocking();
+  }
+
   private boolean isDue(HealthIssue issue) {
-    String key = issue.check() + " " + issue.blocking();
+    String key = keyOf(issue);
     long now = nanos.getAsLong();
     Long last = loggedNanos.get(key);
     if (last != null && now - last < REPEAT_AFTER.toNanos()) {
@@ -65,11 +74,20 @@ final class HealthIssueLogger implements HealthCheckRunner.Listener {
 
   private void logIssue(HealthIssue issue) {
     logged.add(issue.check());
-    log.warn(
-        "Node [{}] {}: {}: {}",
-        node,
-        issue.blocking() ? "is not ready" : "has a warning",
-        issue.check(),
-        issue.text());
+    boolean expected =
+        seenChecks.add(issue.check())
+            && issue.blocking()
+            && issue.check().startsWith(CATCH_UP_PREFIX);
+    if (expected) {
+      // A later failure must not count as a repetition.
+      loggedNanos.remove(keyOf(issue));
+    }
+    log.atLevel(expected ? Level.INFO : Level.WARN)
+        .log(
+            "Node [{}] {}: {}: {}",
+            node,
+            issue.blocking() ? "is not ready" : "has a warning",
+            issue.check(),
+            issue.text());
   }
 }

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -184,5 +186,24 @@ final class HealthCheckRunnerTest {
     remove.run();
     remove.run();
     assertThat(runner.reasons()).isEmpty();
+  }
+
+  @Test
+  void addedHealthCheckIsRepeatedUntilItFirstPasses() {
+    var results =
+        List.of(
+            Optional.of(HealthIssue.blocks("state", "it starts")), Optional.<HealthIssue>empty());
+    var remaining = new ConcurrentLinkedQueue<>(results);
+    var _ =
+        runner.add(
+            new HealthCheck(
+                "state", "it hangs", _ -> CompletableFuture.completedStage(remaining.remove())));
+
+    await().atMost(Duration.ofSeconds(30)).until(remaining::isEmpty);
+  }
+
+  @AfterEach
+  void closeRunner() {
+    runner.close();
   }
 }

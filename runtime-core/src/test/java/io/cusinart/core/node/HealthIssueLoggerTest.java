@@ -56,6 +56,15 @@ final class HealthIssueLoggerTest {
   }
 
   @Test
+  void shardsThatBlockAreAWarningOnlyAfterTheStart() {
+    List<HealthIssue> blocked = List.of(HealthIssue.blocks("shards-kvs", "not caught up"));
+    logger.changed(List.of(), blocked);
+    logger.changed(List.of(), blocked);
+
+    assertThat(logged.list).map(ILoggingEvent::getLevel).containsExactly(Level.INFO, Level.WARN);
+  }
+
+  @Test
   void healthIssueThatBecomesBlockingIsLoggedAgain() {
     logger.changed(List.of(), List.of(FULL));
     logger.changed(List.of(FULL), List.of(HealthIssue.blocks("disk", "it is 95 % full")));
