@@ -243,6 +243,7 @@ final class LogWriter implements AutoCloseable {
       fail(journal.reasonOf(broken), broken);
     } catch (RuntimeException | Error broken) {
       fail(broken.toString(), broken);
+      reportIfFatal(broken);
     }
   }
 
@@ -312,6 +313,13 @@ final class LogWriter implements AutoCloseable {
     batch.clear();
   }
 
+  /** Lets the process react to an exhausted heap, while this thread still answers its requests. */
+  private void reportIfFatal(Throwable thrown) {
+    if (thrown instanceof OutOfMemoryError) {
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
+    }
+  }
+
   /** Completes the requests that wait for no later operation than this one. */
   private void completeSyncs(long operation, Optional<RuntimeFailure> result) {
     for (SyncRequest next; (next = syncs.peek()) != null && next.operation() <= operation; ) {
@@ -320,6 +328,7 @@ final class LogWriter implements AutoCloseable {
         next.then().accept(result);
       } catch (RuntimeException | Error wrong) {
         LOG.error("A callback of the logs of [{}] failed", service, wrong);
+        reportIfFatal(wrong);
       }
     }
   }

@@ -52,6 +52,19 @@ final class LogWriterTest {
     return result.get(10, TimeUnit.SECONDS);
   }
 
+  @Test
+  void exhaustedHeapIsReportedAndLaterRequestsAreAnswered() throws Exception {
+    AppendLog log = store.open("first");
+    var reported = new CompletableFuture<Throwable>();
+    log.sync(_ -> {
+      Thread.currentThread().setUncaughtExceptionHandler((_, error) -> reported.complete(error));
+      throw new OutOfMemoryError("simulated");
+    });
+
+    assertThat(resultOf(sync(log))).isEmpty();
+    assertThat(reported).isCompletedWithValueMatching(OutOfMemoryError.class::isInstance);
+  }
+
   /** Turns red when an operation is confirmed before it is on the disk. */
   @Test
   void operationsOfAllLogsThatArriveDuringAnFsyncShareTheNextOne() throws Exception {

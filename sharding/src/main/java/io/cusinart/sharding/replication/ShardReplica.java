@@ -154,6 +154,14 @@ final class ShardReplica implements RaftHost {
     }
     try {
       task.run();
+    } catch (OutOfMemoryError fatal) {
+      failure = fatal; // Before anything that allocates.
+      context
+          .scheduler()
+          .execute(() -> {
+            throw fatal; // Ends the node.
+          });
+      fail(fatal);
     } catch (RuntimeException | Error thrown) {
       fail(thrown);
     }

@@ -137,6 +137,17 @@ final class FailedCommandTest {
   }
 
   @Test
+  void exhaustedHeapIsReportedToTheScheduler() {
+    TranscriptCluster shard = cluster(1, 2);
+    shard.fails =
+        (_, _) -> {
+          throw new OutOfMemoryError("simulated");
+        };
+
+    assertThatThrownBy(() -> shard.write(1, "b")).isInstanceOf(OutOfMemoryError.class);
+  }
+
+  @Test
   void onlyACommandThatHasFailedCanBeSkipped() {
     TranscriptCluster shard = cluster(1, 2);
     send(shard, 1, "!");
