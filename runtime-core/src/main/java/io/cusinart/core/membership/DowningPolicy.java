@@ -31,7 +31,9 @@ final class DowningPolicy {
     UNREACHABLE(100, "unreachable from the majority of workers"),
     MINORITY(100, "partitioned from the majority of workers"),
     /** Precedes Pekko's resolver on nodes of earlier releases, which would remove both ends. */
-    BAD_LINK(65, "one end of a bad link; check the network"),
+    BAD_LINK(50, "one end of a bad link; check the network"),
+    /** Leaves time for gossip to reach a client of an earlier release before its resolver acts. */
+    BAD_CLIENT_LINK(30, "a client with a bad link to a worker; check the network"),
     /** The silent end may have crashed, which the other workers are about to report. */
     ONE_WAY_LINK(200, "one end of a link that only one side reports as bad; check the network"),
     /** Leaves time for a better connected worker to resolve the fault. */
@@ -149,7 +151,8 @@ final class DowningPolicy {
     var decisions = new ArrayList<Decision>();
     for (Vertex client : graph.select(each -> !each.isWorker() && graph.hasBadLink(self, each))) {
       boolean mutual = graph.hasReport(self, client) && graph.hasReport(client, self);
-      decisions.add(new Decision(Set.of(client), mutual ? Reason.BAD_LINK : Reason.CLIENT_LINK));
+      decisions.add(
+          new Decision(Set.of(client), mutual ? Reason.BAD_CLIENT_LINK : Reason.CLIENT_LINK));
     }
     Set<Vertex> workers = graph.select(Vertex::isWorker);
     graph
