@@ -22,13 +22,15 @@ record JobWorkers(MemberAddress address) {
   /** Runs a worker in this JVM until the process is killed. */
   void serve(JobPeer peer) throws IOException, InterruptedException {
     System.setProperty(Job.WORKER, Integer.toString(address.index()));
+    awaitStarted(address.index() - 1);
     while (true) {
       try (var _ = peer.startWorker(address)) {
+        Files.write(marker("started", address.index()), List.of());
         while (address.index() == 1 || !Files.exists(leaveRequest())) {
           Thread.sleep(POLL);
         }
       }
-      Path left = Files.write(leftMarker(address.index()), List.of());
+      Path left = Files.write(marker("left", address.index()), List.of());
       while (Files.exists(leaveRequest())) {
         Thread.sleep(POLL);
       }
@@ -36,11 +38,22 @@ record JobWorkers(MemberAddress address) {
     }
   }
 
+  /**
+   * Waits until the first {@code count} workers have started. Nodes start one at a time, because
+   * concurrent cold starts on few cores can delay heartbeats until members are removed.
+   */
+  void awaitStarted(int count) throws InterruptedException {
+    for (int worker = 1; worker <= count; worker++) {
+      Path started = marker("started", worker);
+      await("worker " + worker + " to start", () -> Files.exists(started));
+    }
+  }
+
   /** Removes all workers except the first, and waits until they have left. */
   void shrink() throws IOException, InterruptedException {
     Files.createFile(leaveRequest());
     for (int worker = 2; worker <= address.members(); worker++) {
-      Path left = leftMarker(worker);
+      Path left = marker("left", worker);
       await("worker " + worker + " to leave", () -> Files.exists(left));
     }
   }
@@ -66,7 +79,7 @@ record JobWorkers(MemberAddress address) {
     return address.directory().resolveSibling("leave");
   }
 
-  private Path leftMarker(int worker) {
-    return address.directory().resolveSibling("left-" + worker);
+  private Path marker(String event, int worker) {
+    return address.directory().resolveSibling(event + "-" + worker);
   }
 }

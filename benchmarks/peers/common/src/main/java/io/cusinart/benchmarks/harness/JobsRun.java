@@ -44,6 +44,7 @@ final class JobsRun {
   /** Runs all scenarios, and continues after one that fails. Blocks. */
   void run() throws Exception {
     results.describeSystem(peer.version(), peer.settings());
+    workers.awaitStarted(address.members());
     try (Submitter submitter = startSubmitter("warm-up", 0)) {
       address.awaitMembers(submitter::workers);
       results.runStep("warm-up", () -> submitter.run(WARM_UP));
