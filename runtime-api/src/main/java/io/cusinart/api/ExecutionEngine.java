@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Runs computations on the nodes of a cluster, each on the node that is expected to finish it
@@ -81,6 +82,11 @@ public interface ExecutionEngine extends AutoCloseable {
    * queues of all nodes are full, a task of the stream waits for a free place until its deadline,
    * where a single task would be rejected.
    *
+   * <p><b>Duration.</b> A job may run for any time. Inputs wait in this engine until a worker has
+   * capacity, and that time does not count towards their timeout. If this node is removed from the
+   * cluster, for example because its process was paused, the job continues when it has rejoined.
+   * Inputs that may have started are then run again if their delivery allows several attempts.
+   *
    * <p><b>Batches.</b> Short tasks are sent in batches that take about one millisecond to run,
    * judged by measured run times: up to 1,024 inputs in a message, fewer if demand is small, so
    * that every worker gets some. At most 1,024 messages are in flight at a time. Each input still
@@ -110,7 +116,8 @@ public interface ExecutionEngine extends AutoCloseable {
   /**
    * Runs a computation for each input, as {@link #map} does, and returns the results in the order
    * of the inputs. Blocks. The first task that ends without a result cancels the others, and its
-   * exception is thrown according to the table above.
+   * exception is thrown according to the table above, with the index of its input in the message.
+   * Of the inputs that were read ahead, those with the highest declared cost start first.
    *
    * @return an unmodifiable list
    * @throws RuntimeFailure if a task failed, was rejected, or its outcome is unknown
@@ -129,6 +136,61 @@ public interface ExecutionEngine extends AutoCloseable {
   default <I, O> List<O> mapAll(
       DistributedComputation<I, O> computation, Iterable<? extends I> inputs) {
     return mapAll(computation, inputs, Options.DEFAULT);
+  }
+
+  /**
+   * Like {@link #map(DistributedComputation, Iterable, Options)}, with a name or a progress bar.
+   */
+  default <I, O> Flow.Publisher<Outcome<O>> map(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
+    return map(computation, inputs, options.tasks());
+  }
+
+  /**
+   * Like {@link #mapAll(DistributedComputation, Iterable, Options)}, with a name or a progress bar.
+   */
+  default <I, O> List<O> mapAll(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
+    return mapAll(computation, inputs, options.tasks());
+  }
+
+  /**
+   * Runs a computation for each input, as {@link #map} does, and returns the outcomes with their
+   * inputs as they arrive, in any order. A failed task does not end the stream.
+   *
+   * <p>The job starts with the stream's terminal operation, which blocks while it waits for
+   * outcomes. Memory does not grow with the number of inputs, because the job pauses if the caller
+   * falls behind. <b>Close the stream</b>, which cancels the remaining tasks. Only {@code close} is
+   * thread-safe.
+   */
+  default <I, O> Stream<InputOutcome<I, O>> stream(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
+    return SubmittedInputs.stream(inputs, input -> submit(computation, input, options.tasks()));
+  }
+
+  /** Streams the outcomes of a job whose tasks have these options. */
+  default <I, O> Stream<InputOutcome<I, O>> stream(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options) {
+    return stream(computation, inputs, JobOptions.DEFAULT.withTasks(options));
+  }
+
+  /** Streams the outcomes of a job with {@link JobOptions#DEFAULT}. */
+  default <I, O> Stream<InputOutcome<I, O>> stream(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs) {
+    return stream(computation, inputs, JobOptions.DEFAULT);
+  }
+
+  /**
+   * Encodes a value once and returns a handle that any task may capture. Each worker fetches the
+   * value from this node when a task first asks for it. It is released when the handle is closed or
+   * this node leaves the cluster. The default implementation sends the value with every task.
+   *
+   * @throws RuntimeFailure.Invalid if the value is not serializable or too large
+   * @throws RuntimeFailure.Unavailable if this node's open values would exceed a quarter of its
+   *     heap
+   */
+  default <T> Shared<T> share(T value) {
+    return new InlineShared<>(value);
   }
 
   /** Runs a computation on every worker that is up, with {@link Options#DEFAULT}. */
@@ -187,10 +249,14 @@ public interface ExecutionEngine extends AutoCloseable {
    * once and requests the cancellation of the task; {@code cancel(false)} only completes the
    * Future. Failures of tasks started by {@code execute} are logged.
    *
+   * <p><b>Timeout.</b> With the default timeout, tasks are treated like the inputs of a {@link
+   * #map}: their timeout starts when they are first sent to a worker. Any other timeout starts at
+   * submission.
+   *
    * <p><b>Shutdown.</b> {@code shutdown} and {@code close} end only the view, never this engine,
    * and each call of this method returns an independent view. A view is terminated when all its
    * tasks have an outcome. {@code shutdownNow} cancels them and returns an empty list, because all
-   * of them were sent already.
+   * of them were submitted already.
    *
    * @param options apply to every task of the view
    * @throws RuntimeFailure.Invalid if an option is not supported

@@ -7,8 +7,9 @@ import java.time.Duration;
  *
  * @param target the nodes that may run the task
  * @param delivery how often the task may run if nodes fail
- * @param timeout maximum time from submission to outcome, at most 30 days; 5 minutes by default
- * @param priority precedence among the tasks that wait on a node
+ * @param timeout maximum time from submission to outcome, at most 30 days; 5 minutes by default.
+ *     For an input of a map, it starts when the input is first sent to a worker
+ * @param priority precedence among the tasks that wait for a thread
  * @param hedged whether a second copy may be started on another node if the first is slow. The
  *     first result wins and the other copy is cancelled. A task is hedged at most once, the hedge
  *     counts as one of the attempts of the delivery, and an engine hedges only a small fraction of

@@ -97,7 +97,13 @@ public sealed interface Outcome<O> {
       case Cancelled<O>(_, Cause by, Receipt receipt) ->
           throw CallerFrames.thrownHere(
               new CancellationException(
-                  "task %s was cancelled by %s".formatted(receipt.task(), by)));
+                  "task %s was cancelled by %s%s"
+                      .formatted(
+                          receipt.task(),
+                          by,
+                          by == Cause.DEADLINE
+                              ? "; allow more time with Options.withTimeout"
+                              : "")));
       case Unknown<O>(String detail, Receipt receipt) ->
           throw CallerFrames.thrownHere(
               new RuntimeFailure.Indeterminate(

@@ -28,7 +28,12 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
    * trace.
    */
   final RuntimeFailure thrownHere() {
-    RuntimeFailure copy = copy();
+    return thrownHere(getMessage());
+  }
+
+  /** Like {@link #thrownHere()}, with another message. */
+  final RuntimeFailure thrownHere(String message) {
+    RuntimeFailure copy = copy(message);
     if (getCause() != null && copy.getCause() == null) {
       copy.initCause(getCause());
     }
@@ -38,16 +43,16 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
     return CallerFrames.thrownHere(copy);
   }
 
-  private RuntimeFailure copy() {
+  private RuntimeFailure copy(String message) {
     return switch (this) {
-      case NoAvailableNodes _ -> new NoAvailableNodes(getMessage());
-      case Unavailable now -> new Unavailable(getMessage(), now.retryAfter());
-      case Indeterminate _ -> new Indeterminate(getMessage());
-      case NodeNotFound unknown -> new NodeNotFound(unknown);
-      case NodesDied died -> new NodesDied(died);
-      case Invalid _ -> new Invalid(getMessage());
-      case Corrupt _ -> new Corrupt(getMessage());
-      case ComputationFailed failed -> new ComputationFailed(failed);
+      case NoAvailableNodes _ -> new NoAvailableNodes(message);
+      case Unavailable now -> new Unavailable(message, now.retryAfter());
+      case Indeterminate _ -> new Indeterminate(message);
+      case NodeNotFound _ -> new NodeNotFound(message);
+      case NodesDied _ -> new NodesDied(message);
+      case Invalid _ -> new Invalid(message);
+      case Corrupt _ -> new Corrupt(message);
+      case ComputationFailed failed -> new ComputationFailed(failed, message);
     };
   }
 
@@ -114,8 +119,8 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
       super("node [" + id + "] is not known here; see `cusinart status` for the members");
     }
 
-    private NodeNotFound(NodeNotFound other) {
-      super(other.getMessage());
+    private NodeNotFound(String message) {
+      super(message);
     }
   }
 
@@ -135,8 +140,15 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
                   nodes.size(), String.join(", ", nodes.stream().map(NodeId::value).toList())));
     }
 
-    private NodesDied(NodesDied other) {
-      super(other.getMessage());
+    /** Creates the failure of a task that was filling the heap when these nodes died. */
+    public static NodesDied outOfMemory(List<NodeId> nodes) {
+      return new NodesDied(
+          "the task filled the heap, and %s ran out of memory; use less memory in the task or raise -Xmx on the workers"
+              .formatted(String.join(" and ", nodes.stream().map(NodeId::value).toList())));
+    }
+
+    private NodesDied(String message) {
+      super(message);
     }
   }
 
@@ -189,8 +201,8 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
       }
     }
 
-    private ComputationFailed(ComputationFailed other) {
-      super(other.getMessage());
+    private ComputationFailed(ComputationFailed other, String message) {
+      super(message);
       this.remoteType = other.remoteType;
       this.remoteStack = other.remoteStack;
     }

@@ -1,0 +1,34 @@
+package io.cusinart.api;
+
+import java.util.concurrent.CancellationException;
+
+/**
+ * The outcome of one input of a job.
+ *
+ * @param index position of the input among all inputs, from 0
+ * @param input the object that the caller has passed
+ * @param outcome the outcome of its task
+ * @param <I> type of the input
+ * @param <O> type of the result
+ */
+public record InputOutcome<I, O>(long index, I input, Outcome<O> outcome) {
+  /** Returns whether the task has a result. */
+  public boolean isCompleted() {
+    return outcome instanceof Outcome.Completed;
+  }
+
+  /** Like {@link Outcome#orThrow()}, but the message of an exception also names the index. */
+  public O orThrow() {
+    try {
+      return outcome.orThrow();
+    } catch (RuntimeFailure failure) {
+      throw failure.thrownHere(withIndex(failure));
+    } catch (CancellationException cancelled) {
+      throw CallerFrames.thrownHere(new CancellationException(withIndex(cancelled)));
+    }
+  }
+
+  private String withIndex(RuntimeException failure) {
+    return failure.getMessage() + " (input at index " + index + ")";
+  }
+}

@@ -1,0 +1,76 @@
+package io.cusinart.api;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Optional;
+
+/**
+ * The options of a job, which is one computation over many inputs. Immutable; every {@code with…}
+ * method returns a modified copy.
+ */
+public final class JobOptions {
+  private static final int MAX_NAME_LENGTH = 100;
+
+  /** No name, no progress bar, and {@link Options#DEFAULT} for each task. */
+  public static final JobOptions DEFAULT = new JobOptions(Options.DEFAULT, "", false);
+
+  private final Options tasks;
+  private final String name;
+  private final boolean progressBar;
+
+  private JobOptions(Options tasks, String name, boolean progressBar) {
+    this.tasks = tasks;
+    this.name = name;
+    this.progressBar = progressBar;
+  }
+
+  /**
+   * Returns the default options with the name under which {@code cusinart jobs} lists the job.
+   *
+   * @throws IllegalArgumentException unless the name is one line of 1 to 100 characters
+   */
+  public static JobOptions named(String name) {
+    if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
+      throw new IllegalArgumentException(
+          "a job's name must have 1 to "
+              + MAX_NAME_LENGTH
+              + " characters but has "
+              + name.length());
+    }
+    if (name.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException(
+          "a job's name must not contain control characters but is ["
+              + name.replaceAll("\\p{Cc}", "?")
+              + "]");
+    }
+    return new JobOptions(Options.DEFAULT, name, false);
+  }
+
+  /** Returns a copy with these options for each task. */
+  public JobOptions withTasks(Options options) {
+    return new JobOptions(requireNonNull(options, "options"), name, progressBar);
+  }
+
+  /**
+   * Returns a copy that shows the job's progress on standard error: as a bar on a terminal,
+   * otherwise as a line every ten seconds.
+   */
+  public JobOptions withProgressBar() {
+    return new JobOptions(tasks, name, true);
+  }
+
+  /** Returns the options of each task. */
+  public Options tasks() {
+    return tasks;
+  }
+
+  /** Returns the name. A job without one is listed under the class of its computation. */
+  public Optional<String> name() {
+    return name.isEmpty() ? Optional.empty() : Optional.of(name);
+  }
+
+  /** Returns whether the job shows its progress. */
+  public boolean progressBar() {
+    return progressBar;
+  }
+}
