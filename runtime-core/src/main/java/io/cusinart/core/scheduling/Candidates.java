@@ -3,6 +3,7 @@ package io.cusinart.core.scheduling;
 import io.cusinart.api.Target;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -14,8 +15,9 @@ import java.util.random.RandomGenerator;
  *
  * @param nodes sorted as in the view
  * @param retried whether nodes are included that were already tried
+ * @param busy the first {@link #LARGEST_SAMPLE} nodes that were drawn but have no capacity
  */
-record Candidates(List<NodeView> nodes, boolean retried) {
+record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
 
   /** Maximum number of eligible nodes for which all are used instead of a sample. */
   static final int ALL_UP_TO = 4;
@@ -25,6 +27,31 @@ record Candidates(List<NodeView> nodes, boolean retried) {
    * must not grow with the cluster.
    */
   static final int LARGEST_SAMPLE = 16;
+
+  Candidates(List<NodeView> nodes, boolean retried) {
+    this(nodes, retried, List.of());
+  }
+
+  /** Returns the candidates that pass a test of their capacity. */
+  Candidates available(Predicate<NodeView> hasCapacity) {
+    int passed = 0;
+    while (passed < nodes.size() && hasCapacity.test(nodes.get(passed))) {
+      passed++;
+    }
+    if (passed == nodes.size()) {
+      return this;
+    }
+    var free = new ArrayList<NodeView>();
+    var full = new ArrayList<>(busy);
+    for (NodeView node : nodes) {
+      if (hasCapacity.test(node)) {
+        free.add(node);
+      } else if (full.size() < LARGEST_SAMPLE) {
+        full.add(node);
+      }
+    }
+    return new Candidates(free, retried, full);
+  }
 
   /**
    * Returns all eligible nodes if there are few or if {@code all} is set, otherwise a random sample

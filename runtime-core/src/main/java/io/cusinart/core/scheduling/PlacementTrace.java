@@ -17,21 +17,29 @@ public final class PlacementTrace {
 
   private final ClusterView view;
   private final TaskRequest request;
-  private final boolean retried;
+  private final Candidates drawn;
+  private final boolean measured;
   private final String strategy;
   private final List<ScoredNode> scored;
 
   PlacementTrace(
       ClusterView view,
       TaskRequest request,
-      boolean retried,
+      Candidates drawn,
+      boolean measured,
       String strategy,
       List<ScoredNode> scored) {
     this.view = view;
     this.request = request;
-    this.retried = retried;
+    this.drawn = drawn;
+    this.measured = measured;
     this.strategy = strategy;
     this.scored = scored;
+  }
+
+  /** Returns whether the predicted run times rest on measurements. */
+  boolean measured() {
+    return measured;
   }
 
   /** Returns the name of the strategy that chose the node. */
@@ -71,9 +79,12 @@ public final class PlacementTrace {
   }
 
   private Optional<String> vetoOf(NodeView node) {
+    if (drawn.busy().contains(node)) {
+      return Optional.of("has no free thread");
+    }
     IneligibilityReason veto = IneligibilityReason.of(node, request);
     boolean eligible =
-        veto == IneligibilityReason.NONE || (retried && veto == IneligibilityReason.TRIED);
+        veto == IneligibilityReason.NONE || (drawn.retried() && veto == IneligibilityReason.TRIED);
     return eligible ? Optional.empty() : Optional.of(veto.describe(node, request));
   }
 }

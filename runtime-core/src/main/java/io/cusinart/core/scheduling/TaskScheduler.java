@@ -154,7 +154,31 @@ public final class TaskScheduler {
     if (drawn.nodes().isEmpty()) {
       return noNode(view, request);
     }
-    var expected = ExpectedRun.of(request, costs);
+    return chooseAmong(view, drawn, ExpectedRun.of(request, costs), outstanding, turn, random);
+  }
+
+  /** Adds the owner of the key to a request whose target names a key. */
+  public TaskRequest resolve(TaskRequest request) {
+    return owners.resolve(request);
+  }
+
+  boolean wantsAll() {
+    return wantsAll;
+  }
+
+  boolean isCostAware() {
+    return strategy instanceof CostAware;
+  }
+
+  /** Scores the candidates, of which there is at least one, and lets the strategy choose. */
+  Decision.Chosen chooseAmong(
+      ClusterView view,
+      Candidates drawn,
+      ExpectedRun expected,
+      Outstanding outstanding,
+      long turn,
+      RandomGenerator random) {
+    TaskRequest request = expected.request();
     var scored = new ArrayList<ScoredNode>(drawn.nodes().size());
     for (NodeView node : drawn.nodes()) {
       long run = expected.nanosOn(node.info().incarnation());
@@ -164,7 +188,8 @@ public final class TaskScheduler {
     Choice choice = choose(candidates, turn, random);
     ScoredNode chosen = choice.node();
     var evidence =
-        new PlacementTrace(view, request, drawn.retried(), choice.strategy(), candidates);
+        new PlacementTrace(
+            view, request, drawn, expected.measured(), choice.strategy(), candidates);
     return new Decision.Chosen(
         chosen.node(),
         expected.outstandingNanos(chosen.runNanos()),
@@ -199,9 +224,11 @@ public final class TaskScheduler {
     return new Choice(candidates.get(index), "%s instead of %s".formatted(FALLBACK.name(), name));
   }
 
-  private Decision.NoNode noNode(ClusterView view, TaskRequest request) {
+  Decision.NoNode noNode(ClusterView view, TaskRequest request) {
+    var none = new Candidates(List.of(), false);
     return new Decision.NoNode(
-        reason(view.nodes(), request), new PlacementTrace(view, request, false, name, List.of()));
+        reason(view.nodes(), request),
+        new PlacementTrace(view, request, none, false, name, List.of()));
   }
 
   /**

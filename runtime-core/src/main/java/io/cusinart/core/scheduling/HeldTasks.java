@@ -1,0 +1,182 @@
+package io.cusinart.core.scheduling;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.Priority;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The tasks that wait on their submitter for a worker with capacity. Not thread-safe.
+ *
+ * <p>Tasks of one job with the same priority and constraint form a flow, in which the largest task
+ * comes first, and of equal ones the oldest (longest processing time first; Graham, "Bounds on
+ * Multiprocessing Timing Anomalies", 1969). Flows share the workers by the weights of their
+ * priorities (self-clocked fair queueing; Golestani, 1994). A flow that finds no worker delays only
+ * flows with the same constraint.
+ *
+ * @param <T> a task
+ */
+public final class HeldTasks<T> {
+  private static final long MIN_COST_NANOS = 1_000;
+
+  /** Limits the time for which a flow of long tasks waits behind one of short tasks. */
+  private static final long MAX_COST_NANOS = 1_000_000_000;
+
+  /**
+   * Identifies a flow.
+   *
+   * @param job equal for the tasks of one job
+   * @param constraint equal for tasks that compete for the same windows
+   */
+  public record FlowKey(Object job, Priority priority, Object constraint) {}
+
+  /**
+   * A held task.
+   *
+   * @param size positive amount of work, in any unit that is the same throughout its flow
+   * @param sequence unique number that ascends in the order of submission
+   * @param predictedNanos predicted run time; 0 if none was measured
+   */
+  public record Ticket<T>(T task, FlowKey flow, double size, long sequence, long predictedNanos) {}
+
+  /** The task to be offered to the workers next. */
+  public record Head<T>(Ticket<T> ticket, LateBinding.Position position) {}
+
+  private record Tag(double virtualTime, long serial) {}
+
+  private final class TaskFlow {
+    final NavigableSet<Ticket<T>> tickets =
+        new TreeSet<>(
+            Comparator.<Ticket<T>>comparingDouble(ticket -> -ticket.size())
+                .thenComparingLong(Ticket::sequence));
+    Tag tag;
+    double totalSize;
+    double totalNanos;
+    long advancedNanos;
+
+    TaskFlow(Tag tag, long nowNanos) {
+      this.tag = tag;
+      this.advancedNanos = nowNanos;
+    }
+  }
+
+  private final Map<FlowKey, TaskFlow> flows = new HashMap<>();
+  private final NavigableMap<Tag, TaskFlow> schedule =
+      new TreeMap<>(Comparator.comparingDouble(Tag::virtualTime).thenComparingLong(Tag::serial));
+  private double virtualTime;
+  private long serial;
+  private long lastCostNanos = MIN_COST_NANOS;
+
+  /** Creates an empty queue. */
+  public HeldTasks() {}
+
+  /** Returns whether no task is held. */
+  public boolean isEmpty() {
+    return flows.isEmpty();
+  }
+
+  /**
+   * Returns the number and the predicted run time of the other tasks in the flow of a held task.
+   */
+  public HoldAdmission.Ahead ahead(Ticket<T> ticket) {
+    TaskFlow flow = requireNonNull(flows.get(ticket.flow()), "the task must be held");
+    return new HoldAdmission.Ahead(
+        flow.tickets.size() - 1, flow.totalNanos - (double) ticket.predictedNanos());
+  }
+
+  /** Adds a task. */
+  public void add(Ticket<T> ticket, long nowNanos) {
+    TaskFlow flow = flows.get(ticket.flow());
+    if (flow == null) {
+      long costNanos = Math.min(ticket.predictedNanos(), lastCostNanos);
+      flow = new TaskFlow(nextTag(ticket.flow(), costNanos), nowNanos);
+      flows.put(ticket.flow(), flow);
+      schedule.put(flow.tag, flow);
+    }
+    flow.tickets.add(ticket);
+    flow.totalSize += ticket.size();
+    flow.totalNanos += (double) ticket.predictedNanos();
+  }
+
+  /** Removes a task, if it is held. */
+  public void remove(Ticket<T> ticket) {
+    TaskFlow flow = flows.get(ticket.flow());
+    if (flow != null && flow.tickets.remove(ticket)) {
+      flow.totalSize -= ticket.size();
+      flow.totalNanos -= (double) ticket.predictedNanos();
+      if (flow.tickets.isEmpty()) {
+        flows.remove(ticket.flow());
+        schedule.remove(flow.tag);
+      }
+    }
+  }
+
+  /** Removes a task that was sent to a worker, and charges its run time to its flow. */
+  public void dispatched(Ticket<T> ticket, long predictedNanos, long nowNanos) {
+    TaskFlow flow = requireNonNull(flows.get(ticket.flow()), "the task must be held");
+    virtualTime = Math.max(virtualTime, flow.tag.virtualTime());
+    lastCostNanos = predictedNanos;
+    schedule.remove(flow.tag);
+    flow.tag = nextTag(ticket.flow(), predictedNanos);
+    flow.advancedNanos = nowNanos;
+    schedule.put(flow.tag, flow);
+    remove(ticket);
+  }
+
+  private Tag nextTag(FlowKey flow, long costNanos) {
+    double weight =
+        switch (flow.priority()) {
+          case HIGH -> 8;
+          case NORMAL -> 4;
+          case LOW -> 1;
+        };
+    return new Tag(
+        virtualTime + Math.clamp(costNanos, MIN_COST_NANOS, MAX_COST_NANOS) / weight, serial++);
+  }
+
+  /** Starts to offer the held tasks to the workers. Tasks may be added and removed meanwhile. */
+  public Round startRound() {
+    return new Round();
+  }
+
+  /** One pass over the flows, which ends when each of them is empty, skipped or blocked. */
+  public final class Round {
+    private final Set<Object> blocked = new HashSet<>();
+    private final Set<FlowKey> skipped = new HashSet<>();
+
+    private Round() {}
+
+    /** Returns the next task, which the caller must dispatch, remove, skip or block. */
+    public Optional<Head<T>> next(long nowNanos) {
+      for (TaskFlow flow : schedule.values()) {
+        Ticket<T> first = flow.tickets.first();
+        if (!blocked.contains(first.flow().constraint()) && !skipped.contains(first.flow())) {
+          double behind = Math.max(0, flow.totalSize / first.size() - 1);
+          return Optional.of(
+              new Head<>(
+                  first, new LateBinding.Position(true, behind, nowNanos - flow.advancedNanos)));
+        }
+      }
+      return Optional.empty();
+    }
+
+    /** Passes over the flow of this task. */
+    public void skip(Ticket<T> ticket) {
+      skipped.add(ticket.flow());
+    }
+
+    /** Passes over all flows with the constraint of this task, which has found no worker. */
+    public void block(Ticket<T> ticket) {
+      blocked.add(ticket.flow().constraint());
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package io.cusinart.core.scheduling;
+
+import io.cusinart.core.scheduling.WorkerWindows.Lane;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides whether a task is bound to a worker now or stays on its submitter. Thread-safe.
+ *
+ * <p>The strategy chooses among the eligible workers whose {@linkplain WorkerWindows window} has
+ * capacity. A task is held if there is none, so that it can go to whichever worker is free first,
+ * including one that has not joined yet. The cost-aware strategy also holds a task back from a slow
+ * worker if faster ones would finish it sooner, together with all tasks behind it.
+ *
+ * <p>The technique is the late binding of Ousterhout et al., "Sparrow: Distributed, Low Latency
+ * Scheduling" (SOSP 2013), with windows in place of reservations on the workers.
+ */
+public final class LateBinding {
+  /** Ratio of run times from which a worker counts as slower. Smaller ratios are often noise. */
+  private static final double SLOWER = 1.75;
+
+  /** Ratio to the average run time up to which a worker is not compared with all others. */
+  private static final double AVERAGE = 1.25;
+
+  /** The number of tasks or batches that a map may have in flight on any cluster. */
+  public static final int MIN_LOOK_AHEAD = 1_024;
+
+  /**
+   * The position of a task in the submitter's queue.
+   *
+   * @param first whether it is the task's turn; otherwise it is only checked for an eligible worker
+   * @param workBehind the work that waits behind it, in multiples of its own
+   * @param stalledNanos time since its queue last advanced
+   */
+  public record Position(boolean first, double workBehind, long stalledNanos) {
+    /** The position of a task that arrives while no other waits. */
+    public static final Position ALONE = new Position(true, 0, 0);
+
+    /** The position of a task that must wait for its turn. */
+    public static final Position BEHIND = new Position(false, 0, 0);
+  }
+
+  /**
+   * A task to be bound.
+   *
+   * @param recalled whether it was recalled from a worker's queue, so that it prefers idle workers
+   */
+  public record Demand(TaskRequest request, Lane lane, Position position, boolean recalled) {}
+
+  private final WorkerWindows windows;
+  private final Outstanding outstanding;
+  private final CostModel costs;
+  private final AtomicLong turns = new AtomicLong();
+
+  /** Creates the policy of one submitter. */
+  public LateBinding(WorkerWindows windows, Outstanding outstanding, CostModel costs) {
+    this.windows = windows;
+    this.outstanding = outstanding;
+    this.costs = costs;
+  }
+
+  /** Returns how many tasks or batches a map has in flight, held ones included. */
+  public static int lookAhead(int processors) {
+    return Math.max(MIN_LOOK_AHEAD, 4 * processors);
+  }
+
+  /**
+   * Places a task, whose request must be {@linkplain TaskScheduler#resolve resolved}. Returns empty
+   * if it has an eligible worker but must be held.
+   */
+  public Optional<Decision> place(
+      TaskScheduler scheduler, ClusterView view, Demand demand, RandomGenerator random) {
+    TaskRequest request = demand.request();
+    boolean all = scheduler.wantsAll() || demand.recalled();
+    Candidates drawn = Candidates.draw(view, request, all, random);
+    if (drawn.nodes().isEmpty()) {
+      return Optional.of(scheduler.noNode(view, request));
+    }
+    if (!demand.position().first()) {
+      return Optional.empty();
+    }
+    Optional<Decision> decision = placeAmong(drawn, scheduler, view, demand, random);
+    return decision.isPresent() || all || view.upCount() <= Candidates.ALL_UP_TO
+        ? decision
+        : placeAmong(Candidates.draw(view, request, true, random), scheduler, view, demand, random);
+  }
+
+  private Optional<Decision> placeAmong(
+      Candidates drawn,
+      TaskScheduler scheduler,
+      ClusterView view,
+      Demand demand,
+      RandomGenerator random) {
+    Lane lane = demand.lane();
+    Candidates free = drawn.available(node -> windows.hasCapacity(node, lane));
+    if (demand.recalled()) {
+      Candidates idle =
+          free.available(
+              node -> windows.pool(node.info().incarnation(), lane.blocking()).idle() > 0);
+      free = idle.nodes().isEmpty() ? free : idle;
+    }
+    if (free.nodes().isEmpty()) {
+      return Optional.empty();
+    }
+    var expected = ExpectedRun.of(demand.request(), costs);
+    Decision.Chosen chosen =
+        scheduler.chooseAmong(view, free, expected, outstanding, turns.getAndIncrement(), random);
+    return scheduler.isCostAware() && isWaitingQuicker(view, demand, expected, chosen)
+        ? Optional.empty()
+        : Optional.of(chosen);
+  }
+
+  /**
+   * Returns whether faster workers that are busy would finish this task, and those behind it,
+   * before the chosen worker finishes this one. They may be busy for longer than predicted, so a
+   * task waits for no longer than it would have run, which at worst doubles its time.
+   */
+  private boolean isWaitingQuicker(
+      ClusterView view, Demand demand, ExpectedRun expected, Decision.Chosen chosen) {
+    long slowNanos = chosen.predictedRunNanos();
+    if (!expected.measured()
+        || slowNanos < windows.horizonNanos(chosen.node().incarnation())
+        || demand.position().stalledNanos() >= slowNanos) {
+      return false;
+    }
+    if (slowNanos < AVERAGE * expected.baseNanos()
+        && demand.position().workBehind() > view.upCount()) {
+      return false;
+    }
+    double threads = 0;
+    double tasksPerNano = 0;
+    double tasksAhead = 0;
+    for (int i = 0; i < view.upCount(); i++) {
+      NodeView node = view.up(i);
+      long incarnation = node.info().incarnation();
+      double runNanos = (double) Math.max(1, expected.nanosOn(incarnation));
+      if (runNanos * SLOWER <= slowNanos
+          && IneligibilityReason.of(node, demand.request()) == IneligibilityReason.NONE
+          && !windows.hasCapacity(node, demand.lane())) {
+        int size = windows.threads(node, demand.lane());
+        threads += size;
+        tasksPerNano += size / runNanos;
+        // On average, half of the work that a worker has is done already.
+        tasksAhead += outstanding.nanosOn(incarnation) / runNanos / 2;
+        tasksAhead += windows.pool(incarnation, demand.lane().blocking()).queued();
+      }
+    }
+    return threads > 0
+        && (tasksAhead + demand.position().workBehind() + threads) / tasksPerNano < slowNanos;
+  }
+}

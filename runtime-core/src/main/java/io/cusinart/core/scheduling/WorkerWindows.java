@@ -1,0 +1,174 @@
+package io.cusinart.core.scheduling;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The flow-control windows of one submitter, which limit its tasks on each worker. Thread-safe.
+ * Threads that test and reserve concurrently may exceed a window by one task each.
+ *
+ * <p>A window is as large as the worker's pool has threads. A task takes one thread of the window,
+ * unless it is measured to be shorter than the <i>horizon</i> of ten round trips: then it takes
+ * that fraction of a thread. Long tasks therefore do not queue on a worker, and short ones queue
+ * just enough to keep it busy while replies and requests are in transit.
+ */
+public final class WorkerWindows {
+  private static final long THREAD = 1_024;
+  private static final int ROUND_TRIPS_PER_HORIZON = 10;
+  private static final long MIN_HORIZON_NANOS = 20_000_000;
+  private static final long MAX_HORIZON_NANOS = 500_000_000;
+
+  /**
+   * The tasks that share a window. Each depth of nesting has its own, so that a parent never waits
+   * for a child that its own reservation holds back.
+   *
+   * @param blocking whether the tasks run in the blocking pool
+   * @param depth 0 for the tasks of a program, otherwise one more than the depth of the parent
+   * @param isolated whether a worker gets only one of these tasks at a time
+   */
+  public record Lane(boolean blocking, int depth, boolean isolated) {
+    private long key() {
+      return 4L * depth + (isolated ? 2 : blocking ? 1 : 0);
+    }
+  }
+
+  /**
+   * The state of a pool as its worker has reported it.
+   *
+   * @param threads size of a submitter's window
+   * @param idle threads without a task
+   * @param queued waiting tasks of all submitters
+   */
+  public record Pool(int threads, int idle, int queued) {
+    private static final Pool UNKNOWN = new Pool(0, 0, 0);
+  }
+
+  /** The part of a window that one attempt takes. Not thread-safe. */
+  public static final class Reservation {
+    private final AtomicLong used;
+    private long share;
+
+    private Reservation(AtomicLong used, long share) {
+      this.used = used;
+      resize(share);
+    }
+
+    /** Returns whether the attempt takes less than a thread, so that it may have to queue. */
+    public boolean isPartial() {
+      return share < THREAD;
+    }
+
+    /** Takes a whole thread, for an attempt that is not as short as predicted. */
+    public void expand() {
+      resize(THREAD);
+    }
+
+    /** Frees this part of the window. Idempotent. */
+    public void release() {
+      resize(0);
+    }
+
+    private void resize(long newShare) {
+      used.addAndGet(newShare - share);
+      share = newShare;
+    }
+  }
+
+  private static final class Window {
+    final CopyOnWriteLongMap<AtomicLong> usedByLane = new CopyOnWriteLongMap<>();
+    volatile long horizonNanos = MIN_HORIZON_NANOS;
+    volatile Pool cpu = Pool.UNKNOWN;
+    volatile Pool blocking = Pool.UNKNOWN;
+
+    AtomicLong used(Lane lane) {
+      return usedByLane.computeIfAbsent(lane.key(), AtomicLong::new);
+    }
+  }
+
+  private final CopyOnWriteLongMap<Window> windows = new CopyOnWriteLongMap<>();
+  private final int assumedBlockingThreads;
+
+  /** Creates empty windows. Blocking pools have the assumed size until workers report theirs. */
+  public WorkerWindows(int assumedBlockingThreads) {
+    this.assumedBlockingThreads = assumedBlockingThreads;
+  }
+
+  private Window of(long incarnation) {
+    return windows.computeIfAbsent(incarnation, Window::new);
+  }
+
+  /** Returns whether the worker may be sent another task of this lane. */
+  boolean hasCapacity(NodeView node, Lane lane) {
+    long used = of(node.info().incarnation()).used(lane).get();
+    return used < THREAD || used < THREAD * threads(node, lane);
+  }
+
+  /** Returns the size of a window in threads. */
+  int threads(NodeView node, Lane lane) {
+    if (lane.isolated()) {
+      return 1;
+    }
+    int reported = pool(node.info().incarnation(), lane.blocking()).threads();
+    if (reported > 0) {
+      return reported;
+    }
+    return lane.blocking() ? assumedBlockingThreads : node.processors();
+  }
+
+  /** Returns the reported state of a pool, which is all zeros if there is no report. */
+  Pool pool(long incarnation, boolean blocking) {
+    Window window = of(incarnation);
+    return blocking ? window.blocking : window.cpu;
+  }
+
+  long horizonNanos(long incarnation) {
+    return of(incarnation).horizonNanos;
+  }
+
+  /**
+   * Reserves a part of the chosen worker's window.
+   *
+   * @param trusted whether the predicted run time may be relied on if it was measured
+   */
+  public Reservation reserve(Decision.Chosen chosen, Lane lane, boolean trusted) {
+    Window window = of(chosen.node().incarnation());
+    long horizon = window.horizonNanos;
+    boolean predictable = trusted && !lane.isolated() && chosen.evidence().measured();
+    long nanos = predictable ? Math.min(chosen.predictedRunNanos(), horizon) : horizon;
+    return new Reservation(window.used(lane), Math.max(1, THREAD * nanos / horizon));
+  }
+
+  /**
+   * Learns from a round trip. The horizon falls quickly and rises slowly, because pauses and
+   * warm-up only ever lengthen a sample.
+   */
+  public void observeRoundTrip(long incarnation, long nanos) {
+    Window window = of(incarnation);
+    long horizon = window.horizonNanos;
+    long most = Math.min(2 * horizon, MAX_HORIZON_NANOS);
+    long sample = Math.clamp(nanos * ROUND_TRIPS_PER_HORIZON, MIN_HORIZON_NANOS, most);
+    if (sample != horizon) {
+      window.horizonNanos = horizon + Math.floorDiv(sample - horizon, sample < horizon ? 2 : 8);
+    }
+  }
+
+  /** Records the state of a worker's pools. */
+  public void report(long incarnation, Pool cpu, Pool blocking) {
+    Window window = of(incarnation);
+    window.cpu = cpu;
+    window.blocking = blocking;
+  }
+
+  /** Discards reports that will no longer be updated, except for the size of blocking pools. */
+  public void expireReports() {
+    for (Window window : windows.values()) {
+      int threads = window.blocking.threads();
+      window.cpu = Pool.UNKNOWN;
+      window.blocking = new Pool(threads, 0, 0);
+    }
+  }
+
+  /** Forgets a node that has left the cluster for good. */
+  public void forget(long incarnation) {
+    windows.remove(incarnation);
+  }
+}
