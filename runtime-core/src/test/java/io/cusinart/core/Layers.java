@@ -21,6 +21,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("console", "joining"),
           Set.of("operator"),
           Set.of("engine", "routing"),
+          Set.of("shared", "jobs"),
           Set.of("submission", "execution"),
           Set.of("protocol", "task", "scheduling"),
           Set.of("balancing"),

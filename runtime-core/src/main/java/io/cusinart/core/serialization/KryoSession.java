@@ -42,6 +42,12 @@ final class KryoSession {
     JdkCollections.register(kryo, path);
   }
 
+  /** Sets the store to which decoded handles of shared values belong. */
+  @SuppressWarnings("unchecked") // Kryo's context is a raw map.
+  void useStore(SharedHandle.Store store) {
+    kryo.getContext().put(SharedHandle.Store.class, store);
+  }
+
   private AsciiOutput newOutput() {
     return new AsciiOutput(maxBytes);
   }

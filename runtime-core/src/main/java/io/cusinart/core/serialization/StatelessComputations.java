@@ -114,6 +114,10 @@ public final class StatelessComputations {
       return cached;
     }
     Object fresh = codec.decode(computation);
+    if (fresh instanceof SharedHandle<?> shared) {
+      // A map sends a handle in place of a large computation.
+      return shared.resolve();
+    }
     if (fresh != null && classes.get(fresh.getClass()).stateless && decoded.size() < MAX_CACHED) {
       // The bytes are copied, because the payload may refer to a large message, which would stay in
       // memory.

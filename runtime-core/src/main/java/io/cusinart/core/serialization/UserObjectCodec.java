@@ -2,11 +2,16 @@ package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
 import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.SerializationSettings;
+import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +34,7 @@ public final class UserObjectCodec {
   private final ClassPolicy policy;
   private final ClassLoader loader;
   private final SessionPool idleSessions;
+  private final CompletableFuture<SharedHandle.Store> store = new CompletableFuture<>();
 
   private UserObjectCodec(
       SerializationSettings settings, ClassPolicy policy, ClassLoader loader, int pooled) {
@@ -126,9 +132,32 @@ public final class UserObjectCodec {
     return new BatchDecoder(this, acquireSession(), values, settings.maxBytes());
   }
 
+  /** Sets the store in which decoded handles find their shared values. */
+  public void useStore(SharedHandle.Store newStore) {
+    store.complete(newStore);
+  }
+
+  /** Returns a shared value. A node may receive tasks shortly before its store has started. */
+  private Object sharedValue(String owner, long id) {
+    var started = store.isDone() ? store : store.copy().orTimeout(1, TimeUnit.MINUTES);
+    return Stages.join(started).get(owner, id);
+  }
+
+  /** Encodes a handle in place of its value, so that the payload names the classes of both. */
+  public Payload packHandle(SharedHandle<?> handle, Payload value) {
+    Payload own = pack(handle);
+    long[] classes =
+        LongStream.concat(Arrays.stream(own.classes()), Arrays.stream(value.classes())).toArray();
+    return new Payload(own.array(), own.offset(), own.size(), classes);
+  }
+
   private KryoSession acquireSession() {
     KryoSession session = idleSessions.poll();
-    return session == null ? new KryoSession(settings, policy, loader) : session;
+    if (session == null) {
+      session = new KryoSession(settings, policy, loader);
+      session.useStore(this::sharedValue);
+    }
+    return session;
   }
 
   void releaseSession(KryoSession session) {

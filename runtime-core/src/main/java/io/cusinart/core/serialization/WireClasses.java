@@ -317,6 +317,9 @@ final class WireClasses implements ClassResolver {
   }
 
   private Registration registrationOfUser(Class<?> type) {
+    if (type == SharedHandle.class) {
+      return new Named(type, new SharedHandle.HandleSerializer(), names.of(type));
+    }
     Class<?> canonical = canonical(type);
     if (canonical != type) {
       return registrationOf(canonical);

@@ -1,0 +1,96 @@
+package io.cusinart.core.serialization;
+
+import static java.util.Objects.requireNonNull;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.Serializer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Shared;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The handle of a shared value. Only owner and id are encoded; a decoded handle belongs to the
+ * store of the node that decodes it. Thread-safe.
+ *
+ * @param <T> type of the value
+ */
+public final class SharedHandle<T> implements Shared<T> {
+  /** The shared values of one node. */
+  public interface Store {
+    /**
+     * Returns a value, which it may have to fetch. Blocks.
+     *
+     * @throws IncompatibleClassException if this node lacks a class of the value
+     */
+    Object get(String owner, long id);
+  }
+
+  private final String owner;
+  private final long id;
+  private final transient Store store;
+  private final transient Runnable release;
+
+  /** Creates a handle whose {@link #close} runs {@code release}. */
+  public SharedHandle(String owner, long id, Store store, Runnable release) {
+    this.owner = owner;
+    this.id = id;
+    this.store = store;
+    this.release = release;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The owner has shared a T under this id.
+  public T get() {
+    try {
+      return (T) resolve();
+    } catch (IncompatibleClassException foreign) {
+      throw new RuntimeFailure.Invalid(
+          "the shared value cannot be decoded: " + foreign.getMessage());
+    }
+  }
+
+  /** Returns the value as {@link Store#get} does. */
+  Object resolve() {
+    return store.get(owner, id);
+  }
+
+  @Override
+  public void close() {
+    release.run();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof SharedHandle<?> handle && id == handle.id && owner.equals(handle.owner);
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(id);
+  }
+
+  @Override
+  public String toString() {
+    return "Shared[" + Long.toHexString(id) + " of " + owner + "]";
+  }
+
+  /** Encodes handles, and binds decoded ones to the store in Kryo's context. */
+  static final class HandleSerializer extends Serializer<Object> {
+    @Override
+    public void write(Kryo kryo, Output output, Object value) {
+      var handle = (SharedHandle<?>) value;
+      output.writeString(handle.owner);
+      output.writeLong(handle.id);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Kryo's context is a raw map.
+    public Object read(Kryo kryo, Input input, Class<?> ignored) {
+      var store = (Store) kryo.getContext().get(Store.class);
+      return new SharedHandle<>(
+          requireNonNull(input.readString(), "owner"), input.readLong(), store, () -> {});
+    }
+  }
+}
