@@ -1,0 +1,169 @@
+package io.cusinart.core.jobs;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.json.JsonTextCodec;
+import io.cusinart.core.services.Admin;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerProtocol;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/**
+ * Reports the jobs of this node to all workers twice a second, and lists those of all nodes for
+ * operators. It runs no timer while there is no job. Thread-safe.
+ */
+public final class JobReporter {
+  /** Name of the protocol between nodes and of the service that {@code cusinart jobs} asks. */
+  public static final String SERVICE = "cusinart-jobs";
+
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
+
+  /** The reason why a job has ended. */
+  public enum End {
+    /** Every input has an outcome. */
+    FINISHED,
+    /** A failure has stopped the job. */
+    FAILED,
+    /** The caller has stopped the job. */
+    CANCELLED
+  }
+
+  private final KernelServices kernel;
+  private final JobList known = new JobList();
+  private final PeerClient<List<JobStatus>, List<JobStatus>> client;
+  private final Map<JobProgress, Optional<ProgressBar>> running = new ConcurrentHashMap<>();
+
+  // Guarded by this object.
+  private final Deque<JobStatus> unreported = new ArrayDeque<>();
+  private CompletableFuture<?> lastReport = CompletableFuture.completedFuture(true);
+  private boolean scheduled;
+
+  /** Starts the service of a node, which lasts as long as the node. */
+  public JobReporter(KernelServices kernel) {
+    this.kernel = kernel;
+    var codec = new JobStatusCodec();
+    this.client =
+        kernel
+            .peers()
+            .register(
+                PeerProtocol.of(SERVICE, codec, codec),
+                (_, jobs) -> {
+                  jobs.forEach(job -> known.update(job, now()));
+                  return CompletableFuture.completedStage(List.of());
+                });
+    var _ = kernel.admin().register(SERVICE, new ListCommand());
+    var _ = kernel.beforeLeaving(() -> Stages.join(report()));
+  }
+
+  private long now() {
+    return kernel.scheduler().nanoTime();
+  }
+
+  /**
+   * Adds a job, which must be {@linkplain #end ended}.
+   *
+   * @param total number of inputs, or -1 if it is unknown
+   */
+  public JobProgress start(String name, long total, boolean progressBar) {
+    String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    var job =
+        new JobProgress(id, name, kernel.membership().now().self().id().value(), total, now());
+    running.put(job, progressBar ? Optional.of(ProgressBar.onStandardError()) : Optional.empty());
+    known.update(job.status(JobStatus.RUNNING, now()), now());
+    schedule();
+    return job;
+  }
+
+  /** Ends a job. Idempotent. */
+  public void end(JobProgress job, End end) {
+    Optional<ProgressBar> bar = running.remove(job);
+    if (bar == null) {
+      return;
+    }
+    JobStatus last = job.status(end.name().toLowerCase(Locale.ROOT), now());
+    known.update(last, now());
+    synchronized (this) {
+      unreported.add(last);
+      if (unreported.size() > JobList.MAX_JOBS / 2) {
+        unreported.removeFirst();
+      }
+    }
+    schedule();
+    bar.ifPresent(each -> each.show(last));
+  }
+
+  private synchronized void schedule() {
+    if (!scheduled && !(running.isEmpty() && unreported.isEmpty())) {
+      scheduled = true;
+      var _ = kernel.scheduler().after(INTERVAL, this::tick);
+    }
+  }
+
+  private void tick() {
+    running.forEach(
+        (job, bar) -> bar.ifPresent(each -> each.show(job.status(JobStatus.RUNNING, now()))));
+    synchronized (this) {
+      var _ = report();
+      scheduled = false;
+      schedule();
+    }
+  }
+
+  /** Sends the jobs to the workers. The stage completes when each has replied or timed out. */
+  private synchronized CompletableFuture<?> report() {
+    List<JobStatus> jobs =
+        Stream.concat(
+                unreported.stream(),
+                running.keySet().stream().map(job -> job.status(JobStatus.RUNNING, now())))
+            .limit(JobList.MAX_JOBS)
+            .toList();
+    unreported.clear();
+    if (!jobs.isEmpty()) {
+      jobs.forEach(job -> known.update(job, now()));
+      lastReport =
+          CompletableFuture.allOf(
+              kernel.membership().now().trustedOthers().stream()
+                  .map(worker ->
+                      client
+                          .call(worker, jobs, CALL_TIMEOUT)
+                          .handle((_, _) -> true)
+                          .toCompletableFuture())
+                  .toArray(CompletableFuture<?>[]::new));
+    }
+    return lastReport;
+  }
+
+  private final class ListCommand implements Admin.Handler {
+    @Override
+    public boolean changes(String verb) {
+      return false;
+    }
+
+    @Override
+    public CompletionStage<String> handle(Admin.Command command) {
+      if (!command.verb().equals("list")) {
+        throw new RuntimeFailure.Invalid("the verb must be list but is [" + command.verb() + "]");
+      }
+      try {
+        return CompletableFuture.completedStage(JsonTextCodec.write(known.list(now())));
+      } catch (JsonProcessingException unexpected) {
+        return CompletableFuture.failedStage(unexpected);
+      }
+    }
+  }
+}
