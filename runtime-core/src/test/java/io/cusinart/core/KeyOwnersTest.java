@@ -1,7 +1,6 @@
 package io.cusinart.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.ComputationCost;
@@ -14,8 +13,6 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskHandle;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.settings.NodeSettings;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -100,7 +97,7 @@ final class KeyOwnersTest {
 
   /** Turns red (the task waits for local-2) when the owner is looked up only once. */
   @Test
-  void taskFollowsItsKeyWhenTheOwnerChangesBetweenAttempts() {
+  void taskFollowsItsKeyWhenTheOwnerChangesWhileItIsHeld() {
     TaskGate gate = TaskGate.create();
     fill("local-2", gate);
     var asked = new AtomicInteger();
@@ -111,19 +108,14 @@ final class KeyOwnersTest {
     assertThat(handle.join()).isEqualTo("local-3");
     assertThat(handle.explain().placements())
         .extracting(placement -> placement.chosen().value())
-        .containsExactly("local-2", "local-3");
+        .containsExactly("local-3");
     gate.open();
   }
 
-  /** Fills a node with one running and one queued task, so that it rejects a third. */
+  /** Occupies the only thread of a node. */
   private static void fill(String name, TaskGate gate) {
     Options there = Options.DEFAULT.withTarget(Target.node(name));
-    var handles = new ArrayList<TaskHandle<Integer>>();
-    handles.add(cluster.engine().submit(gate.heldTask(), 1, there));
+    var _ = cluster.engine().submit(gate.heldTask(), 1, there);
     gate.awaitStarted(1);
-    handles.add(cluster.engine().submit(gate.heldTask(), 1, there));
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> handles.get(1).explain().state().equals("running"));
   }
 }

@@ -122,6 +122,8 @@ final class WireSamples {
     var some = new Request.Elements(3, List.of(0, 7, 1_023));
     add("some", new TaskExecutor.Run(order(Priority.NORMAL, some), ref("a")));
     add(new TaskExecutor.Cancel(KEY, ref("a")));
+    add(new TaskExecutor.Recall(KEY, ref("a")));
+    add(new TaskExecutor.Backlog(KEY, 300, ref("a")));
     add(new TaskExecutor.OpenChannel(ref("a"), ref("b")));
     add(new TaskExecutor.ChannelOffered(-3, "::1", 65_535, Long.MIN_VALUE, 7));
     add(new TaskExecutor.Inquire(List.of(KEY, KEY), ref("a")));
@@ -130,6 +132,9 @@ final class WireSamples {
 
   private void ofReplies() {
     add(new Reply.Missing(KEY));
+    add(new Reply.Recalled(KEY, 3));
+    add(new Reply.Capacity(KEY, new Reply.Pool(2, 0, 1), new Reply.Pool(256, 255, 0)));
+    add(new Reply.HeapWarning(KEY, true, false));
     add(new Reply.Completed(KEY, BYTES, TIMING, LOAD));
     var waited = new Reply.Timing(0, 1_000, 7, 900);
     add("waited", new Reply.Completed(KEY, Payload.EMPTY, waited, null));

@@ -1,10 +1,13 @@
 package io.cusinart.core.engine;
 
 import io.cusinart.api.Options;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskHandle;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.submission.EncodedTask;
+import io.cusinart.core.submission.TaskGroup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -44,6 +47,7 @@ final class ClusterExecutorService extends AbstractExecutorService {
   private final Supplier<ClusterExecutionEngine> engine;
   private final Options options;
   private final @Nullable CallingBody parent;
+  private final JobSubmitter job;
   private final Set<EngineFuture<?>> unfinished = ConcurrentHashMap.newKeySet();
   private final CountDownLatch terminated = new CountDownLatch(1);
 
@@ -69,6 +73,7 @@ final class ClusterExecutorService extends AbstractExecutorService {
     this.engine = engine;
     this.options = options;
     this.parent = parent;
+    this.job = new JobSubmitter(engine.get(), TaskGroup.Kind.EXECUTOR, options, parent);
   }
 
   @Override
@@ -139,7 +144,7 @@ final class ClusterExecutorService extends AbstractExecutorService {
     boolean sent = false;
     try {
       unfinished.add(future);
-      future.attachTask(submit(future.call()), this::removeFuture);
+      submit(future);
       sent = true;
     } finally {
       if (!sent) {
@@ -151,17 +156,43 @@ final class ClusterExecutorService extends AbstractExecutorService {
     }
   }
 
-  private TaskHandle<Optional<Object>> submit(CallableComputation call) {
-    Optional<RuntimeFailure> closed = engine.get().closed();
+  private void submit(EngineFuture<?> future) {
+    // A timeout that the caller has chosen runs from the submission, as it does for submit.
+    boolean asJob = options.timeout().equals(Options.DEFAULT.timeout());
+    boolean mayAwaitRejoin =
+        asJob && unfinished.size() <= engine.get().settings.execution().submission().maxInFlight();
+    Optional<RuntimeFailure> closed = mayAwaitRejoin ? job.closed() : engine.get().closed();
     if (closed.isPresent()) {
       throw new RejectedExecutionException("the execution engine of this executor is closed");
     }
     try {
-      return BodyThreads.as(
-          parent, () -> engine.get().submit(call, CallableComputation.NO_INPUT, options));
+      if (asJob) {
+        submitToJob(future);
+      } else {
+        TaskHandle<Optional<Object>> handle =
+            BodyThreads.as(
+                parent,
+                () -> engine.get().submit(future.call(), CallableComputation.NO_INPUT, options));
+        future.attachTask(handle.outcome(), handle::cancel, this::removeFuture);
+      }
     } catch (RuntimeFailure.Invalid refused) {
       throw new RejectedExecutionException(refused.getMessage(), refused);
     }
+  }
+
+  private void submitToJob(EngineFuture<?> future) {
+    // A task that uses an executor which it has not created is still the parent of what it submits.
+    CallingBody caller = BodyThreads.caller();
+    JobSubmitter owner =
+        caller == null || caller.equals(parent)
+            ? job
+            : new JobSubmitter(engine.get(), TaskGroup.Kind.EXECUTOR, options, caller);
+    EncodedTask task = owner.engine().encodeCall(future.call(), options);
+    var outcome = new CompletableFuture<Outcome<Optional<Object>>>();
+    var sent =
+        new JobTask<Optional<Object>>(
+            owner, task, task.computation(), (_, ended) -> ended.forEach(outcome::complete));
+    future.attachTask(outcome, sent.submit(), this::removeFuture);
   }
 
   private void removeFuture(EngineFuture<?> future) {

@@ -3,16 +3,17 @@ package io.cusinart.core.engine;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Options;
-import io.cusinart.api.Outcome;
+import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.BatchEncoder;
 import io.cusinart.core.serialization.Payload;
-import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.PendingTasks;
+import io.cusinart.core.submission.TaskGroup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Gathers the inputs of one subscription to a {@code map} into batches and submits them. A batch of
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
  * applies to all of them.
  *
  * @param <I> an input
- * @param <O> a result
+ * @param <O> the outcome of an input
  */
 final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
 
@@ -33,19 +34,25 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   /** The computation, encoded once for all inputs. */
   record Work<I, O>(DistributedComputation<I, O> computation, Payload encoded, Options options) {}
 
-  /**
-   * Submits a task and delivers its outcomes, each exactly once, on virtual threads. Returns an
-   * action that cancels the task.
-   */
-  interface Sender<O> {
-    Runnable send(EncodedTask task, Consumer<List<Outcome<O>>> sink);
+  /** The job that receives the batches. */
+  interface Sender<I, O> {
+    /**
+     * Submits a task and delivers its outcomes, each exactly once, on virtual threads. Returns an
+     * action that cancels the task.
+     *
+     * @param inputs the inputs of a stream; empty for other jobs, which do not keep them
+     */
+    Runnable send(EncodedTask task, List<I> inputs, Consumer<List<O>> sink);
+
+    /** Ends the job. */
+    void end(JobReporter.End end);
   }
 
-  private final Work<I, O> work;
+  private final Work<I, ?> work;
   private final String name;
-  private final Predicate<Runnable> hasRoom;
-  private final PendingTasks pendingTasks;
-  private final Sender<O> sender;
+  private final JobSubmitter job;
+  private final Sender<I, O> sender;
+  private final List<I> keptInputs = new ArrayList<>();
   private final BatchEncoder writer;
   private final int maxBatchBytes;
   private final AdaptiveBatchSize size = new AdaptiveBatchSize();
@@ -62,19 +69,13 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   private boolean lastStartsNextBatch;
   private long capacity;
 
-  MapBatcher(
-      Work<I, O> work,
-      Predicate<Runnable> hasRoom,
-      PendingTasks pendingTasks,
-      Sender<O> sender,
-      UserObjectCodec codec,
-      int maxBytes) {
+  MapBatcher(Work<I, ?> work, JobSubmitter job, Sender<I, O> sender) {
     this.work = work;
     this.name = work.computation().getClass().getName();
-    this.hasRoom = hasRoom;
-    this.pendingTasks = pendingTasks;
+    this.job = job;
     this.sender = sender;
-    this.writer = codec.writer();
+    this.writer = job.engine().codec.writer();
+    int maxBytes = job.engine().settings.serialization().maxBytes();
     this.maxBatchBytes = Math.min(BatchEncoder.FULL_BYTES, maxBytes - work.encoded().size());
   }
 
@@ -83,6 +84,9 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
     lastCost = work.computation().estimateCost(input);
     int before = writer.size();
     writer.add(input);
+    if (job.group.kind() == TaskGroup.Kind.STREAM) {
+      keptInputs.add(input);
+    }
     lastBytes = lastCost.inputBytes() > 0 ? lastCost.inputBytes() : writer.size() - before - 1;
     capacity = newCapacity;
     slow = size.recordRead(readNanos);
@@ -97,6 +101,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   }
 
   private void startBatch() {
+    PendingTasks pendingTasks = job.engine().pendingTasks;
     cost = lastCost;
     largestBytes = Math.max(SMALL_BYTES, lastBytes);
     limit =
@@ -125,7 +130,22 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
 
   @Override
   public boolean hasRoom(Runnable wake) {
-    return hasRoom.test(wake);
+    return job.hasCapacity(wake);
+  }
+
+  @Override
+  public int lookAhead() {
+    return LateBinding.lookAhead(job.engine().pendingTasks.processors());
+  }
+
+  @Override
+  public void flush() {
+    job.engine().pendingTasks.requestDispatch();
+  }
+
+  @Override
+  public void end(JobReporter.End end) {
+    sender.end(end);
   }
 
   @Override
@@ -134,7 +154,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   }
 
   @Override
-  public MapPublisher.SentBatch send(Consumer<List<Outcome<O>>> sink) {
+  public MapPublisher.SentBatch send(Consumer<List<O>> sink) {
     int count = writer.count() - (lastStartsNextBatch ? 1 : 0);
     if (count >= limit) {
       size.recordFullBatch();
@@ -158,7 +178,9 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
             batchCost,
             work.options(),
             alone ? 0 : count);
-    return new MapPublisher.SentBatch(count, sender.send(task, sink));
+    var kept = new ArrayList<>(keptInputs.subList(0, Math.min(count, keptInputs.size())));
+    keptInputs.subList(0, kept.size()).clear();
+    return new MapPublisher.SentBatch(count, sender.send(task, kept, sink));
   }
 
   @Override

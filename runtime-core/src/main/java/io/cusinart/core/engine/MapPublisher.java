@@ -1,10 +1,11 @@
 package io.cusinart.core.engine;
 
-import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.scheduling.LateBinding;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,24 +26,21 @@ import java.util.function.Supplier;
  * {@code onSubscribe}.
  *
  * @param <I> an input
- * @param <O> a result
+ * @param <O> the outcome of an input
  */
-final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
+final class MapPublisher<I, O> implements Flow.Publisher<O> {
 
   /** Maximum number of elements in flight. */
   static final int MAX_IN_FLIGHT = 16_384;
 
-  /**
-   * Maximum number of batches in flight. Workers queue whole batches, so this also limits their
-   * queues.
-   */
-  static final int MAX_BATCHES_IN_FLIGHT = 1_024;
+  /** Maximum number of batches in flight, including held ones, unless the cluster is large. */
+  static final int MAX_BATCHES_IN_FLIGHT = LateBinding.MIN_LOOK_AHEAD;
 
   /**
    * Gathers inputs into batches and submits them. Used by one thread at a time.
    *
    * @param <I> an input
-   * @param <O> a result
+   * @param <O> the outcome of an input
    */
   interface Batcher<I, O> extends AutoCloseable {
 
@@ -72,7 +70,18 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
     int targetSize();
 
     /** Sends a batch. The consumer receives the outcomes of its elements, each exactly once. */
-    SentBatch send(Consumer<List<Outcome<O>>> sink);
+    SentBatch send(Consumer<List<O>> sink);
+
+    /** Returns the maximum number of batches in flight on the current cluster. */
+    default int lookAhead() {
+      return MAX_BATCHES_IN_FLIGHT;
+    }
+
+    /** Called when no further input is read for now. */
+    default void flush() {}
+
+    /** Called when the job has ended, before the subscriber is told. */
+    default void end(JobReporter.End end) {}
 
     @Override
     void close();
@@ -107,7 +116,7 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
   }
 
   @Override
-  public void subscribe(Flow.Subscriber<? super Outcome<O>> subscriber) {
+  public void subscribe(Flow.Subscriber<? super O> subscriber) {
     new MapSubscription(Objects.requireNonNull(subscriber, "subscriber")).start();
   }
 
@@ -119,16 +128,16 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
       private int open;
     }
 
-    private record EndedElements<O>(BatchInFlight batch, List<Outcome<O>> outcomes) {}
+    private record EndedElements<O>(BatchInFlight batch, List<O> outcomes) {}
 
-    private final Flow.Subscriber<? super Outcome<O>> subscriber;
+    private final Flow.Subscriber<? super O> subscriber;
     private final Queue<EndedElements<O>> ended = new ConcurrentLinkedQueue<>();
     private final SerializedSubscription subscription =
         new SerializedSubscription(this, Runnable::run);
     private final Runnable wake = subscription::scheduleDrain;
 
     // The following fields are used only in drain(), which is never run by two threads at once.
-    private final Set<BatchInFlight> batchesInFlight = new HashSet<>();
+    private final Set<BatchInFlight> batchesInFlight = new LinkedHashSet<>();
     private final Batcher<I, O> batcher = batchers.get();
     private Iterator<? extends I> remaining = Collections.emptyIterator();
 
@@ -138,7 +147,7 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
     private boolean exhausted;
     private boolean finished;
 
-    MapSubscription(Flow.Subscriber<? super Outcome<O>> subscriber) {
+    MapSubscription(Flow.Subscriber<? super O> subscriber) {
       this.subscriber = subscriber;
     }
 
@@ -192,8 +201,8 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
       }
     }
 
-    private void emitOutcomes(List<Outcome<O>> outcomes) {
-      for (Outcome<O> outcome : outcomes) {
+    private void emitOutcomes(List<O> outcomes) {
+      for (O outcome : outcomes) {
         if (isStopped()) {
           return;
         }
@@ -230,6 +239,7 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
         while (!batcher.isEmpty() && subscription.failure() == null) {
           sendBatch();
         }
+        batcher.flush();
       } catch (RuntimeException | Error thrown) {
         subscription.fail(thrown);
       }
@@ -258,7 +268,9 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
     private boolean hasRoom() {
       long capacity = capacity();
       long room = batcher.isEmpty() ? Math.clamp(capacity / 2, 1, batcher.targetSize()) : 1;
-      return capacity - inFlight >= room && batchesInFlight.size() < MAX_BATCHES_IN_FLIGHT;
+      int batches = batchesInFlight.size();
+      return capacity - inFlight >= room
+          && (batches < MAX_BATCHES_IN_FLIGHT || batches < batcher.lookAhead());
     }
 
     private long capacity() {
@@ -287,7 +299,12 @@ final class MapPublisher<I, O> implements Flow.Publisher<Outcome<O>> {
       batcher.close();
       List<BatchInFlight> open = List.copyOf(batchesInFlight);
       batchesInFlight.clear();
-      open.forEach(batch -> batch.cancel.run());
+      boolean complete = exhausted && inFlight == 0;
+      JobReporter.End early =
+          subscription.failure() == null ? JobReporter.End.CANCELLED : JobReporter.End.FAILED;
+      batcher.end(complete ? JobReporter.End.FINISHED : early);
+      // The newest go first, or they would be sent to the threads that the oldest have just freed.
+      open.reversed().forEach(batch -> batch.cancel.run());
     }
   }
 }

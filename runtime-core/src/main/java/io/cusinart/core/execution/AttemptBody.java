@@ -39,7 +39,7 @@ final class AttemptBody {
     try {
       return decodeAndExecute();
     } catch (Throwable thrown) {
-      return attempt.cancelled() ? new Reply.GivenUp(task.key(), true) : threw(thrown);
+      return attempt.isGivenUpBy(thrown) ? new Reply.GivenUp(task.key(), true) : threw(thrown);
     }
   }
 

@@ -21,7 +21,8 @@ record AttemptContext(
     Supplier<ExecutionEngine> engine,
     LoadSampler load,
     LongSupplier clock,
-    LongSupplier cpuClock) {
+    LongSupplier cpuClock,
+    HeapWatch heap) {
 
   AttemptContext(
       NodeId node,
@@ -30,6 +31,14 @@ record AttemptContext(
       LoadSampler load,
       LongSupplier clock,
       LongSupplier cpuClock) {
-    this(node, codec, new StatelessComputations(codec), engine, load, clock, cpuClock);
+    this(
+        node,
+        codec,
+        new StatelessComputations(codec),
+        engine,
+        load,
+        clock,
+        cpuClock,
+        HeapWatch.ofThisJvm());
   }
 }

@@ -72,7 +72,8 @@ final class BatchAttempt {
 
   private Reply runAll() {
     try {
-      for (int position = 0; position < elements.count(); position++) {
+      BatchCursor cursor = attempt.cursor();
+      for (int position = 0; cursor.start(position); position++) {
         if (!moveToNext() || !runOne(position)) {
           return new Reply.GivenUp(task.key(), true);
         }
@@ -121,7 +122,7 @@ final class BatchAttempt {
     try {
       result = execute(body, input, elements.indexOf(position));
     } catch (Throwable thrown) { // everything that user code throws fails this element only
-      if (attempt.cancelled()) {
+      if (attempt.isGivenUpBy(thrown)) {
         sendAll();
         return false;
       }

@@ -96,6 +96,7 @@ final class ExecutorMetrics {
       case Reply.Refused _, Reply.Foreign _ -> rejected.increment();
       case Reply.GivenUp _ -> cancelled.increment();
       case Reply.Missing _, Reply.Reported _ -> {}
+      case Reply.Recalled _, Reply.Capacity _, Reply.HeapWarning _ -> {}
     }
   }
 

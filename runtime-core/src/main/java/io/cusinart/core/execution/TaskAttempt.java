@@ -68,11 +68,13 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private Phase phase = Phase.QUEUED;
   private @Nullable Thread thread;
   private volatile boolean cancelled;
+  private volatile boolean fetching;
   private long startedNanos;
   private long interruptedNanos;
   private long cpuStartedNanos = -1;
   private long lastProgressNanos;
   private @Nullable Instant deadline;
+  private @Nullable BatchCursor cursor;
   private volatile @Nullable Slot slot;
 
   TaskAttempt(
@@ -204,6 +206,49 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
       replies.tell(new Reply.GivenUp(task.key(), false));
     }
     return neverStarted;
+  }
+
+  /**
+   * Returns to the submitter whatever has not started. Returns true if that is the whole attempt.
+   */
+  boolean recall() {
+    boolean queued;
+    synchronized (this) {
+      queued = phase == Phase.QUEUED;
+      if (queued) {
+        phase = Phase.ENDED;
+      }
+    }
+    if (queued) {
+      listener.onEnd(task, 0);
+      replies.tell(new Reply.Recalled(task.key(), 0));
+    } else {
+      cursor().truncate(kept -> tell(new Reply.Recalled(task.key(), kept)));
+    }
+    return queued;
+  }
+
+  /** Returns the cursor over the elements, which is created on demand since few tasks need one. */
+  synchronized BatchCursor cursor() {
+    if (cursor == null) {
+      cursor = new BatchCursor(task.count());
+    }
+    return cursor;
+  }
+
+  /** Returns the thread that runs the attempt, or null if it is not running. */
+  synchronized @Nullable Thread thread() {
+    return thread;
+  }
+
+  /**
+   * Tests if an exception is not the task's own failure, because the task was cancelled or another
+   * task has filled the heap.
+   */
+  boolean isGivenUpBy(Throwable thrown) {
+    return cancelled
+        || (thrown instanceof OutOfMemoryError
+            && context.heap().blamesAnother(task.key(), System.nanoTime()));
   }
 
   /**
@@ -393,6 +438,15 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     if (released != null && runsOnCurrentThread()) {
       released.reclaim();
     }
+  }
+
+  @Override
+  public void setFetching(boolean newFetching) {
+    fetching = newFetching;
+  }
+
+  boolean isFetching() {
+    return fetching;
   }
 
   private synchronized boolean runsOnCurrentThread() {

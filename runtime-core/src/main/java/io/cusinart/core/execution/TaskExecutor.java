@@ -69,6 +69,24 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
     }
   }
 
+  /** {@link Request.Recall} as an actor's message. */
+  public record Recall(AttemptKey key, ActorRef<? super Reply> replyTo)
+      implements Command, WireMessage {
+    public Recall {
+      requireNonNull(key, "key");
+      requireNonNull(replyTo, "replyTo");
+    }
+  }
+
+  /** {@link Request.Backlog} as an actor's message. */
+  public record Backlog(AttemptKey key, long nanos, ActorRef<? super Reply> replyTo)
+      implements Command, WireMessage {
+    public Backlog {
+      requireNonNull(key, "key");
+      requireNonNull(replyTo, "replyTo");
+    }
+  }
+
   /** {@link Request.StatusQuery} as an actor's message. */
   public record Inquire(List<AttemptKey> keys, ActorRef<? super Reply> replyTo)
       implements Command, WireMessage {
@@ -175,6 +193,9 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
       case Cancel(AttemptKey key, var replyTo) -> onRequest(new Request.Cancel(key), replyTo);
       case Inquire(List<AttemptKey> keys, var replyTo) ->
           onRequest(new Request.StatusQuery(keys), replyTo);
+      case Recall(AttemptKey key, var replyTo) -> onRequest(new Request.Recall(key), replyTo);
+      case Backlog(AttemptKey key, long nanos, var replyTo) ->
+          onRequest(new Request.Backlog(key, nanos), replyTo);
       case OpenChannel(var replyTo, var submitter) -> onOpenChannel(replyTo, submitter);
       case NodesChanged(List<NodeInfo> nodes) -> onNodesChanged(nodes);
       case Sweep _ -> onSweep();

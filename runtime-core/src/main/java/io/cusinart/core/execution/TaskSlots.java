@@ -97,6 +97,20 @@ final class TaskSlots<E extends NestedQueue.Entry> {
     return slots;
   }
 
+  /** Returns the number of slots that no task holds or waits for. */
+  int idle() {
+    return queue.size() > 0 ? 0 : Math.max(0, slots - running);
+  }
+
+  /**
+   * Returns how many tasks a submitter should keep here, including those that wait for nested
+   * tasks. While these leave slots idle they count twice, so that their number grows quickly.
+   */
+  int window() {
+    int parents = Arrays.stream(waiting).max().orElse(0);
+    return slots + spare + (idle() > 0 ? 2 * parents : parents);
+  }
+
   /** Returns how many bodies run and do not wait for tasks. */
   int running() {
     return running;

@@ -109,7 +109,7 @@ final class Worker {
    */
   boolean staysParked() {
     TaskAttempt parked = isRunning() && !waiting && isParked() ? current : null;
-    boolean stays = parked != null && parkedAtSweep == parked;
+    boolean stays = parked != null && parkedAtSweep == parked && !parked.isFetching();
     parkedAtSweep = parked;
     return stays;
   }

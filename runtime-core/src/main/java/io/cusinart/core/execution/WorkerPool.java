@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.settings.LaneSettings;
 import java.time.Duration;
 import java.util.List;
@@ -196,6 +197,11 @@ final class WorkerPool {
   /** Returns the total time for which threads have been occupied by bodies. */
   long busyNanos() {
     return locked(busyTime::totalNanos);
+  }
+
+  /** Returns the capacity that is reported to submitters. */
+  Reply.Pool capacity() {
+    return locked(() -> new Reply.Pool(slots.window(), slots.idle(), queue.size()));
   }
 
   /** Returns the current counts. */

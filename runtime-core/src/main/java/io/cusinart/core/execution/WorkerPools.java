@@ -64,6 +64,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final AdaptiveSweep sweeping = new AdaptiveSweep();
   private final DepartedSubmitters departed = new DepartedSubmitters();
   private final RejectionReplies rejections;
+  private final SubmitterBacklogs backlogs;
   private final long createdNanos = System.nanoTime();
   private final ExecutorMetrics executorMetrics;
   private volatile boolean draining;
@@ -96,6 +97,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     this.blocking =
         createPool(
             blockingSize(settings), Thread.ofVirtual().name("cusinart-blocking-" + node + "-", 1));
+    this.backlogs = new SubmitterBacklogs(cpu, blocking);
     this.executorMetrics = new ExecutorMetrics(registry, cpu, blocking);
   }
 
@@ -161,6 +163,8 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
           replies.tell(new Reply.Missing(key));
         }
       }
+      case Request.Recall(AttemptKey key) -> recall(key);
+      case Request.Backlog backlog -> backlogs.renew(backlog, replies, System.nanoTime());
       case Request.StatusQuery(List<AttemptKey> keys) ->
           keys.stream()
               .filter(key -> !hasAttempt(key))
@@ -226,6 +230,14 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     }
   }
 
+  private void recall(AttemptKey key) {
+    TaskAttempt attempt = attempts.get(key);
+    if (attempt != null && attempt.recall()) {
+      poolOf(attempt.task()).remove(attempt);
+      removeAttempt(attempt);
+    }
+  }
+
   private WorkerPool poolOf(Request.RunTask task) {
     return task.blocking() ? blocking : cpu;
   }
@@ -244,9 +256,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
    * Ends tasks that do not end by themselves. Must be called every 100 ms while tasks wait or run.
    */
   void sweep(long nowNanos) {
+    context.heap().sweep(attempts.values(), nowNanos);
     cancelOverdue(nowNanos);
     returnUnstarted(cpu.sweep(nowNanos));
     returnUnstarted(blocking.sweep(nowNanos));
+    backlogs.sweep(attempts.values(), nowNanos);
     CarrierThreads.ofThisJvm().check(nowNanos);
   }
 
@@ -338,8 +352,9 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
         threads,
         System.nanoTime() - createdNanos,
         cpu.busyNanos(),
-        cpu.backlog().toNanos() * threads,
-        stuck >= settings.lanes().maxStuck());
+        cpu.backlog().toNanos() * threads + backlogs.totalNanos(),
+        stuck >= settings.lanes().maxStuck(),
+        blocking.counts().running());
   }
 
   /** Returns the current load of the pools. */

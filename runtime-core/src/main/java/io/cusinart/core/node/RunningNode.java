@@ -165,6 +165,7 @@ public final class RunningNode implements AutoCloseable {
 
   private static RunningNode start(RejoinState rejoinState, CompletionStage<?> servicesStarted) {
     var node = new RunningNode(rejoinState, Incarnation.start(rejoinState, START_TIMEOUTS));
+    node.engine.startServices(node.services);
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);
     CompletionStage<?> mayLeave = whenMayLeave(servicesStarted);
@@ -192,6 +193,7 @@ public final class RunningNode implements AutoCloseable {
     // Waits until the executors are visible, which takes a moment after joining, because a program
     // may submit tasks immediately.
     var _ = await(next::seesAllWorkers, WORKERS_TIMEOUT);
+    engine.resumeJobs();
     listeners.began(next.self(), next::hasEnded);
   }
 
@@ -259,6 +261,7 @@ public final class RunningNode implements AutoCloseable {
       listeners.ended();
       console.getAndSet(Optional.empty()).ifPresent(ConsoleServer::close);
       shutdown.removeExitHook();
+      engine.nodeEnded();
       services.close();
       rejoinState.close();
     } finally {

@@ -218,4 +218,46 @@ public sealed interface Reply extends WireMessage {
       requireNonNull(note, "note");
     }
   }
+
+  /**
+   * The executor has returned work that it never started.
+   *
+   * @param kept number of leading elements of a batch with which the attempt continues; 0 if the
+   *     whole attempt was returned
+   */
+  record Recalled(AttemptKey key, int kept) implements Reply {
+    public Recalled {
+      requireNonNull(key, "key");
+    }
+  }
+
+  /**
+   * The state of a worker pool.
+   *
+   * @param threads number of long tasks that one submitter should have in the pool
+   * @param idle threads without a task
+   * @param queued waiting tasks of all submitters
+   */
+  record Pool(int threads, int idle, int queued) {}
+
+  /** The state of the executor's pools, with the key of the {@link Request.Backlog}. */
+  record Capacity(AttemptKey key, Pool cpu, Pool blocking) implements Reply {
+    public Capacity {
+      requireNonNull(key, "key");
+      requireNonNull(cpu, "cpu");
+      requireNonNull(blocking, "blocking");
+    }
+  }
+
+  /**
+   * The executor's heap is filling up while it has this attempt.
+   *
+   * @param suspect whether this attempt may be the cause
+   * @param proven whether this attempt has allocated the memory, and it survived a full collection
+   */
+  record HeapWarning(AttemptKey key, boolean suspect, boolean proven) implements Reply {
+    public HeapWarning {
+      requireNonNull(key, "key");
+    }
+  }
 }

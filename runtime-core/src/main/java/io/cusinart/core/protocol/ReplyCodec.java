@@ -24,6 +24,9 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   private static final int PARTIAL = 8;
   private static final int FINISHED = 9;
   private static final int FOREIGN = 10;
+  private static final int RECALLED = 11;
+  private static final int CAPACITY = 12;
+  private static final int HEAP_WARNING = 13;
 
   private static final int KEY_BYTES = 40;
   private static final int FLAW_BYTES = 16;
@@ -42,6 +45,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
           case Reply.Refused refused -> bytes(refused.detail());
           case Reply.Reported reported -> bytes(reported.note());
           case Reply.GivenUp _, Reply.Missing _ -> 0;
+          case Reply.Recalled _, Reply.Capacity _, Reply.HeapWarning _ -> 0;
         };
   }
 
@@ -83,6 +87,12 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
       case Reply.GivenUp(AttemptKey key, boolean started) ->
           TaskCodec.writeFlag(TaskCodec.startMessage(target, GIVEN_UP, key), started);
       case Reply.Missing(AttemptKey key) -> TaskCodec.startMessage(target, MISSING, key);
+      case Reply.Recalled(AttemptKey key, int kept) ->
+          TaskCodec.writeCount(TaskCodec.startMessage(target, RECALLED, key), kept);
+      case Reply.Capacity(AttemptKey key, Reply.Pool cpu, Reply.Pool blocking) ->
+          TaskCodec.writePools(TaskCodec.startMessage(target, CAPACITY, key), cpu, blocking);
+      case Reply.HeapWarning(AttemptKey key, boolean suspect, boolean proven) ->
+          TaskCodec.writeBlame(TaskCodec.startMessage(target, HEAP_WARNING, key), suspect, proven);
       case Reply.Reported(AttemptKey key, double fraction, String note) ->
           TaskCodec.writeTexts(
               TaskCodec.writeFraction(TaskCodec.startMessage(target, REPORTED, key), fraction),
@@ -136,6 +146,10 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
       case PARTIAL -> new Reply.Partial(in.key(), in.results(), in.timing());
       case FINISHED -> new Reply.Finished(in.key(), in.results(), in.timing(), in.load);
       case REPORTED -> new Reply.Reported(in.key(), in.fraction, in.firstText);
+      case RECALLED -> new Reply.Recalled(in.key(), in.count);
+      case CAPACITY ->
+          new Reply.Capacity(in.key(), TaskCodec.pool(in.cpuPool), TaskCodec.pool(in.blockingPool));
+      case HEAP_WARNING -> new Reply.HeapWarning(in.key(), in.flag, in.proven);
       case 0 -> throw new ProtocolFailure("the reply has no kind (field 1)");
       // The kind of message is unknown, because it was sent by a newer version.
       default -> null;

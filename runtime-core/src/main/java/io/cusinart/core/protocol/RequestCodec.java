@@ -18,6 +18,8 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
   private static final int RUN_TASK = 1;
   private static final int CANCEL = 2;
   private static final int STATUS_QUERY = 3;
+  private static final int RECALL = 4;
+  private static final int BACKLOG = 5;
 
   private static final int KEY_BYTES = 40;
 
@@ -29,7 +31,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
     return switch (request) {
       case Request.RunTask task ->
           task.computation().size() + task.input().size() + indexBytes(task);
-      case Request.Cancel _ -> KEY_BYTES;
+      case Request.Cancel _, Request.Recall _, Request.Backlog _ -> KEY_BYTES;
       case Request.StatusQuery(var keys) -> KEY_BYTES * keys.size();
     };
   }
@@ -44,7 +46,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
    */
   @Override
   public boolean keepsOrder(Request request) {
-    return !(request instanceof Request.RunTask);
+    return !(request instanceof Request.RunTask || request instanceof Request.Backlog);
   }
 
   @Override
@@ -52,6 +54,9 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
     switch (request) {
       case Request.RunTask task -> writeRunTask(task, target);
       case Request.Cancel(AttemptKey key) -> TaskCodec.startMessage(target, CANCEL, key);
+      case Request.Recall(AttemptKey key) -> TaskCodec.startMessage(target, RECALL, key);
+      case Request.Backlog(AttemptKey key, long nanos) ->
+          TaskCodec.writeNanos(TaskCodec.startMessage(target, BACKLOG, key), nanos, 0);
       case Request.StatusQuery(var keys) ->
           TaskCodec.writeKeys(TaskCodec.startMessage(target, STATUS_QUERY), keys);
     }
@@ -84,6 +89,8 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
               in.depth);
       case CANCEL -> new Request.Cancel(in.key());
       case STATUS_QUERY -> new Request.StatusQuery(in.keys);
+      case RECALL -> new Request.Recall(in.key());
+      case BACKLOG -> new Request.Backlog(in.key(), in.firstNanos);
       case 0 -> throw new ProtocolFailure("the request has no kind (field 1)");
       // The kind of message is unknown, because it was sent by a newer version.
       default -> null;

@@ -46,6 +46,9 @@ final class TaskCodec {
   private static final int IDENTITY = 24;
   private static final int DEPTH = 25;
   private static final int WAITED_NANOS = 26;
+  private static final int CPU_POOL = 27;
+  private static final int BLOCKING_POOL = 28;
+  private static final int PROVEN = 29;
 
   /** Field numbers of a load report, which is a nested message. */
   private static final class LoadField {
@@ -75,11 +78,14 @@ final class TaskCodec {
   int depth;
   long identity;
   double fraction;
+  int count;
+  boolean proven;
+  List<Integer> cpuPool = List.of();
+  List<Integer> blockingPool = List.of();
   @Nullable LoadReport load;
   final List<AttemptKey> keys = new ArrayList<>(0);
   private final List<Reply.Flaw> flaws = new ArrayList<>(0);
   private List<Integer> indexes = List.of();
-  private int count;
   private int first;
   private int priority;
   private long cpuNanos;
@@ -122,6 +128,9 @@ final class TaskCodec {
       case PRIORITY -> priority = in.smallNumber();
       case CPU_NANOS -> cpuNanos = in.number();
       case WAITED_NANOS -> waitedNanos = in.number();
+      case CPU_POOL -> cpuPool = in.numbers();
+      case BLOCKING_POOL -> blockingPool = in.numbers();
+      case PROVEN -> proven = in.flag();
       case LOAD -> load = readLoad(in.nested());
       default -> in.skip();
     }
@@ -240,6 +249,31 @@ final class TaskCodec {
           case LOW -> 1;
           case HIGH -> 2;
         });
+  }
+
+  static void writeCount(ProtobufWriter out, int count) {
+    out.number(COUNT, count);
+  }
+
+  static void writeBlame(ProtobufWriter out, boolean suspect, boolean proven) {
+    out.flag(FLAG, suspect).flag(PROVEN, proven);
+  }
+
+  static void writePools(ProtobufWriter out, Reply.Pool cpu, Reply.Pool blocking) {
+    out.numbers(CPU_POOL, numbersOf(cpu)).numbers(BLOCKING_POOL, numbersOf(blocking));
+  }
+
+  private static List<Integer> numbersOf(Reply.Pool pool) {
+    return pool.equals(pool(List.of()))
+        ? List.of()
+        : List.of(pool.threads(), pool.idle(), pool.queued());
+  }
+
+  /** Returns the state of a pool. A newer version may send further numbers. */
+  static Reply.Pool pool(List<Integer> numbers) {
+    return numbers.size() < 3
+        ? new Reply.Pool(0, 0, 0)
+        : new Reply.Pool(numbers.get(0), numbers.get(1), numbers.get(2));
   }
 
   static void writeDepth(ProtobufWriter out, int depth) {

@@ -39,6 +39,9 @@ record ActorRoute(ActorRef<TaskExecutor.Command> executor, ActorRef<? super Repl
           case Request.RunTask order -> new TaskExecutor.Run(order, replyTo);
           case Request.Cancel(AttemptKey key) -> new TaskExecutor.Cancel(key, replyTo);
           case Request.StatusQuery(var keys) -> new TaskExecutor.Inquire(keys, replyTo);
+          case Request.Recall(AttemptKey key) -> new TaskExecutor.Recall(key, replyTo);
+          case Request.Backlog(AttemptKey key, long nanos) ->
+              new TaskExecutor.Backlog(key, nanos, replyTo);
         });
   }
 }

@@ -44,6 +44,7 @@ final class ReplyHandler {
     if (!handleResult(
         reply, views::updateLoad, missing -> submissions.attemptMissing(missing.key()))) {
       handleOther(reply);
+      submissions.requestDispatch();
     }
   }
 
@@ -121,6 +122,9 @@ final class ReplyHandler {
       case Reply.Missing(AttemptKey key) -> submissions.attemptMissing(key);
       case Reply.Reported(AttemptKey key, double fraction, String note) ->
           submissions.progressReported(key, fraction, note, views.nameOf(key.incarnation()));
+      case Reply.Recalled recalled -> submissions.attemptRecalled(recalled);
+      case Reply.Capacity capacity -> submissions.capacityReported(capacity);
+      case Reply.HeapWarning warning -> submissions.heapWarning(warning);
       case Reply.Completed _, Reply.Partial _, Reply.Finished _ ->
           throw new IllegalStateException("results are handled before other replies");
     }

@@ -91,6 +91,10 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   private record ExecutorGone(ActorRef<TaskExecutor.Command> executor, long incarnation)
       implements Command {}
 
+  private enum DispatchHeld implements Command {
+    INSTANCE
+  }
+
   private enum Sweep implements Command {
     INSTANCE
   }
@@ -158,6 +162,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
     ActorRef<Command> self = context.getSelf();
     submissions.sweeping().startFrequentSweeps(() -> self.tell(SweepFrequently.INSTANCE));
     timers.startTimerWithFixedDelay(Sweep.INSTANCE, SWEEP_INTERVAL);
+    submissions.onDispatchNeeded(() -> self.tell(DispatchHeld.INSTANCE));
     this.replies = context.messageAdapter(Reply.class, Replied::new);
     this.channelSupervisor = dependencies.channelParts().map(this::startChannelSupervisor);
     Optional<ExecutorRoute> localPools =
@@ -207,6 +212,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
       case NodesChanged(List<NodeInfo> list) -> onNodesChanged(list);
       case ExecutorsListed(Receptionist.Listing listing) -> onExecutorsListed(listing);
       case ExecutorGone(var executor, long incarnation) -> onExecutorGone(executor, incarnation);
+      case DispatchHeld _ -> onDispatchHeld();
       case Sweep _ -> onSweep();
       case SweepFrequently _ -> onSweepFrequently();
     };
@@ -360,6 +366,11 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
       nodes.dismiss(incarnation);
       submissions.nodeGone(incarnation);
     }
+    return this;
+  }
+
+  private Behavior<Command> onDispatchHeld() {
+    submissions.dispatchHeld();
     return this;
   }
 

@@ -4,8 +4,10 @@ import io.cusinart.api.NodeState;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.Exclusions;
+import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.scheduling.TaskRequest;
+import io.cusinart.core.scheduling.WorkerWindows;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +24,9 @@ final class AttemptPlacer {
     /** The attempt goes to this node, over a route that accepts a task of its size. */
     record Placed(Decision.Chosen decision, ExecutorRoute route) implements Result {}
 
+    /** The attempt has an eligible worker, but must wait on the submitter. */
+    record Held(TaskRequest request) implements Result {}
+
     /** No node of the view {@code seen} can run the attempt. */
     record NotPlaced(String reason, ClusterView seen) implements Result {}
   }
@@ -30,12 +35,16 @@ final class AttemptPlacer {
 
   private final PendingTasks.Dependencies dependencies;
   final IncompatibleClasses incompatible = new IncompatibleClasses();
+  final WorkerWindows windows;
+  private final LateBinding binding;
   private final AtomicLong placements = new AtomicLong();
   private volatile Routes routes = Routes.NONE;
 
   /** Creates a placer without routes. */
   AttemptPlacer(PendingTasks.Dependencies dependencies) {
     this.dependencies = dependencies;
+    this.windows = new WorkerWindows(dependencies.settings().blockingThreads());
+    this.binding = new LateBinding(windows, dependencies.outstanding(), dependencies.costs());
   }
 
   void updateRoutes(Routes newRoutes) {
@@ -47,6 +56,7 @@ final class AttemptPlacer {
     dependencies.outstanding().forget(incarnation);
     dependencies.costs().forget(incarnation);
     incompatible.forget(incarnation);
+    windows.forget(incarnation);
   }
 
   Routes routes() {
@@ -61,11 +71,25 @@ final class AttemptPlacer {
    *
    * @param avoid incarnations that are used only if there is no other
    */
-  Result findNode(PendingTask entry, Set<Long> avoid) {
+  Result findNode(PendingTask entry, Set<Long> avoid, LateBinding.Position position) {
     Set<Long> excluded = avoid;
     while (true) {
       ClusterView view = dependencies.views().view();
-      switch (place(view, entry, excluded)) {
+      Decision decision;
+      if (entry.immediate || entry.machine.isHedging()) {
+        decision = place(view, entry, excluded);
+      } else {
+        TaskRequest request = requestFor(entry, excluded);
+        var demand = new LateBinding.Demand(request, entry.lane(), position, entry.recalled);
+        Optional<Decision> bound =
+            binding.place(
+                dependencies.scheduler().get(), view, demand, ThreadLocalRandom.current());
+        if (bound.isEmpty()) {
+          return new Result.Held(request);
+        }
+        decision = bound.get();
+      }
+      switch (decision) {
         case Decision.NoNode(String reason, _) -> {
           return new Result.NotPlaced(reason, view);
         }
@@ -113,24 +137,43 @@ final class AttemptPlacer {
         node.info().withState(NodeState.UP), node.load(), node.outstandingAtReportNanos());
   }
 
-  private Decision place(ClusterView view, PendingTask entry, Set<Long> avoid) {
+  /**
+   * Returns whether a task has lost the workers that it or its map had, so that it should wait for
+   * others as a task with a lost attempt does.
+   */
+  boolean hasLostItsWorkers(PendingTask entry) {
+    boolean mapHadWorker =
+        entry.group != null && entry.group.isUnderWay() && entry.task.cost().memoryBytes() == 0;
+    return (entry.wasHeld || entry.recalled || mapHadWorker)
+        && incompatible.nodesWithoutClassesOf(entry.task).isEmpty();
+  }
+
+  /** Describes a task for the scheduler, with the current owner of its key. */
+  TaskRequest requestFor(PendingTask entry, Set<Long> avoid) {
+    return dependencies.scheduler().get().resolve(describe(entry, avoid));
+  }
+
+  private TaskRequest describe(PendingTask entry, Set<Long> avoid) {
     EncodedTask task = entry.task;
-    var request =
-        new TaskRequest(
-            task.name(),
-            task.inputBytes(),
-            task.encodedBytes(),
-            task.cost(),
-            task.options().target(),
-            Optional.empty(),
-            new Exclusions(avoid, incompatible.nodesWithoutClassesOf(task)),
-            entry.batch == null ? 1 : Math.max(1, entry.batch.pending().count()));
+    return new TaskRequest(
+        task.name(),
+        task.inputBytes(),
+        task.encodedBytes(),
+        task.cost(),
+        task.options().target(),
+        Optional.empty(),
+        new Exclusions(avoid, incompatible.nodesWithoutClassesOf(task)),
+        entry.batch == null ? 1 : Math.max(1, entry.batch.pending().count()));
+  }
+
+  /** Places a task regardless of the workers' capacity. */
+  private Decision place(ClusterView view, PendingTask entry, Set<Long> avoid) {
     return dependencies
         .scheduler()
         .get()
         .place(
             view,
-            request,
+            describe(entry, avoid),
             dependencies.outstanding(),
             dependencies.costs(),
             placements.getAndIncrement(),

@@ -1,14 +1,18 @@
 package io.cusinart.core.submission;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
 import io.cusinart.core.protocol.Reply.Timing;
+import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.task.AttemptResult;
 import io.cusinart.core.task.TaskAction;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -21,9 +25,15 @@ final class AttemptResultHandler {
   private final PendingTasks.Dependencies dependencies;
   private final TaskDriver driver;
   private final WaitTimes waits;
+  private final WorkerWindows windows;
   private final CostRecorder costs;
 
-  AttemptResultHandler(PendingTasks.Dependencies dependencies, TaskDriver driver, WaitTimes waits) {
+  AttemptResultHandler(
+      PendingTasks.Dependencies dependencies,
+      TaskDriver driver,
+      WaitTimes waits,
+      WorkerWindows windows) {
+    this.windows = windows;
     this.dependencies = dependencies;
     this.driver = driver;
     this.waits = waits;
@@ -48,13 +58,14 @@ final class AttemptResultHandler {
       return;
     }
     synchronized (entry) {
-      driver.cancelIfOverdue(entry);
+      recordReply(entry, key, timing);
       entry.releaseCharge(key.number(), dependencies.outstanding());
       TaskAction action =
           entry.machine.attemptEnded(
               key.number(), key.incarnation(), outcome, timing.queuedNanos(), timing.ranNanos());
       if (action instanceof TaskAction.End && outcome instanceof AttemptResult.Returned) {
         recordRun(entry, key, timing, 1);
+        recordUnread(entry, 1, result);
       }
       driver.perform(entry, action, result);
     }
@@ -69,7 +80,7 @@ final class AttemptResultHandler {
       boolean last,
       Consumer<Reply.Missing> onLostResults) {
     synchronized (entry) {
-      driver.cancelIfOverdue(entry);
+      recordReply(entry, key, timing);
       TaskBatch batch = entry.batch;
       if (batch == null || !entry.machine.accepts(key.number(), key.incarnation())) {
         driver.countDropped(results.count());
@@ -77,6 +88,10 @@ final class AttemptResultHandler {
       }
       TaskBatch.Receipts receipts = entry.elementReceipts(System.nanoTime());
       NodeId node = dependencies.views().nameOf(key.incarnation());
+      if (entry.machine.startedOrLost() == 1) {
+        // The results of repeated attempts may be duplicates, which the caller will never read.
+        recordUnread(entry, results.count(), results.values());
+      }
       driver.countDropped(batch.deliver(key.number(), results, timing, node, receipts));
       if (batch.pending().count() == 0) {
         finishBatch(entry, key, results, timing, last);
@@ -87,11 +102,63 @@ final class AttemptResultHandler {
     }
   }
 
+  /** Checks the deadline, and records the round trip. */
+  private void recordReply(PendingTask entry, AttemptKey key, Timing timing) {
+    long now = System.nanoTime();
+    driver.cancelIfOverdue(entry, now);
+    PendingTask.Charge sent = entry.onlyCharge();
+    if (sent != null && sent.attempt() == key.number() && timing.ranNanos() > 0) {
+      windows.observeRoundTrip(
+          sent.incarnation(), now - sent.sentNanos() - timing.queuedNanos() - timing.ranNanos());
+    }
+  }
+
+  /** Counts the memory that outcomes and their inputs take until the caller has read them. */
+  private static void recordUnread(PendingTask entry, int count, Payload results) {
+    if (entry.group != null && count > 0) {
+      entry.group.recordResult(
+          results.size() + (long) entry.task.input().size() * count / entry.task.outcomes());
+    }
+  }
+
+  /** Handles work that a worker has returned. Returns the new batches that must be submitted. */
+  List<PendingTask> attemptRecalled(PendingTask entry, AttemptKey key, int kept) {
+    synchronized (entry) {
+      if (!entry.machine.accepts(key.number(), key.incarnation())) {
+        return List.of();
+      }
+      if (kept <= 0) {
+        entry.recalled = true;
+        if (entry.group != null && entry.machine.startedOrLost() == 1) {
+          entry.deadline.restart(System.nanoTime());
+        }
+        entry.releaseCharge(key.number(), dependencies.outstanding());
+        driver.applyEvent(
+            entry, machine -> machine.attemptRecalled(key.number(), key.incarnation()));
+        return List.of();
+      }
+      if (!entry.maySplit()) {
+        // The elements will be missing from the last reply, which counts as a lost attempt.
+        return List.of();
+      }
+      List<PendingTask> parts =
+          BatchSplitter.split(entry, key.number(), kept, dependencies.stateMachines());
+      if (requireNonNull(entry.batch).pending().count() == 0) {
+        // The results of the kept elements have overtaken this reply in the actor's mailbox.
+        driver.applyEvent(
+            entry,
+            machine ->
+                machine.attemptEnded(
+                    key.number(), key.incarnation(), new AttemptResult.Returned(), 0, 0));
+      }
+      return parts;
+    }
+  }
+
   private void finishBatch(
       PendingTask entry, AttemptKey key, Results results, Timing timing, boolean last) {
-    if (last) {
-      recordRun(entry, key, timing, results.first() + results.count());
-    } else {
+    recordRun(entry, key, timing, Math.max(1, results.first() + results.count()));
+    if (!last) {
       // Other attempts have already completed all remaining elements of this one.
       driver.revoke(entry, key.number(), key.incarnation());
     }

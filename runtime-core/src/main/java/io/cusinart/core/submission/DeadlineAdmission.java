@@ -60,7 +60,7 @@ final class DeadlineAdmission {
       return Optional.empty();
     }
     String detail =
-        "recent runs of [%s] with similar input took at least %s, but only %s are left; allow more time or reduce the work"
+        "recent runs of [%s] with similar input took at least %s, but only %s are left; allow more time or reduce the work (Options.withTimeout)"
             .formatted(task.name(), millis(least), millis(leftNanos));
     return Optional.of(new Rejection(detail, LEAST_RETRY));
   }

@@ -3,6 +3,7 @@ package io.cusinart.core.submission;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Options;
 import io.cusinart.core.scheduling.CostModel;
+import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
 
 /**
@@ -58,5 +59,23 @@ public record EncodedTask(
    */
   long inputBytes() {
     return cost.inputBytes() > 0 ? cost.inputBytes() : input.size() / outcomes();
+  }
+
+  /** Returns the predicted run time of all elements on an average node. */
+  long predictNanos(CostModel costs) {
+    return (long) ((double) costs.predictBaseNanos(name, inputBytes(), cost) * outcomes());
+  }
+
+  /** Returns a batch of the elements with these ascending indexes; a single task returns itself. */
+  public EncodedTask select(int[] indexes) {
+    return isBatch()
+        ? new EncodedTask(
+            name, computation, BatchDecoder.select(input, indexes), cost, options, indexes.length)
+        : this;
+  }
+
+  /** Returns a copy with another encoding of the computation. */
+  public EncodedTask withComputation(Payload encoded) {
+    return new EncodedTask(name, encoded, input, cost, options, elements);
   }
 }

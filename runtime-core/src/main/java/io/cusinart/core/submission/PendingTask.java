@@ -9,6 +9,8 @@ import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.Decision;
+import io.cusinart.core.scheduling.HeldTasks;
+import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.task.TaskAction;
 import io.cusinart.core.task.TaskOutcome;
@@ -17,10 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,12 @@ public final class PendingTask {
   }
 
   /** The share of one attempt in the outstanding work of its node. */
-  private record Charge(int attempt, long incarnation, long nanos) {}
+  record Charge(
+      int attempt,
+      long incarnation,
+      long nanos,
+      long sentNanos,
+      WorkerWindows.Reservation reservation) {}
 
   private static final long RETRY_INTERVAL_NANOS = 1_000_000_000;
   private static final long STATUS_QUERY_INTERVAL_NANOS = 5_000_000_000L;
@@ -59,11 +66,28 @@ public final class PendingTask {
   final Sink sink;
   final @Nullable TaskBatch batch;
   final long submittedNanos;
-  final long deadlineNanos;
+  final TaskDeadline deadline;
+
+  /** The job that the task belongs to, if any. Set before submission. */
+  @Nullable TaskGroup group;
+
+  /** True if the task is sent even to a worker without capacity. Set before submission. */
+  boolean immediate;
+
+  /** The place in the {@link DispatchQueue} while the task is held. */
+  HeldTasks.@Nullable Ticket<PendingTask> ticket;
+
+  boolean wasHeld;
+
+  /** True once the task was recalled from a worker, after which its prediction is not trusted. */
+  boolean recalled;
+
+  private int recallRequestedFor;
+  private List<PendingTask> parts = List.of();
 
   private final List<Decision.Chosen> decisions = new ArrayList<>(1);
   private final List<Charge> charges = new ArrayList<>(1);
-  private @Nullable String waitingFor;
+  @Nullable String waitingFor;
   private @Nullable String outcome;
 
   /** Created for the first report or subscriber, since most tasks have neither. */
@@ -109,7 +133,7 @@ public final class PendingTask {
     this.sink = sink;
     this.batch = batch;
     this.submittedNanos = nowNanos;
-    this.deadlineNanos = nowNanos + task.options().timeout().toNanos();
+    this.deadline = new TaskDeadline(task.options().timeout(), nowNanos);
   }
 
   /** Returns the id of the task, or of the first element of a batch. */
@@ -125,13 +149,86 @@ public final class PendingTask {
     depth = parentDepth + 1;
   }
 
+  /** Makes this a task of a job. Must be called before submission. */
+  public void joinGroup(TaskGroup newGroup) {
+    group = newGroup;
+  }
+
+  /** Exempts the task from late binding. Must be called before submission. */
+  public void bindImmediately() {
+    immediate = true;
+  }
+
+  boolean wasNeverSent() {
+    return decisions.isEmpty();
+  }
+
+  WorkerWindows.Lane lane() {
+    return new WorkerWindows.Lane(task.cost().blocking(), depth, machine.blame().diedOfHeap());
+  }
+
+  void startHold(HeldTasks.Ticket<PendingTask> newTicket, long nowNanos) {
+    ticket = newTicket;
+    wasHeld = true;
+    waitingFor = "a worker with a free thread";
+    if (group != null) {
+      deadline.stop(nowNanos);
+    }
+  }
+
+  /** Returns the place that the task had in the queue, or null if it was not held. */
+  HeldTasks.@Nullable Ticket<PendingTask> endHold(long nowNanos) {
+    HeldTasks.Ticket<PendingTask> last = ticket;
+    if (last != null) {
+      ticket = null;
+      waitingFor = null;
+      deadline.resume(nowNanos);
+    }
+    return last;
+  }
+
+  /** Returns the attempt on a trusted node, or null unless there is exactly one. */
+  @Nullable Charge onlyCharge() {
+    return charges.size() == 1 ? charges.getFirst() : null;
+  }
+
+  /** Returns whether the attempt may be recalled, which is tried only once. */
+  boolean mayRecall(int attempt) {
+    return !immediate
+        && recallRequestedFor != attempt
+        && (batch == null ? !machine.isCancelled() : maySplit());
+  }
+
+  /** Returns whether no other attempt may have run the elements that a worker returns. */
+  boolean maySplit() {
+    return batch != null && !machine.isCancelled() && machine.startedOrLost() == 1;
+  }
+
+  void recallRequested(int attempt) {
+    recallRequestedFor = attempt;
+  }
+
+  /** Adds batches that were split off this one, and are cancelled with it. */
+  void addParts(List<PendingTask> more) {
+    for (PendingTask part : more) {
+      part.group = group;
+      part.depth = depth;
+      part.recalled = true;
+    }
+    parts = Stream.concat(parts.stream(), more.stream()).toList();
+  }
+
+  synchronized List<PendingTask> parts() {
+    return parts;
+  }
+
   /** Creates the request for an attempt. */
   synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
     Payload all = task.input();
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
-        Math.max(0, deadlineNanos - nowNanos),
+        Math.max(0, deadline.leftNanos(nowNanos)),
         chosen.queuedRunNanos(),
         task.cost().blocking(),
         task.options().priority(),
@@ -142,7 +239,11 @@ public final class PendingTask {
   }
 
   synchronized void chargeAttempt(
-      int attempt, Decision.Chosen decision, OutstandingWork work, long nowNanos) {
+      int attempt,
+      Decision.Chosen decision,
+      OutstandingWork work,
+      WorkerWindows windows,
+      long nowNanos) {
     if (decisions.size() == MAX_DECISIONS) {
       // Drops a placement from the middle of the list. A task that all nodes reject is placed again
       // and again until its deadline, and each placement keeps a cluster view in memory.
@@ -154,7 +255,13 @@ public final class PendingTask {
     // Blocking tasks do not occupy the cpu pool, so only their number counts and not their run
     // time.
     long nanos = task.cost().blocking() ? 0 : decision.predictedRunNanos();
-    var charge = new Charge(attempt, decision.node().incarnation(), nanos);
+    var charge =
+        new Charge(
+            attempt,
+            decision.node().incarnation(),
+            nanos,
+            nowNanos,
+            windows.reserve(decision, lane(), !recalled));
     charges.add(charge);
     work.add(charge.incarnation(), charge.nanos());
   }
@@ -177,6 +284,7 @@ public final class PendingTask {
       Charge charge = charges.get(i);
       if (which.test(charge)) {
         charges.remove(i);
+        charge.reservation().release();
         work.remove(charge.incarnation(), charge.nanos());
       }
     }
@@ -192,7 +300,8 @@ public final class PendingTask {
    * second.
    */
   synchronized boolean retryDue(long nowNanos) {
-    boolean due = outcome == null && waitingFor != null && nowNanos - retryNanos >= 0;
+    boolean due =
+        outcome == null && ticket == null && waitingFor != null && nowNanos - retryNanos >= 0;
     if (due) {
       retryNanos = nowNanos + RETRY_INTERVAL_NANOS;
     }
@@ -331,23 +440,7 @@ public final class PendingTask {
   /** Explains the placements of the task to its caller. */
   public synchronized Explanation explain() {
     String state = outcome == null ? machine.state() : outcome;
-    return explain(id, state, task.cost(), List.copyOf(decisions), waitingFor);
-  }
-
-  private static Explanation explain(
-      TaskId id,
-      String state,
-      ComputationCost cost,
-      List<Decision.Chosen> decisions,
-      @Nullable String waitingFor) {
-    long base = decisions.isEmpty() ? 0 : decisions.getLast().predictedBaseNanos();
-    return new Explanation(
-        id,
-        state,
-        cost.cpuTime(),
-        Duration.ofNanos(base),
-        decisions.stream().map(d -> d.evidence().explain(d.node().id())).toList(),
-        Optional.ofNullable(waitingFor));
+    return TaskTrace.explain(id, state, task.cost(), List.copyOf(decisions), waitingFor);
   }
 
   /** Returns a summary for operators. */
@@ -395,7 +488,7 @@ public final class PendingTask {
         task.outcomes(),
         () ->
             new TaskTrace(
-                explain(first, state, cost, made, lastWait),
+                TaskTrace.explain(first, state, cost, made, lastWait),
                 over.receipt(),
                 Duration.ofNanos(elapsedNanos)));
   }

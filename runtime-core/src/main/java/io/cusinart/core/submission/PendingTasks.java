@@ -16,6 +16,7 @@ import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.task.AdaptiveSweep;
 import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.task.PauseDetector;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskAction;
 import io.cusinart.core.task.TaskStateMachine;
@@ -60,12 +61,16 @@ public final class PendingTasks {
   private final CompletionExecutor completions =
       new CompletionExecutor(Runtime.getRuntime().availableProcessors());
   private final AttemptPlacer placer;
+  private final DispatchQueue queue;
+  private final Rebalancer rebalancer;
+  private final HeapWarnings heapWarnings;
   private final InFlightLimiter inFlight;
   private final HedgingPolicy hedges;
   private final TaskDriver driver;
   private final AttemptResultHandler results;
   private final TaskMetrics metrics;
   private final WaitTimes waits = new WaitTimes();
+  private final PauseDetector pauses = new PauseDetector(System.currentTimeMillis());
   private final AtomicLong sequence = new AtomicLong();
   private volatile @Nullable String leftReason;
 
@@ -82,8 +87,11 @@ public final class PendingTasks {
     this.placer = new AttemptPlacer(dependencies);
     this.inFlight = new InFlightLimiter(limits, completions, now);
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
-    this.driver = new TaskDriver(dependencies, placer, hedges, inspector, this::forgetEnded);
-    this.results = new AttemptResultHandler(dependencies, driver, waits);
+    this.queue = new DispatchQueue(dependencies.costs());
+    this.rebalancer = new Rebalancer(dependencies, placer);
+    this.heapWarnings = new HeapWarnings(dependencies.views());
+    this.driver = new TaskDriver(dependencies, placer, queue, hedges, inspector, this::forgetEnded);
+    this.results = new AttemptResultHandler(dependencies, driver, waits, placer.windows);
     this.metrics = new TaskMetrics(registry, this::tasksOut);
   }
 
@@ -188,6 +196,9 @@ public final class PendingTasks {
 
   /** Submits a task, or rejects it if too many are in flight. */
   public void submitOrReject(PendingTask entry) {
+    if (entry.group != null) {
+      entry.machine.waitWhenQueuesFull();
+    }
     inFlight
         .tryAcquire(entry.task)
         .ifPresentOrElse(
@@ -256,7 +267,11 @@ public final class PendingTasks {
 
   /** Cancels a task; returns false if it has already ended. */
   public boolean cancel(PendingTask entry, Outcome.Cause by) {
-    return driver.cancel(entry, by);
+    boolean open = driver.cancel(entry, by);
+    for (PendingTask part : entry.parts()) {
+      open |= cancel(part, by);
+    }
+    return open;
   }
 
   /** Cancels all tasks. */
@@ -273,6 +288,21 @@ public final class PendingTasks {
   /** Returns whether this node has left the cluster. */
   public boolean hasLeftCluster() {
     return leftReason != null;
+  }
+
+  /** Returns whether this process has recently woken from a pause, after this wall-clock time. */
+  public boolean pausedSince(long millis) {
+    return pauses.pausedSince(millis, System.currentTimeMillis());
+  }
+
+  /** Makes the sequence numbers of new tasks higher than those of the previous incarnation. */
+  public void continueAfter(PendingTasks previous) {
+    sequence.addAndGet(previous.sequence.get());
+  }
+
+  /** Returns whether a node is known to lack a class of this task. */
+  public boolean hasIncompatibleNodes(EncodedTask task) {
+    return !placer.incompatible.nodesWithoutClassesOf(task).isEmpty();
   }
 
   /** Replaces the routes to the executors. */
@@ -332,6 +362,42 @@ public final class PendingTasks {
     }
   }
 
+  /** Handles work that a worker has returned without starting it. */
+  public void attemptRecalled(Reply.Recalled reply) {
+    PendingTask entry = entries.get(reply.key().task());
+    if (entry != null) {
+      results.attemptRecalled(entry, reply.key(), reply.kept()).forEach(this::submit);
+    }
+  }
+
+  /** Handles a worker's report of its capacity. Called by the thread that sweeps. */
+  public void capacityReported(Reply.Capacity capacity) {
+    rebalancer.capacityReported(capacity);
+  }
+
+  /** Handles a worker's warning that its heap is filling up. Called by the thread that sweeps. */
+  public void heapWarning(Reply.HeapWarning warning) {
+    PendingTask entry = entries.get(warning.key().task());
+    if (entry != null) {
+      heapWarnings.add(entry, warning, System.nanoTime());
+    }
+  }
+
+  /** Sets the action that has {@link #dispatchHeld} called soon. It must not block. */
+  public void onDispatchNeeded(Runnable action) {
+    queue.setDrainer(action);
+  }
+
+  /** Has the held tasks offered to the workers soon. */
+  public void requestDispatch() {
+    queue.requestDrain();
+  }
+
+  /** Sends held tasks to the workers that have capacity. May run a user's strategy. */
+  public void dispatchHeld() {
+    queue.drain(driver::offer);
+  }
+
   /** Handles the return of a suspected node. */
   public void nodeTrusted(long incarnation) {
     applyToAll(machine -> machine.nodeTrusted(incarnation));
@@ -362,6 +428,7 @@ public final class PendingTasks {
   /** Places waiting tasks again after a change of the cluster. */
   public void clusterChanged() {
     applyToAll(TaskStateMachine::retryPlacement);
+    queue.requestDrain();
   }
 
   /** Handles a progress report. */
@@ -374,9 +441,10 @@ public final class PendingTasks {
 
   /** Handles deadlines, retries and hedges that are due, and asks for attempts that may be lost. */
   public void sweep(long nowNanos) {
+    pauses.tick(System.currentTimeMillis());
     var probe = new LostAttemptProbe();
     for (PendingTask entry : entries.values()) {
-      driver.cancelIfOverdue(entry);
+      driver.cancelIfOverdue(entry, nowNanos);
       if (entry.cancelGraceExpired(nowNanos)) {
         driver.applyEvent(entry, TaskStateMachine::cancelGraceExpired);
       }
@@ -393,6 +461,9 @@ public final class PendingTasks {
       }
     }
     probe.send(placer.routes());
+    dispatchHeld();
+    rebalancer.sweep(entries.values(), nowNanos);
+    heapWarnings.expire(nowNanos);
     inFlight.updateRates(nowNanos);
     completions.addThreadsIfStalled(nowNanos);
   }

@@ -5,6 +5,10 @@ import io.cusinart.api.Outcome;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.Decision;
+import io.cusinart.core.scheduling.HeldTasks;
+import io.cusinart.core.scheduling.HoldAdmission;
+import io.cusinart.core.scheduling.LateBinding;
+import io.cusinart.core.scheduling.TaskRequest;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.AttemptPlacer.Result;
 import io.cusinart.core.task.Attempt;
@@ -29,6 +33,7 @@ final class TaskDriver {
 
   private final PendingTasks.Dependencies dependencies;
   private final AttemptPlacer placer;
+  private final DispatchQueue queue;
   private final HedgingPolicy hedges;
   private final DeadlineAdmission deadlines;
   private final TaskInspector inspector;
@@ -45,11 +50,13 @@ final class TaskDriver {
   TaskDriver(
       PendingTasks.Dependencies dependencies,
       AttemptPlacer placer,
+      DispatchQueue queue,
       HedgingPolicy hedges,
       TaskInspector inspector,
       Consumer<PendingTask> onEnd) {
     this.dependencies = dependencies;
     this.placer = placer;
+    this.queue = queue;
     this.hedges = hedges;
     this.deadlines = new DeadlineAdmission(dependencies.costs());
     this.inspector = inspector;
@@ -93,8 +100,41 @@ final class TaskDriver {
    * draining node.
    */
   void cancelIfOverdue(PendingTask entry) {
-    if (System.nanoTime() - entry.deadlineNanos >= 0) {
+    cancelIfOverdue(entry, System.nanoTime());
+  }
+
+  /** Cancels the task if its deadline has passed at this time. */
+  void cancelIfOverdue(PendingTask entry, long nowNanos) {
+    if (!entry.deadline.hasPassed(nowNanos)) {
+      return;
+    }
+    synchronized (entry) {
+      if (entry.group != null && entry.waitingFor != null && entry.wasNeverSent()) {
+        String detail =
+            "no worker became available within the timeout (Options.withTimeout): "
+                + entry.waitingFor;
+        reject(entry, Outcome.Reason.NO_ELIGIBLE_NODE, detail, Duration.ofSeconds(1));
+      }
       var _ = cancel(entry, Outcome.Cause.DEADLINE);
+    }
+  }
+
+  /** Places the task at the head of the queue. Returns whether it has left its place. */
+  boolean offer(HeldTasks.Head<PendingTask> head) {
+    PendingTask entry = head.ticket().task();
+    synchronized (entry) {
+      cancelIfOverdue(entry);
+      if (entry.ticket == null) {
+        return true;
+      }
+      if (entry.machine.retryPlacement()
+          instanceof TaskAction.Dispatch(int attempt, Set<Long> avoid)) {
+        dispatch(entry, attempt, avoid, head.position());
+      } else {
+        // The task is being cancelled, or the node of its earlier attempt is trusted again.
+        queue.remove(entry, System.nanoTime());
+      }
+      return !head.ticket().equals(entry.ticket);
     }
   }
 
@@ -163,7 +203,8 @@ final class TaskDriver {
       case TaskAction.Wait _, TaskAction.Send _ -> {}
       case TaskAction.Drop _ -> countDropped(1);
       case TaskAction.Pause pause -> entry.startPause(pause);
-      case TaskAction.Dispatch(int attempt, Set<Long> avoid) -> dispatch(entry, attempt, avoid);
+      case TaskAction.Dispatch(int attempt, Set<Long> avoid) ->
+          dispatch(entry, attempt, avoid, queue.positionOf(entry));
       case TaskAction.Revoke(var attempts) -> {
         long grace = dependencies.settings().cancelGrace().toNanos();
         entry.startCancelGrace(System.nanoTime() + grace);
@@ -173,22 +214,55 @@ final class TaskDriver {
     }
   }
 
-  private void dispatch(PendingTask entry, int attempt, Set<Long> avoid) {
-    Result placement = placer.findNode(entry, avoid);
+  private void dispatch(
+      PendingTask entry, int attempt, Set<Long> avoid, LateBinding.Position position) {
+    if (entry.machine.hasEnded()) {
+      return;
+    }
+    Result placement = placer.findNode(entry, avoid, position);
     long now = System.nanoTime();
     switch (placement) {
-      case Result.Placed(Decision.Chosen chosen, ExecutorRoute route)
-          when attempt > 1 || isInTime(entry, chosen, now) ->
+      case Result.Held(TaskRequest request) -> hold(entry, request, now);
+      case Result.Placed(Decision.Chosen chosen, ExecutorRoute route) -> {
+        queue.dispatched(entry, chosen.predictedBaseNanos(), now);
+        if (entry.group != null && attempt == 1) {
+          entry.group.recordDispatch();
+          entry.deadline.restart(now);
+        }
+        if (attempt > 1 || isInTime(entry, chosen, now)) {
           send(entry, attempt, chosen, route, now);
-      case Result.Placed _ -> {}
-      case Result.NotPlaced notPlaced -> onNoNode(entry, notPlaced, now);
+        }
+      }
+      case Result.NotPlaced notPlaced -> {
+        queue.remove(entry, now);
+        onNoNode(entry, notPlaced, now);
+      }
+    }
+  }
+
+  /**
+   * Holds a task, or rejects a new one of a program's {@code submit} if too many wait before it.
+   */
+  private void hold(PendingTask entry, TaskRequest request, long now) {
+    boolean limited =
+        entry.group == null && entry.lane().depth() == 0 && !entry.wasHeld && entry.wasNeverSent();
+    queue.hold(entry, request, now);
+    if (limited) {
+      new HoldAdmission(dependencies.settings(), placer.windows)
+          .check(
+              dependencies.views().view(),
+              request,
+              entry.lane(),
+              queue.ahead(entry),
+              entry.deadline.leftNanos(now))
+          .ifPresent(why -> reject(entry, why.reason(), why.detail(), why.retryAfter()));
     }
   }
 
   /** Returns whether the task can meet its deadline; rejects it if not. */
   private boolean isInTime(PendingTask entry, Decision.Chosen chosen, long now) {
     Optional<DeadlineAdmission.Rejection> rejection =
-        deadlines.check(entry.task, chosen, entry.deadlineNanos - now, now);
+        deadlines.check(entry.task, chosen, entry.deadline.leftNanos(now), now);
     rejection.ifPresent(
         why -> reject(entry, Outcome.Reason.DEADLINE_UNREACHABLE, why.detail(), why.retryAfter()));
     return rejection.isEmpty();
@@ -205,8 +279,8 @@ final class TaskDriver {
       perform(entry, action, Payload.EMPTY);
       return;
     }
-    entry.chargeAttempt(attempt, chosen, dependencies.outstanding(), now);
-    if (attempt > 1) {
+    entry.chargeAttempt(attempt, chosen, dependencies.outstanding(), placer.windows, now);
+    if (attempt > 1 && (!entry.recalled || entry.machine.startedOrLost() > 1)) {
       redispatched.incrementAndGet();
     }
     entry.setLateAfter(hedges.lateAfterNanos(entry.task, chosen));
@@ -229,6 +303,7 @@ final class TaskDriver {
         applyEvent(entry, machine -> machine.nodeDraining(incarnation));
         nodeGone(entry, incarnation);
         dependencies.outstanding().forget(incarnation);
+        placer.windows.forget(incarnation);
       }
       case DRAINING -> applyEvent(entry, machine -> machine.nodeDraining(incarnation));
       case JOINING, UP -> {}
@@ -240,7 +315,9 @@ final class TaskDriver {
    * read, the submitter actor is about to visit all tasks and waits for the lock of this one.
    */
   private void onNoNode(PendingTask entry, Result.NotPlaced notPlaced, long now) {
-    boolean mayAppear = entry.mayWaitForFirstNode(now) && placer.mayAppear(entry, notPlaced.seen());
+    boolean mayAppear =
+        placer.hasLostItsWorkers(entry)
+            || (entry.mayWaitForFirstNode(now) && placer.mayAppear(entry, notPlaced.seen()));
     TaskAction action = entry.machine.noNodeFound(notPlaced.reason(), mayAppear);
     // If no node was found for a hedge, the task does not wait for one, because its first attempt
     // is still running.
@@ -267,8 +344,11 @@ final class TaskDriver {
       onEnd.accept(entry);
     }
     entry.releaseAllCharges(dependencies.outstanding());
+    long now = System.nanoTime();
+    queue.remove(entry, now);
+    queue.requestDrain();
     entry.markEnded(outcome.getClass().getSimpleName().toLowerCase(Locale.ROOT));
     inspector.recordEnd(entry);
-    entry.sink.ended(outcome, result, entry.receipt(System.nanoTime()));
+    entry.sink.ended(outcome, result, entry.receipt(now));
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.core.task;
 
+import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.Receipt.End;
 import java.util.ArrayList;
@@ -51,6 +52,11 @@ final class Attempts {
     all.removeIf(attempt -> attempt.end() == End.REFUSED);
   }
 
+  /** Removes an attempt that was recalled. Its number is not used again. */
+  void forget(int number) {
+    all.removeIf(attempt -> attempt.number() == number);
+  }
+
   /** Ends the matching attempts on a node; returns whether there were any. */
   boolean endAll(long incarnation, End how, Predicate<Attempt> which) {
     List<Attempt> hit =
@@ -89,6 +95,20 @@ final class Attempts {
   /** Returns the incarnations to which an attempt was sent. */
   Set<Long> incarnations() {
     return all.stream().map(Attempt::incarnation).collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** Returns the outcome of a cancelled task, which is unknown unless every node has confirmed. */
+  TaskOutcome cancelled(Outcome.Cause by, boolean started) {
+    String hint = by == Outcome.Cause.DEADLINE ? "; allow more time with Options.withTimeout" : "";
+    String silent =
+        outstanding().stream().map(a -> a.node().value()).collect(Collectors.joining(", "));
+    if (!silent.isEmpty()) {
+      return new TaskOutcome.Unknown(
+          "cancelled by %s, but %s did not confirm it in time%s".formatted(by, silent, hint));
+    }
+    return anyEnded(End.LOST)
+        ? new TaskOutcome.Unknown("cancelled by %s; %s%s".formatted(by, describeLastLoss(), hint))
+        : new TaskOutcome.Cancelled(started, by);
   }
 
   String describeLastLoss() {

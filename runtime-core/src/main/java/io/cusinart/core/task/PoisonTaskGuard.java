@@ -2,6 +2,7 @@ package io.cusinart.core.task;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Receipt.End;
+import io.cusinart.api.RuntimeFailure;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,11 +14,15 @@ import java.util.Set;
  * <p>Nodes that were leaving the cluster do not count, nor do nodes on which the task was only
  * queued. To distinguish these cases, nodes report the start of every attempt except the first.
  */
-final class PoisonTaskGuard {
+public final class PoisonTaskGuard {
 
   private final List<NodeId> nodes = new ArrayList<>(0);
   private Set<Long> leaving = Set.of();
   private Set<Integer> begun = Set.of();
+  private long heapFilledOn;
+  private boolean heapProven;
+  private boolean diedOfHeap;
+  private boolean convicted;
 
   /** Records that the body of an attempt has started. */
   void bodyStarted(int number) {
@@ -37,7 +42,47 @@ final class PoisonTaskGuard {
   void nodeGone(List<Attempt> there) {
     if (there.stream().anyMatch(this::mayHaveKilled)) {
       nodes.add(there.getFirst().node());
+      if (isHeapSuspectOn(there.getFirst().incarnation())) {
+        diedOfHeap = true;
+        convicted = heapProven;
+      }
     }
+  }
+
+  /** Records that a node's heap is filling up, and whether this task may be, or is, the cause. */
+  public void heapWarning(long incarnation, boolean suspect, boolean proven) {
+    if (suspect) {
+      heapFilledOn = incarnation;
+      heapProven = proven;
+    } else if (!isHeapSuspectOn(incarnation)) {
+      nodeLeaving(incarnation);
+    }
+  }
+
+  /** Records that the node has survived the last warning about its heap. */
+  public void heapRecovered() {
+    heapProven = false;
+  }
+
+  boolean isHeapSuspectOn(long incarnation) {
+    return heapFilledOn != 0 && heapFilledOn == incarnation;
+  }
+
+  /** Returns whether a node has died whose heap this task may have filled. */
+  public boolean diedOfHeap() {
+    return diedOfHeap;
+  }
+
+  /** Returns whether the task is known to have killed a node, so that no second one is risked. */
+  boolean isConvicted() {
+    return convicted;
+  }
+
+  /** Returns the failure of a task that is not started again. */
+  RuntimeFailure failure() {
+    return diedOfHeap
+        ? RuntimeFailure.NodesDied.outOfMemory(nodes)
+        : new RuntimeFailure.NodesDied(nodes);
   }
 
   /** Returns the nodes that the task may have killed. */

@@ -8,7 +8,6 @@ import io.cusinart.api.Receipt;
 import io.cusinart.api.Receipt.End;
 import io.cusinart.api.RuntimeFailure;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,7 +50,7 @@ public class TaskStateMachine {
   private final Options options;
   private final Attempts attempts = new Attempts();
   private final PoisonTaskGuard poisonGuard = new PoisonTaskGuard();
-  private Set<Long> rejectedBy = Set.of();
+  private NodeRefusals refusals = NodeRefusals.NONE;
   private boolean parked;
   private boolean pausing;
   private boolean hedging;
@@ -65,7 +64,6 @@ public class TaskStateMachine {
   private @Nullable RuntimeFailure lastFailure;
 
   private Outcome.@Nullable Cause cancelledBy;
-  private TaskOutcome.@Nullable Rejected rejection;
 
   /** Creates the state machine of a task that was not sent yet. */
   public TaskStateMachine(Options options) {
@@ -73,8 +71,9 @@ public class TaskStateMachine {
   }
 
   /**
-   * Makes the task wait instead of being rejected when all queues are full, for submitters that do
-   * not submit further tasks while they wait. Must be called before the first attempt.
+   * Makes the task wait instead of being rejected when all nodes are full or shut down, for
+   * submitters that do not submit further tasks while they wait. Must be called before the first
+   * attempt.
    */
   public final void waitWhenQueuesFull() {
     waitsWhenFull = true;
@@ -105,8 +104,8 @@ public class TaskStateMachine {
       if (attempts.incarnations().contains(incarnation)) {
         return new TaskAction.Wait();
       }
-    } else if (rejection != null && rejectedBy.contains(incarnation)) {
-      return rejectOrWait(rejection);
+    } else if (refusals.soonest() != null && refusals.nodes().contains(incarnation)) {
+      return rejectOrWait(refusals.soonest());
     }
     parked = false;
     attempts.add(Attempt.sent(attempts.nextNumber(), node, incarnation));
@@ -127,8 +126,8 @@ public class TaskStateMachine {
       hedging = false;
       return new TaskAction.Wait();
     }
-    if (rejection != null && attempts.startedOrLost() == 0) {
-      return rejectOrWait(rejection);
+    if (refusals.soonest() != null && attempts.startedOrLost() == 0) {
+      return rejectOrWait(refusals.soonest());
     }
     if (attempts.isEmpty() && !mayAppear) {
       return end(
@@ -136,6 +135,40 @@ public class TaskStateMachine {
     }
     parked = true;
     return new TaskAction.Wait();
+  }
+
+  /** Lets the task wait until {@link #retryPlacement}, because no worker has capacity for it. */
+  public final void hold() {
+    parked = true;
+  }
+
+  /** Returns whether the attempt that is being placed is a hedge, which is never held. */
+  public final boolean isHedging() {
+    return hedging;
+  }
+
+  /** Returns the number of attempts that may have started. */
+  public final int startedOrLost() {
+    return attempts.startedOrLost();
+  }
+
+  /** Returns whether the task's cancellation was requested. */
+  public final boolean isCancelled() {
+    return cancelledBy != null;
+  }
+
+  /** Handles a node's confirmation that a recalled attempt never started, which uses up none. */
+  public final TaskAction attemptRecalled(int number, long incarnation) {
+    if (!accepts(number, incarnation)) {
+      return new TaskAction.Drop();
+    }
+    attempts.forget(number);
+    return continueTask();
+  }
+
+  /** Returns the evidence that this task kills nodes. */
+  public final PoisonTaskGuard blame() {
+    return poisonGuard;
   }
 
   /** Places a waiting task again, after a change of the cluster or some time. */
@@ -266,7 +299,9 @@ public class TaskStateMachine {
 
   /** Handles the suspicion of a node, which may come back. */
   public final TaskAction nodeSuspected(long incarnation) {
-    if (hasEnded() || options.delivery() instanceof Delivery.AtMostOnce) {
+    if (hasEnded()
+        || options.delivery() instanceof Delivery.AtMostOnce
+        || poisonGuard.isHeapSuspectOn(incarnation)) {
       return new TaskAction.Wait();
     }
     boolean moved = attempts.endAll(incarnation, End.SUSPECTED, a -> a.end() == End.OPEN);
@@ -337,18 +372,14 @@ public class TaskStateMachine {
     // The deadline leaves no time for another attempt, so the previous failure is the outcome.
     return by == Outcome.Cause.DEADLINE && lastFailure != null
         ? end(new TaskOutcome.Failed(lastFailure))
-        : concludeCancel();
+        : continueTask();
   }
 
   /** Ends a cancelled task whose nodes have not confirmed in time. */
   public final TaskAction cancelGraceExpired() {
-    if (hasEnded() || cancelledBy == null) {
-      return new TaskAction.Wait();
-    }
-    String nodes = String.join(", ", outstanding().stream().map(a -> a.node().value()).toList());
-    return end(
-        new TaskOutcome.Unknown(
-            "cancelled by %s, but %s did not confirm it in time".formatted(cancelledBy, nodes)));
+    return hasEnded() || cancelledBy == null
+        ? new TaskAction.Wait()
+        : end(attempts.cancelled(cancelledBy, startedSomewhere));
   }
 
   /**
@@ -393,41 +424,19 @@ public class TaskStateMachine {
 
   private TaskAction onRefused(Attempt attempt, AttemptResult.Refused refused) {
     attempts.replace(attempt.ended(End.REFUSED, 0, 0));
-    var more = new HashSet<>(rejectedBy);
-    more.add(attempt.incarnation());
-    rejectedBy = Set.copyOf(more);
-    // Keeps the rejection with the shortest delay, after which one of the nodes may accept the
-    // task.
-    if (rejection == null || refused.retryAfter().compareTo(rejection.retryAfter()) < 0) {
-      rejection =
-          new TaskOutcome.Rejected(refused.reason(), refused.detail(), refused.retryAfter());
-    }
+    refusals = refusals.with(attempt.incarnation(), refused);
     return continueTask();
   }
 
   private TaskAction rejectOrWait(TaskOutcome.Rejected because) {
-    boolean waits = waitsWhenFull && because.reason() == Outcome.Reason.QUEUE_FULL;
-    if (attempts.startedOrLost() == 0 && !waits) {
+    if (attempts.startedOrLost() == 0 && !(waitsWhenFull && refusals.areTemporary())) {
       return end(because);
     }
     // An attempt may have run before it was lost, so the task cannot be called rejected.
     parked = true;
     attempts.forgetRefused();
-    rejectedBy = Set.of();
-    rejection = null;
+    refusals = NodeRefusals.NONE;
     return new TaskAction.Wait();
-  }
-
-  private TaskAction concludeCancel() {
-    if (!attempts.outstanding().isEmpty()) {
-      return new TaskAction.Wait();
-    }
-    Outcome.Cause by = cancelledBy == null ? Outcome.Cause.CALLER : cancelledBy;
-    return end(
-        attempts.anyEnded(End.LOST)
-            ? new TaskOutcome.Unknown(
-                "cancelled by %s; %s".formatted(by, attempts.describeLastLoss()))
-            : new TaskOutcome.Cancelled(startedSomewhere, by));
   }
 
   /**
@@ -436,7 +445,9 @@ public class TaskStateMachine {
    */
   private TaskAction continueTask() {
     if (cancelledBy != null) {
-      return concludeCancel();
+      return attempts.outstanding().isEmpty()
+          ? end(attempts.cancelled(cancelledBy, startedSomewhere))
+          : new TaskAction.Wait();
     }
     if (!attempts.open().isEmpty()) {
       return new TaskAction.Wait();
@@ -452,18 +463,15 @@ public class TaskStateMachine {
     if (lastFailure != null) {
       return new TaskOutcome.Failed(lastFailure);
     }
-    return poisonGuard.nodes().size() >= maxNodeDeaths()
-        ? new TaskOutcome.Failed(new RuntimeFailure.NodesDied(poisonGuard.nodes()))
+    return poisonGuard.isConvicted() || poisonGuard.nodes().size() >= maxNodeDeaths()
+        ? new TaskOutcome.Failed(poisonGuard.failure())
         : new TaskOutcome.Unknown(attempts.describeLastLoss());
   }
 
   private TaskAction dispatch() {
-    if (attempts.isEmpty()) {
-      return new TaskAction.Dispatch(attempts.nextNumber(), Set.of());
-    }
-    Set<Long> avoid = attempts.incarnations();
-    avoid.addAll(rejectedBy);
-    return new TaskAction.Dispatch(attempts.nextNumber(), Set.copyOf(avoid));
+    // A node that has refused the task keeps its attempt for as long as the refusal counts.
+    Set<Long> avoid = attempts.isEmpty() ? Set.of() : Set.copyOf(attempts.incarnations());
+    return new TaskAction.Dispatch(attempts.nextNumber(), avoid);
   }
 
   private TaskAction end(TaskOutcome outcome) {
@@ -474,6 +482,7 @@ public class TaskStateMachine {
   /** Returns whether one more attempt may be started. */
   private boolean mayStart() {
     return attempts.startedOrLost() < maxAttempts()
+        && !poisonGuard.isConvicted()
         && poisonGuard.countPossibleDeaths(attempts.outstanding()) < maxNodeDeaths();
   }
 

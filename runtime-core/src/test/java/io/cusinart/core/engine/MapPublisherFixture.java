@@ -64,7 +64,7 @@ abstract class MapPublisherFixture {
   }
 
   /** Gathers a fixed number of inputs and submits each. Stands in for {@link MapBatcher}. */
-  static final class FixedSizeBatcher implements MapPublisher.Batcher<Integer, Integer> {
+  static final class FixedSizeBatcher implements MapPublisher.Batcher<Integer, Outcome<Integer>> {
     private final int size;
     private final BiFunction<Integer, Consumer<Outcome<Integer>>, Runnable> submit;
     private final List<Integer> gathered = new ArrayList<>();
@@ -109,7 +109,7 @@ abstract class MapPublisherFixture {
     public void close() {}
   }
 
-  static MapPublisher<Integer, Integer> publisher(
+  static MapPublisher<Integer, Outcome<Integer>> publisher(
       List<Integer> inputs, BiFunction<Integer, Consumer<Outcome<Integer>>, Runnable> submit) {
     return new MapPublisher<>(inputs, () -> new FixedSizeBatcher(1, submit), OPEN);
   }
@@ -176,7 +176,7 @@ abstract class MapPublisherFixture {
   }
 
   Recorder subscribe(Iterable<Integer> inputs, Recorder subscriber) {
-    new MapPublisher<Integer, Integer>(
+    new MapPublisher<Integer, Outcome<Integer>>(
             inputs, () -> new FixedSizeBatcher(1, work::submit), () -> closed)
         .subscribe(subscriber);
     return subscriber;

@@ -3,6 +3,7 @@ package io.cusinart.core.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.api.Outcome;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -96,7 +97,7 @@ final class MapPublisherTest extends MapPublisherFixture {
   @Test
   void elementsInFlightAreLimitedHoweverLargeTheirBatches() {
     var recorder = new Recorder();
-    new MapPublisher<Integer, Integer>(
+    new MapPublisher<Integer, Outcome<Integer>>(
             numbers(2 * MAX_IN_FLIGHT), () -> new FixedSizeBatcher(1_000, work::submit), OPEN)
         .subscribe(recorder);
     recorder.demanded = 2 * MAX_IN_FLIGHT;
@@ -115,7 +116,7 @@ final class MapPublisherTest extends MapPublisherFixture {
   @Test
   void partialBatchIsSentWhenDemandEnds() {
     var recorder = new Recorder();
-    new MapPublisher<Integer, Integer>(
+    new MapPublisher<Integer, Outcome<Integer>>(
             numbers(9), () -> new FixedSizeBatcher(4, work::submit), OPEN)
         .subscribe(recorder);
     recorder.request(3);
@@ -184,7 +185,7 @@ final class MapPublisherTest extends MapPublisherFixture {
       var mine = new Work();
       var recorder = new Recorder();
       int together = 1 + random.nextInt(4);
-      new MapPublisher<Integer, Integer>(
+      new MapPublisher<Integer, Outcome<Integer>>(
               numbers(inputs), () -> new FixedSizeBatcher(together, mine::submit), OPEN)
           .subscribe(recorder);
       boolean cancelled = false;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** Generates random requests and replies. About half of the field values are extremes. */
 record TaskMessages(RandomGenerator random) {
 
-  static final int REQUEST_KINDS = 3;
-  static final int REPLY_KINDS = 10;
+  static final int REQUEST_KINDS = 5;
+  static final int REPLY_KINDS = 13;
 
   private static final long[] LONGS = {0, 1, 127, 128, 1L << 40, Long.MAX_VALUE};
   private static final long[] ANY_LONGS = {0, -1, 1, Long.MIN_VALUE, Long.MAX_VALUE, 1L << 62};
@@ -133,6 +133,8 @@ record TaskMessages(RandomGenerator random) {
               elements(),
               random.nextInt(Request.RunTask.MOST_DEPTH + 1));
       case 1 -> new Request.Cancel(key());
+      case 3 -> new Request.Recall(key());
+      case 4 -> new Request.Backlog(key(), random.nextLong(Long.MAX_VALUE));
       default -> {
         List<AttemptKey> keys = new ArrayList<>();
         for (int i = random.nextInt(5); i > 0; i--) {
@@ -154,7 +156,14 @@ record TaskMessages(RandomGenerator random) {
       case 6 -> new Reply.Reported(key(), real(), text());
       case 7 -> new Reply.Partial(key(), results(), timing());
       case 8 -> new Reply.Foreign(key(), random.nextLong(), text());
+      case 10 -> new Reply.Recalled(key(), random.nextInt(1_024));
+      case 11 -> new Reply.Capacity(key(), pool(), pool());
+      case 12 -> new Reply.HeapWarning(key(), random.nextBoolean(), random.nextBoolean());
       default -> new Reply.Finished(key(), results(), timing(), load());
     };
+  }
+
+  private Reply.Pool pool() {
+    return new Reply.Pool(random.nextInt(1_000), random.nextInt(3), random.nextInt(100_000));
   }
 }

@@ -62,6 +62,8 @@ final class TaskSamples {
       samples.put("Order/" + each.name().toLowerCase(Locale.ROOT), task(each));
     }
     samples.put("Cancel", new Request.Cancel(KEY));
+    samples.put("Recall", new Request.Recall(KEY));
+    samples.put("Backlog", new Request.Backlog(KEY, 300));
     samples.put(
         "Inquiry", new Request.StatusQuery(List.of(KEY, new AttemptKey(new TaskId(1, 0), 1, -1))));
     return samples;
@@ -86,6 +88,10 @@ final class TaskSamples {
     }
     samples.put("GivenUp", new Reply.GivenUp(KEY, true));
     samples.put("Missing", new Reply.Missing(KEY));
+    samples.put("Recalled", new Reply.Recalled(KEY, 3));
+    samples.put(
+        "Capacity", new Reply.Capacity(KEY, new Reply.Pool(2, 0, 1), new Reply.Pool(256, 255, 0)));
+    samples.put("HeapWarning", new Reply.HeapWarning(KEY, true, true));
     samples.put("Reported", new Reply.Reported(KEY, 0.25, "half"));
     var results = new Reply.Results(1, 2, payload(1, 9, 0), List.of(new Reply.Flaw("T", "m", "s")));
     samples.put("Partial", new Reply.Partial(KEY, results, TIMING));

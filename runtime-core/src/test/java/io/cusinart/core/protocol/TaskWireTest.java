@@ -87,6 +87,7 @@ final class TaskWireTest {
       case Reply.Refused refused -> utf8(refused.detail());
       case Reply.Reported reported -> utf8(reported.note());
       case Reply.GivenUp _, Reply.Missing _ -> 0;
+      case Reply.Recalled _, Reply.Capacity _, Reply.HeapWarning _ -> 0;
     };
   }
 
@@ -182,7 +183,7 @@ final class TaskWireTest {
   @Test
   void messagesOfUnknownKindsAreIgnored() {
     ByteBuf unknown = Unpooled.buffer();
-    new ProtobufWriter(unknown).number(1, 11).text(11, "of a newer node");
+    new ProtobufWriter(unknown).number(1, 99).text(11, "of a newer node");
 
     assertThat(REPLIES.read(input(unknown))).isNull();
     assertThat(REQUESTS.read(input(unknown))).isNull();

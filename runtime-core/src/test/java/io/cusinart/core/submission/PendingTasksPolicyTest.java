@@ -64,7 +64,8 @@ final class PendingTasksPolicyTest {
   @BeforeEach
   void twoWorkersAreUp() {
     states(NodeState.UP, NodeState.UP);
-    submissions.updateRoutes(new Routes(Map.of(A, sent::add, B, sent::add)));
+    submissions.updateRoutes(
+        new Routes(Map.of(A, TestNodes.recording(sent), B, TestNodes.recording(sent))));
   }
 
   /** Called during a placement, after the view has been read. */
@@ -137,9 +138,10 @@ final class PendingTasksPolicyTest {
   // Fails without a budget: every task of a slow node would run twice.
   @Test
   void hedgesAreLimitedByTheirBudget() {
+    TestNodes.reportManyThreads(views, A, B);
     int tasks = 1_000;
     for (int i = 0; i < tasks; i++) {
-      submit(ComputationCost.LIGHT, Options.DEFAULT.withHedging());
+      submit(ComputationCost.LIGHT, Options.DEFAULT.withHedging().withTimeout(Duration.ofDays(1)));
     }
 
     submissions.sweep(System.nanoTime() + Duration.ofHours(1).toNanos());

@@ -62,6 +62,7 @@ final class PendingTasksTest {
   @BeforeEach
   void twoWorkersAreUp() {
     var _ = views.updateNodes(List.of(worker("a", A, NodeState.UP), worker("b", B, NodeState.UP)));
+    TestNodes.reportManyThreads(views, A, B);
   }
 
   private void submit() {
@@ -81,7 +82,7 @@ final class PendingTasksTest {
 
   private void onlyBIsThere() {
     var _ = views.updateNodes(List.of(worker("b", B, NodeState.UP)));
-    submissions.updateRoutes(new Routes(Map.of(B, toB::add)));
+    submissions.updateRoutes(new Routes(Map.of(B, TestNodes.recording(toB))));
   }
 
   // Fails if the reply is handled before the deadline: it would look like the reply of a draining
@@ -183,7 +184,8 @@ final class PendingTasksTest {
   // Fails if the slower attempt keeps running and occupies its node.
   @Test
   void slowerAttemptIsCancelledWhenTheTaskCompletes() {
-    submissions.updateRoutes(new Routes(Map.of(A, toA::add, B, toB::add)));
+    submissions.updateRoutes(
+        new Routes(Map.of(A, TestNodes.recording(toA), B, TestNodes.recording(toB))));
     submit(Options.DEFAULT.withTarget(Target.node("b")));
     AttemptKey first = sentToB().key();
     var _ =
@@ -243,7 +245,7 @@ final class PendingTasksTest {
   // Fails if the search ends at a node without an executor: its tasks were rejected.
   @Test
   void nodeWithoutAnExecutorIsPassedOver() {
-    submissions.updateRoutes(new Routes(Map.of(B, toB::add)));
+    submissions.updateRoutes(new Routes(Map.of(B, TestNodes.recording(toB))));
 
     for (int i = 0; i < TASKS; i++) {
       submit();
@@ -288,12 +290,13 @@ final class PendingTasksTest {
    * Submits more tasks to B than the budget holds, and suspects B before time adds to the budget.
    */
   private void suspectBWithMoreThanTheReserve() {
-    submissions.updateRoutes(new Routes(Map.of(B, toB::add)));
+    submissions.updateRoutes(new Routes(Map.of(B, TestNodes.recording(toB))));
     // Each task adds a fifth of a token, but no more than the reserve is saved.
     for (int i = 0; i < RESERVE + TASKS; i++) {
       submit();
     }
-    submissions.updateRoutes(new Routes(Map.of(A, toA::add, B, toB::add)));
+    submissions.updateRoutes(
+        new Routes(Map.of(A, TestNodes.recording(toA), B, TestNodes.recording(toB))));
     toB.clear();
     aAndBAre(NodeState.UP, NodeState.SUSPECTED);
     submissions.nodeSuspected(B);

@@ -138,7 +138,9 @@ final class TaskStateMachineTest {
       machine.cancel(Outcome.Cause.DEADLINE);
 
       assertThat(machine.cancelGraceExpired())
-          .isEqualTo(unknown("cancelled by DEADLINE, but a did not confirm it in time"));
+          .isEqualTo(
+              unknown(
+                  "cancelled by DEADLINE, but a did not confirm it in time; allow more time with Options.withTimeout"));
     }
 
     @Test
@@ -259,7 +261,9 @@ final class TaskStateMachineTest {
       machine.noNodeFound("nobody is up", false);
 
       assertThat(machine.cancel(Outcome.Cause.DEADLINE))
-          .isEqualTo(unknown("cancelled by DEADLINE; attempt 1 was lost with node a"));
+          .isEqualTo(
+              unknown(
+                  "cancelled by DEADLINE; attempt 1 was lost with node a; allow more time with Options.withTimeout"));
     }
   }
 

@@ -2,12 +2,16 @@ package io.cusinart.testkit.junit;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.InputOutcome;
+import io.cusinart.api.JobOptions;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
+import io.cusinart.api.Shared;
 import io.cusinart.api.TaskHandle;
+import io.cusinart.core.engine.NodeEngine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Flow;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An engine that adds to the trace every task that did not complete at its first attempt.
@@ -36,8 +41,39 @@ record TracedEngine(ExecutionEngine engine, ClusterTrace trace) implements Execu
   @Override
   public <I, O> Flow.Publisher<Outcome<O>> map(
       DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options) {
+    return map(computation, inputs, JobOptions.DEFAULT.withTasks(options));
+  }
+
+  @Override
+  public <I, O> Flow.Publisher<Outcome<O>> map(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
     Flow.Publisher<Outcome<O>> outcomes = engine.map(computation, inputs, options);
     return subscriber -> outcomes.subscribe(new TracingSubscriber<O>(this, subscriber));
+  }
+
+  @Override
+  public <I, O> List<O> mapAll(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options) {
+    return mapAll(computation, inputs, JobOptions.DEFAULT.withTasks(options));
+  }
+
+  @Override
+  public <I, O> List<O> mapAll(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
+    return engine instanceof NodeEngine node
+        ? node.current().mapAll(computation, inputs, options, this::traceOutcome)
+        : engine.mapAll(computation, inputs, options);
+  }
+
+  @Override
+  public <I, O> Stream<InputOutcome<I, O>> stream(
+      DistributedComputation<I, O> computation, Iterable<? extends I> inputs, JobOptions options) {
+    return engine.stream(computation, inputs, options).peek(each -> traceOutcome(each.outcome()));
+  }
+
+  @Override
+  public <T> Shared<T> share(T value) {
+    return engine.share(value);
   }
 
   private record TracingSubscriber<O>(

@@ -1,0 +1,7 @@
+package io.cusinart.core.engine;
+
+import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.shared.SharedValues;
+
+/** The services that the engines of all incarnations of a node use for jobs. */
+record JobServices(SharedValues shared, JobReporter reporter) {}

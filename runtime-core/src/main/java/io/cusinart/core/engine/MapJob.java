@@ -1,0 +1,115 @@
+package io.cusinart.core.engine;
+
+import io.cusinart.api.JobOptions;
+import io.cusinart.api.Outcome;
+import io.cusinart.core.jobs.JobProgress;
+import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.serialization.SharedHandle;
+import io.cusinart.core.submission.EncodedTask;
+import io.cusinart.core.submission.TaskGroup;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a computation over many inputs: shares the computation, submits the batches and
+ * reports the progress. Used by one thread at a time.
+ *
+ * @param <I> an input
+ * @param <O> a result
+ * @param <R> the form in which the caller receives an outcome
+ */
+final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
+  /** A computation up to this size is cheaper to send with each batch than to fetch. */
+  private static final int MAX_INLINE_BYTES = 1_024;
+
+  /** Converts the outcome of the input with an index. The input is null unless it is streamed. */
+  interface Shape<I, O, R> {
+    R of(long index, @Nullable I input, Outcome<O> outcome);
+  }
+
+  private final JobSubmitter submitter;
+  private final JobServices services;
+  private final MapBatcher.Work<I, O> work;
+  private final Shape<I, O, R> shape;
+  private Optional<JobProgress> progress = Optional.empty();
+  private Optional<SharedHandle<?>> handle = Optional.empty();
+  private long nextIndex;
+
+  MapJob(JobSubmitter submitter, MapBatcher.Work<I, O> work, Shape<I, O, R> shape) {
+    this.submitter = submitter;
+    this.services = submitter.engine().services();
+    this.work = work;
+    this.shape = shape;
+  }
+
+  /** Starts the job. Must be called only once. */
+  void start(
+      Iterable<? extends I> inputs, JobOptions options, Flow.Subscriber<? super R> subscriber) {
+    new MapPublisher<I, R>(inputs, () -> open(inputs, options), submitter::closed)
+        .subscribe(subscriber);
+  }
+
+  private MapBatcher<I, R> open(Iterable<? extends I> inputs, JobOptions options) {
+    // The maps of tasks would crowd the jobs of programs out of the list.
+    if (submitter.parent == null || options.name().isPresent() || options.progressBar()) {
+      long total = inputs instanceof Collection<?> all ? all.size() : -1;
+      progress =
+          Optional.of(
+              services
+                  .reporter()
+                  .start(
+                      options.name().orElseGet(this::defaultName), total, options.progressBar()));
+    }
+    ClusterExecutionEngine engine = submitter.engine();
+    Payload sent = work.encoded();
+    if (sent.size() > MAX_INLINE_BYTES) {
+      handle = Optional.of(services.shared().shareEncoded(sent));
+      sent = engine.codec.packHandle(handle.get(), sent);
+    }
+    return new MapBatcher<>(
+        new MapBatcher.Work<>(work.computation(), sent, work.options()), submitter, this);
+  }
+
+  private String defaultName() {
+    String name = work.computation().getClass().getSimpleName();
+    int lambda = name.indexOf("$$");
+    return lambda < 0 ? name : "lambda in " + name.substring(0, lambda);
+  }
+
+  @Override
+  public Runnable send(EncodedTask task, List<I> inputs, Consumer<List<R>> sink) {
+    submitter.engine().requireFits(task);
+    long firstIndex = nextIndex;
+    nextIndex += Math.max(1, task.elements());
+    Optional<JobProgress> counter = progress;
+    JobTask.Sink<O> convert =
+        (firstSequence, outcomes) -> {
+          counter.ifPresent(each -> each.count(outcomes));
+          var shaped = new ArrayList<R>(outcomes.size());
+          for (Outcome<O> outcome : outcomes) {
+            int offset = (int) (outcome.receipt().task().sequence() - firstSequence);
+            shaped.add(
+                shape.of(
+                    firstIndex + offset, inputs.isEmpty() ? null : inputs.get(offset), outcome));
+          }
+          sink.accept(shaped);
+        };
+    return new JobTask<>(submitter, task, work.encoded(), convert).submit();
+  }
+
+  @Override
+  public void end(JobReporter.End end) {
+    handle.ifPresent(SharedHandle::close);
+    progress.ifPresent(job -> {
+      boolean stoppedByFailure =
+          submitter.group.kind() == TaskGroup.Kind.MAP_ALL && job.hasFailures();
+      services.reporter().end(job, stoppedByFailure ? JobReporter.End.FAILED : end);
+    });
+  }
+}

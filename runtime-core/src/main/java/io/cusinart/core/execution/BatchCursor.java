@@ -1,0 +1,36 @@
+package io.cusinart.core.execution;
+
+import java.util.function.IntConsumer;
+
+/**
+ * The boundary between the elements of a batch that have started and those that may still be
+ * recalled. The first element is never recalled from a running batch. Thread-safe.
+ */
+final class BatchCursor {
+  private int started = 1;
+  private int limit;
+
+  BatchCursor(int elements) {
+    this.limit = elements;
+  }
+
+  /** Marks the element at this position as started. Returns false if there is none. */
+  synchronized boolean start(int position) {
+    if (position >= limit) {
+      return false;
+    }
+    started = position + 1;
+    return true;
+  }
+
+  /**
+   * Cuts off the elements that have not started, if there are any. {@code confirm} receives the
+   * number of the others under the lock, so that its reply precedes the last reply of the batch.
+   */
+  synchronized void truncate(IntConsumer confirm) {
+    if (started < limit) {
+      limit = started;
+      confirm.accept(started);
+    }
+  }
+}

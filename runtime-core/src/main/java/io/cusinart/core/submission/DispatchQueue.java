@@ -1,0 +1,188 @@
+package io.cusinart.core.submission;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.ComputationCost;
+import io.cusinart.api.Target;
+import io.cusinart.core.scheduling.CostModel;
+import io.cusinart.core.scheduling.Exclusions;
+import io.cusinart.core.scheduling.HeldTasks;
+import io.cusinart.core.scheduling.HoldAdmission;
+import io.cusinart.core.scheduling.LateBinding;
+import io.cusinart.core.scheduling.TaskRequest;
+import io.cusinart.core.scheduling.WorkerWindows;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+
+/**
+ * Holds the tasks for which no worker has capacity, in the order that {@link HeldTasks} decides.
+ * Thread-safe. Methods that take a task need its lock, which is always taken before the queue's.
+ *
+ * <p>The queue is bounded by the engine's limits for tasks in flight. It is drained by the
+ * submitter actor, because a placement may run a user's strategy, which event loops must not.
+ */
+final class DispatchQueue {
+  /** Limits one drain, so that the actor also gets to its other messages. */
+  private static final int MAX_OFFERS_PER_DRAIN = 1_024;
+
+  /** Size up to which an encoded input says nothing about the amount of work. */
+  private static final long SMALL_INPUT_BYTES = 256;
+
+  private static final Object NO_JOB = new Object();
+
+  private record Constraint(
+      WorkerWindows.Lane lane, Target target, long memoryClass, Exclusions excluded) {}
+
+  private final HeldTasks<PendingTask> held = new HeldTasks<>();
+  private final CostModel costs;
+  private final AtomicBoolean drainRequested = new AtomicBoolean();
+  private volatile Runnable drainer = () -> {};
+  private volatile boolean empty = true;
+
+  DispatchQueue(CostModel costs) {
+    this.costs = costs;
+  }
+
+  /** Sets the action that has {@link #drain} called soon. */
+  void setDrainer(Runnable newDrainer) {
+    drainer = newDrainer;
+  }
+
+  /** Requests a drain if tasks are held, because a worker may have capacity. */
+  void requestDrain() {
+    if (!empty && !drainRequested.get() && drainRequested.compareAndSet(false, true)) {
+      drainer.run();
+    }
+  }
+
+  /** Returns the position of a task that does not come from the head of the queue. */
+  LateBinding.Position positionOf(PendingTask entry) {
+    boolean mayPass = empty && !isPaused(entry) && !awaitsLookAhead(entry);
+    return mayPass ? LateBinding.Position.ALONE : LateBinding.Position.BEHIND;
+  }
+
+  private static boolean isPaused(PendingTask entry) {
+    TaskGroup group = entry.group;
+    return group != null && group.isPaused();
+  }
+
+  private static boolean isLongestFirst(PendingTask entry) {
+    TaskGroup group = entry.group;
+    return group != null && group.kind() == TaskGroup.Kind.MAP_ALL;
+  }
+
+  /**
+   * Returns whether a task with a declared cost waits for longer ones that its map may be about to
+   * read. The map requests a drain when it stops reading, and so does every sweep.
+   */
+  private static boolean awaitsLookAhead(PendingTask entry) {
+    ComputationCost cost = entry.task.cost();
+    return isLongestFirst(entry)
+        && !entry.wasHeld
+        && !entry.task.isBatch()
+        && (cost.cpuTime().isPositive() || cost.inputBytes() > 0);
+  }
+
+  private static double sizeOf(PendingTask entry) {
+    if (!isLongestFirst(entry)) {
+      return 1;
+    }
+    ComputationCost cost = entry.task.cost();
+    if (cost.cpuTime().isPositive()) {
+      return (double) TimeUnit.NANOSECONDS.convert(cost.cpuTime());
+    }
+    return (double)
+        Math.max(cost.inputBytes() > 0 ? 1 : SMALL_INPUT_BYTES, entry.task.inputBytes());
+  }
+
+  /** Holds a task. One that is held already keeps its place unless its constraint has changed. */
+  void hold(PendingTask entry, TaskRequest request, long nowNanos) {
+    entry.machine.hold();
+    var constraint =
+        new Constraint(
+            entry.lane(),
+            request.owner().<Target>map(Target.Node::new).orElse(request.target()),
+            Long.highestOneBit(request.cost().memoryBytes()),
+            request.excluded());
+    if (entry.ticket != null && entry.ticket.flow().constraint().equals(constraint)) {
+      return;
+    }
+    remove(entry, nowNanos);
+    Object job = entry.group == null ? NO_JOB : entry.group;
+    var flow = new HeldTasks.FlowKey(job, entry.task.options().priority(), constraint);
+    boolean measured =
+        costs.isMeasured(request.computation(), request.inputBytes(), request.cost());
+    long nanos = measured ? entry.task.predictNanos(costs) : 0;
+    var ticket = new HeldTasks.Ticket<>(entry, flow, sizeOf(entry), entry.id.sequence(), nanos);
+    boolean deferred = awaitsLookAhead(entry);
+    entry.startHold(ticket, nowNanos);
+    synchronized (held) {
+      held.add(ticket, nowNanos);
+      empty = false;
+    }
+    if (!deferred) {
+      // A worker may have become free between the placement and now.
+      requestDrain();
+    }
+  }
+
+  /** Returns the other tasks in the flow of a held task. */
+  HoldAdmission.Ahead ahead(PendingTask entry) {
+    synchronized (held) {
+      return held.ahead(requireNonNull(entry.ticket));
+    }
+  }
+
+  /** Removes a task that is about to be sent, if it is held. */
+  void dispatched(PendingTask entry, long predictedNanos, long nowNanos) {
+    HeldTasks.Ticket<PendingTask> ticket = entry.endHold(nowNanos);
+    if (ticket != null) {
+      synchronized (held) {
+        held.dispatched(ticket, predictedNanos, nowNanos);
+        empty = held.isEmpty();
+      }
+    }
+  }
+
+  /** Removes a task, if it is held. */
+  void remove(PendingTask entry, long nowNanos) {
+    HeldTasks.Ticket<PendingTask> ticket = entry.endHold(nowNanos);
+    if (ticket != null) {
+      synchronized (held) {
+        held.remove(ticket);
+        empty = held.isEmpty();
+      }
+    }
+  }
+
+  /**
+   * Offers tasks to the workers until none of them can be sent.
+   *
+   * @param offer places a task and returns whether it has left its place in the queue
+   */
+  void drain(Predicate<HeldTasks.Head<PendingTask>> offer) {
+    drainRequested.set(false);
+    HeldTasks<PendingTask>.Round round = held.startRound();
+    int offers = 0;
+    while (offers < MAX_OFFERS_PER_DRAIN) {
+      Optional<HeldTasks.Head<PendingTask>> next;
+      synchronized (held) {
+        next = round.next(System.nanoTime());
+      }
+      if (next.isEmpty()) {
+        return;
+      }
+      HeldTasks.Ticket<PendingTask> ticket = next.get().ticket();
+      if (isPaused(ticket.task())) {
+        round.skip(ticket);
+      } else if (offer.test(next.get())) {
+        offers++;
+      } else {
+        round.block(ticket);
+      }
+    }
+    requestDrain();
+  }
+}

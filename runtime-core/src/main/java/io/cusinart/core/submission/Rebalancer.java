@@ -1,0 +1,118 @@
+package io.cusinart.core.submission;
+
+import io.cusinart.api.Target;
+import io.cusinart.api.TaskId;
+import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.scheduling.RecallPolicy;
+import io.cusinart.core.scheduling.WorkerWindows;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Watches the attempts on workers and the held tasks: recalls attempts as {@link RecallPolicy}
+ * decides, and reports the backlog to the workers, which report their capacity in return. Used by
+ * the submitter actor only.
+ */
+final class Rebalancer {
+  private static final long REPORT_INTERVAL_NANOS = 1_000_000_000;
+
+  /** A job's input is recalled when it has spent its timeout divided by this number in a queue. */
+  private static final int TIMEOUT_PARTS = 10;
+
+  /** Limits a report to about ten days, so that sums of reports cannot overflow. */
+  private static final double MAX_BACKLOG_NANOS = 1e15;
+
+  private final PendingTasks.Dependencies dependencies;
+  private final AttemptPlacer placer;
+  private boolean subscribed;
+  private long reportedNanos;
+
+  Rebalancer(PendingTasks.Dependencies dependencies, AttemptPlacer placer) {
+    this.dependencies = dependencies;
+    this.placer = placer;
+  }
+
+  /** Records a worker's capacity, unless no further reports would correct it. */
+  void capacityReported(Reply.Capacity capacity) {
+    long incarnation = capacity.key().incarnation();
+    if (subscribed && dependencies.views().isKnown(incarnation)) {
+      placer.windows.report(incarnation, poolOf(capacity.cpu()), poolOf(capacity.blocking()));
+    }
+  }
+
+  private static WorkerWindows.Pool poolOf(Reply.Pool pool) {
+    return new WorkerWindows.Pool(pool.threads(), pool.idle(), pool.queued());
+  }
+
+  void sweep(Collection<PendingTask> entries, long nowNanos) {
+    var policy = new RecallPolicy(placer.windows, dependencies.views().view());
+    boolean reportDue = !subscribed || nowNanos - reportedNanos >= REPORT_INTERVAL_NANOS;
+    boolean waiting = false;
+    double backlogNanos = 0;
+    for (PendingTask entry : entries) {
+      synchronized (entry) {
+        PendingTask.Charge sent = entry.onlyCharge();
+        if (entry.ticket != null) {
+          waiting = true;
+          backlogNanos += reportDue ? backlogOf(entry) : 0;
+        } else if (sent != null && policy.isLate(sent.incarnation(), nowNanos - sent.sentNanos())) {
+          waiting = true;
+          recallIfQueued(entry, sent, policy, nowNanos);
+        }
+      }
+    }
+    if (reportDue && (waiting || subscribed)) {
+      reportedNanos = nowNanos;
+      subscribed = waiting;
+      report(backlogNanos);
+      if (!waiting) {
+        placer.windows.expireReports();
+      }
+    }
+  }
+
+  /** Returns the run time of a held task if an additional worker could run it, otherwise 0. */
+  private double backlogOf(PendingTask entry) {
+    EncodedTask task = entry.task;
+    boolean paused = entry.group != null && entry.group.isPaused();
+    return paused || task.cost().blocking() || task.options().target() instanceof Target.Node
+        ? 0
+        : (double) task.predictNanos(dependencies.costs());
+  }
+
+  private void recallIfQueued(
+      PendingTask entry, PendingTask.Charge sent, RecallPolicy policy, long nowNanos) {
+    boolean mispredicted = sent.reservation().isPartial() || entry.task.elements() > 1;
+    sent.reservation().expand();
+    if (entry.mayRecall(sent.attempt())
+        && (mispredicted || shouldMove(entry, sent, policy, nowNanos))) {
+      entry.recallRequested(sent.attempt());
+      var key = new AttemptKey(entry.id, sent.attempt(), sent.incarnation());
+      placer
+          .routes()
+          .to(sent.incarnation())
+          .ifPresent(route -> route.send(new Request.Recall(key)));
+    }
+  }
+
+  private boolean shouldMove(
+      PendingTask entry, PendingTask.Charge sent, RecallPolicy policy, long nowNanos) {
+    if (!policy.hasQueue(sent.incarnation(), entry.lane())) {
+      return false;
+    }
+    long patienceNanos = entry.task.options().timeout().toNanos() / TIMEOUT_PARTS;
+    return (entry.group != null && nowNanos - sent.sentNanos() >= patienceNanos)
+        || policy.hasIdleWorker(placer.requestFor(entry, Set.of()), entry.lane());
+  }
+
+  private void report(double backlogNanos) {
+    Map<Long, ExecutorRoute> routes = placer.routes().byIncarnation();
+    long share = (long) (Math.min(backlogNanos, MAX_BACKLOG_NANOS) / Math.max(1, routes.size()));
+    var submitter = new TaskId(dependencies.incarnation(), 0);
+    routes.forEach((incarnation, route) ->
+        route.send(new Request.Backlog(new AttemptKey(submitter, 0, incarnation), share)));
+  }
+}

@@ -1,0 +1,61 @@
+package io.cusinart.core.submission;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The tasks of one job, which share a flow in the submitter's queue. The time for which they are
+ * held there does not count towards their timeout. Thread-safe.
+ */
+public final class TaskGroup {
+  private static final long MAX_UNREAD_BYTES = 16L << 20;
+
+  /** The call that has started a job. */
+  public enum Kind {
+    /** A {@code map}, whose inputs start in order. */
+    MAP,
+    /** A {@code mapAll}, whose longest inputs start first. */
+    MAP_ALL,
+    /** A {@code stream}, which pauses while its caller has not read many results. */
+    STREAM,
+    /** An executor service, whose tasks are unrelated. */
+    EXECUTOR
+  }
+
+  private final Kind kind;
+  private final AtomicLong unreadBytes = new AtomicLong();
+  private volatile boolean dispatched;
+
+  /** Creates a group without tasks. */
+  public TaskGroup(Kind kind) {
+    this.kind = kind;
+  }
+
+  /** Returns the call that has started the job. */
+  public Kind kind() {
+    return kind;
+  }
+
+  void recordDispatch() {
+    dispatched = true;
+  }
+
+  /** Returns whether a map has had a worker, so that it waits if all its workers are gone. */
+  boolean isUnderWay() {
+    return dispatched && kind != Kind.EXECUTOR;
+  }
+
+  void recordResult(long bytes) {
+    if (kind == Kind.STREAM) {
+      unreadBytes.addAndGet(bytes);
+    }
+  }
+
+  boolean isPaused() {
+    return unreadBytes.get() > MAX_UNREAD_BYTES;
+  }
+
+  /** Records that the caller has read all results. Returns whether that has ended a pause. */
+  public boolean resultsRead() {
+    return unreadBytes.getAndSet(0) > MAX_UNREAD_BYTES;
+  }
+}

@@ -1,0 +1,308 @@
+package io.cusinart.core.submission;
+
+import static io.cusinart.core.submission.TestNodes.worker;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.ComputationCost;
+import io.cusinart.api.Delivery;
+import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeState;
+import io.cusinart.api.Options;
+import io.cusinart.api.Outcome;
+import io.cusinart.api.Priority;
+import io.cusinart.api.Target;
+import io.cusinart.api.TaskId;
+import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.scheduling.CostModel;
+import io.cusinart.core.scheduling.TaskScheduler;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.settings.KernelSettings;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.task.TaskStateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Holding, dispatching and recalling tasks, with workers of one thread and no network. */
+final class LateBindingTest {
+  private static final long A = 1;
+  private static final long B = 2;
+  private static final Reply.Pool IDLE = new Reply.Pool(1, 1, 0);
+
+  private final List<Request> requests = new ArrayList<>();
+  private final List<TaskOutcome> outcomes = new ArrayList<>();
+  private final KernelSettings kernel = NodeSettings.defaults().kernel();
+  private final OutstandingWork outstanding = new OutstandingWork();
+  private final ClusterViewBuilder views =
+      new ClusterViewBuilder(new NodeId("client"), outstanding);
+  private final CostModel costs = CostModel.create(kernel.scheduling());
+  private final TaskScheduler scheduler = TaskScheduler.create(kernel.scheduling());
+  private final PendingTasks tasks =
+      new PendingTasks(
+          new PendingTasks.Dependencies(
+              9,
+              kernel.execution(),
+              () -> scheduler,
+              costs,
+              outstanding,
+              views,
+              new RetryBudget(0),
+              TaskStateMachine::new));
+  private @Nullable TaskGroup group;
+
+  private void workers(long... incarnations) {
+    var routes = new HashMap<Long, ExecutorRoute>();
+    LongStream.of(incarnations).forEach(each -> routes.put(each, requests::add));
+    tasks.updateRoutes(new Routes(routes));
+    views
+        .updateNodes(
+            routes.keySet().stream().map(each -> worker("w" + each, each, NodeState.UP)).toList())
+        .gone()
+        .forEach(tasks::nodeGone);
+    tasks.clusterChanged();
+    tasks.dispatchHeld();
+  }
+
+  private PendingTask submit(ComputationCost cost, Options options) {
+    PendingTask entry =
+        tasks.createTask(
+            EncodedTask.single("x", Payload.EMPTY, Payload.EMPTY, cost, options),
+            (outcome, _, _) -> outcomes.add(outcome));
+    entry.group = group;
+    tasks.submitOrReject(entry);
+    return entry;
+  }
+
+  private void submit(int count, Options options) {
+    for (int i = 0; i < count; i++) {
+      submit(ComputationCost.UNKNOWN, options);
+    }
+    tasks.dispatchHeld();
+  }
+
+  private <T> List<T> requests(Class<T> kind) {
+    return requests.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  private List<AttemptKey> sent() {
+    return requests(Request.RunTask.class).stream().map(Request.RunTask::key).toList();
+  }
+
+  private void completeLast() {
+    tasks.attemptEnded(
+        sent().getLast(),
+        new AttemptResult.Returned(),
+        new Reply.Timing(0, 2_000_000_000),
+        Payload.EMPTY);
+    tasks.dispatchHeld();
+  }
+
+  private void sweepAfter(Duration time) {
+    tasks.sweep(System.nanoTime() + time.toNanos());
+  }
+
+  private void learn(Duration run) {
+    for (int i = 0; i < 10; i++) {
+      costs.observe("x", 0, ComputationCost.UNKNOWN, A, run.toNanos());
+    }
+  }
+
+  private void report(long worker, Reply.Pool cpu) {
+    tasks.capacityReported(
+        new Reply.Capacity(new AttemptKey(new TaskId(9, 0), 0, worker), cpu, IDLE));
+  }
+
+  @Test
+  void heldTasksGoToAWorkerThatJoins() {
+    workers(A);
+    submit(3, Options.DEFAULT);
+    PendingTask last = submit(ComputationCost.UNKNOWN, Options.DEFAULT);
+    assertThat(last.explain().toString()).contains("waiting for a worker with a free thread");
+
+    workers(A, B);
+    completeLast();
+
+    assertThat(sent()).extracting(AttemptKey::incarnation).containsExactly(A, B, B);
+  }
+
+  @Test
+  void aFullBlockingPoolGetsNoMoreTasks() {
+    workers(A);
+    for (int i = 0; i < 300; i++) {
+      submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT);
+    }
+    assertThat(sent()).hasSize(kernel.execution().blockingThreads());
+  }
+
+  @Test
+  void tasksForABusyWorkerDoNotBlockOthers() {
+    workers(A, B);
+    submit(3, Options.DEFAULT.withTarget(Target.node("w1")));
+    submit(1, Options.DEFAULT);
+
+    assertThat(sent()).extracting(AttemptKey::incarnation).containsExactly(A, B);
+  }
+
+  @Test
+  void prioritiesShareAWorkerByTheirWeights() {
+    workers(A);
+    learn(Duration.ofSeconds(2));
+    submit(20, Options.DEFAULT.withPriority(Priority.LOW));
+    submit(50, Options.DEFAULT.withPriority(Priority.HIGH));
+    IntStream.range(0, 45).forEach(_ -> completeLast());
+
+    assertThat(requests(Request.RunTask.class))
+        .filteredOn(each -> each.priority() == Priority.LOW)
+        .hasSizeBetween(5, 7);
+  }
+
+  @Test
+  void mapAllStartsItsLongestInputsFirst() {
+    workers(A);
+    group = new TaskGroup(TaskGroup.Kind.MAP_ALL);
+    for (int seconds : List.of(1, 3, 2)) {
+      submit(ComputationCost.cpu(Duration.ofSeconds(seconds)), Options.DEFAULT);
+    }
+    tasks.dispatchHeld();
+    completeLast();
+    completeLast();
+
+    assertThat(sent()).extracting(key -> key.task().sequence()).containsExactly(2L, 3L, 1L);
+  }
+
+  @Test
+  void anAtMostOnceTaskMovesOnlyAfterItsRecallIsConfirmed() {
+    workers(A);
+    learn(Duration.ofNanos(1_000));
+    submit(2, Options.DEFAULT.withDelivery(Delivery.atMostOnce()));
+    workers(A, B);
+    sweepAfter(Duration.ofSeconds(3));
+    AttemptKey queued = sent().getLast();
+    assertThat(requests).contains(new Request.Recall(queued));
+    assertThat(sent()).extracting(AttemptKey::incarnation).containsExactly(A, A);
+
+    tasks.attemptRecalled(new Reply.Recalled(queued, 0));
+    tasks.attemptRecalled(new Reply.Recalled(queued, 0));
+
+    assertThat(sent()).hasSize(3).endsWith(new AttemptKey(queued.task(), 2, B));
+  }
+
+  @Test
+  void aTaskBehindThatOfAnotherSubmitterIsRecalledOnceAWorkerIsIdle() {
+    workers(A);
+    submit(1, Options.DEFAULT);
+    workers(A, B);
+    sweepAfter(Duration.ofSeconds(1));
+    report(A, new Reply.Pool(1, 0, 1));
+    sweepAfter(Duration.ofSeconds(1));
+    assertThat(requests(Request.Recall.class)).isEmpty();
+
+    report(B, IDLE);
+    sweepAfter(Duration.ofSeconds(1));
+
+    assertThat(requests(Request.Recall.class))
+        .containsExactly(new Request.Recall(sent().getFirst()));
+  }
+
+  @Test
+  void workersAreToldTheirShareOfTheBacklog() {
+    workers(A, B);
+    IntStream.range(0, 8).forEach(_ -> submit(ComputationCost.HEAVY, Options.DEFAULT));
+    sweepAfter(Duration.ZERO);
+
+    assertThat(requests(Request.Backlog.class))
+        .extracting(Request.Backlog::nanos)
+        .containsExactly(30_000_000_000L, 30_000_000_000L);
+  }
+
+  @Test
+  void aHeldInputOfAJobDoesNotTimeOutButASubmittedTaskDoes() {
+    workers(A);
+    submit(1, Options.DEFAULT.withTimeout(Duration.ofDays(1)));
+    submit(1, Options.DEFAULT);
+    group = new TaskGroup(TaskGroup.Kind.MAP);
+    submit(1, Options.DEFAULT);
+
+    sweepAfter(Duration.ofHours(5));
+    assertThat(outcomes).containsExactly(new TaskOutcome.Cancelled(false, Outcome.Cause.DEADLINE));
+
+    completeLast();
+    assertThat(requests(Request.RunTask.class).get(1).remainingNanos())
+        .isEqualTo(Options.DEFAULT.timeout().toNanos());
+  }
+
+  @Test
+  void aJobThatLosesItsWorkersWaitsForOthersUntilItsTimeout() {
+    workers(A);
+    group = new TaskGroup(TaskGroup.Kind.MAP);
+    submit(2, Options.DEFAULT);
+    workers();
+    assertThat(outcomes).isEmpty();
+
+    sweepAfter(Duration.ofMinutes(6));
+
+    assertThat(outcomes).hasSize(2).allMatch(each -> each.toString().contains("withTimeout"));
+    assertThat(outcomes.toString()).contains("NO_ELIGIBLE_NODE");
+  }
+
+  private void fillHeapOfAUnderThreeTasks(int suspects, boolean proven) {
+    workers(A);
+    IntStream.range(0, 3)
+        .forEach(_ -> submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT));
+    for (int i = 0; i < 3; i++) {
+      tasks.heapWarning(new Reply.HeapWarning(sent().get(i), i < suspects, i < suspects && proven));
+    }
+    requests.clear();
+  }
+
+  @Test
+  void theTaskThatFilledAHeapFailsAlone() {
+    fillHeapOfAUnderThreeTasks(1, true);
+    workers(B);
+
+    assertThat(outcomes).singleElement().asString().contains("w1 ran out of memory");
+    assertThat(sent()).extracting(key -> key.task().sequence()).containsExactlyInAnyOrder(2L, 3L);
+  }
+
+  @Test
+  void aLargeTaskIsRetriedIfItsWorkerDiesLongAfterTheWarning() {
+    fillHeapOfAUnderThreeTasks(1, true);
+    sweepAfter(Duration.ofMinutes(1));
+    workers(B);
+
+    assertThat(sent()).hasSize(3);
+  }
+
+  @Test
+  void tasksThatMayHaveFilledAHeapAreRetriedApart() {
+    fillHeapOfAUnderThreeTasks(3, false);
+    workers(B);
+    assertThat(sent()).hasSize(1);
+
+    completeLast();
+    assertThat(sent()).hasSize(2);
+  }
+
+  @Test
+  void aSubmittedTaskIsRejectedIfItWouldWaitBeyondItsTimeout() {
+    workers(A);
+    learn(Duration.ofSeconds(2));
+    submit(50, Options.DEFAULT);
+    submit(1, Options.DEFAULT.withTimeout(Duration.ofSeconds(30)));
+
+    assertThat(outcomes)
+        .singleElement()
+        .asString()
+        .contains("DEADLINE_UNREACHABLE", "49 tasks wait");
+  }
+}
