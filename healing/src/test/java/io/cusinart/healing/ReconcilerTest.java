@@ -252,4 +252,18 @@ final class ReconcilerTest {
     assertThat(platform.workers).allMatch(each -> each.size == 3);
     assertThat(platform.worker(2).healing.status().reason()).endsWith("no quota");
   }
+
+  @Test
+  void aNodeIsNotRemovedWhileItRunsBlockingTasks() {
+    var platform = new SimulatedPlatform(4, ACT);
+    platform.worker(4).blockingTasks = 200;
+    platform.advance(200);
+    assertThat(platform.applied).isEmpty();
+    assertThat(platform.worker(2).healing.status().reason())
+        .endsWith("200 blocking tasks on node-4");
+
+    platform.worker(4).blockingTasks = 0;
+    platform.advance(30);
+    assertThat(platform.applied).containsExactly("RemoveNode node-4");
+  }
 }

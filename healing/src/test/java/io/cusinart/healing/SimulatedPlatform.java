@@ -110,6 +110,7 @@ final class SimulatedPlatform implements NodeProvisioner {
     Phase phase = Phase.RUNNING;
     SelfHealingCluster healing;
     boolean stuck;
+    int blockingTasks;
     Optional<String> handover = Optional.empty();
     int size;
     int restarts;
@@ -194,7 +195,7 @@ final class SimulatedPlatform implements NodeProvisioner {
       long now = cluster.now().toNanos();
       busyNanos += (long) ((now - readNanos) * Math.min(2, busyProcessors / workers.size()));
       readNanos = now;
-      return Optional.of(new PoolUsage(2, now, busyNanos, 0, stuck));
+      return Optional.of(new PoolUsage(2, now, busyNanos, 0, stuck, blockingTasks));
     }
 
     @Override

@@ -51,6 +51,11 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
             .filter(ProvisionedNode::isOut)
             .findFirst()
             .orElse(nodes.getLast());
+    int blocking =
+        seen.reportOf(leaving.name()).map(each -> each.usage().blockingTasks()).orElse(0);
+    if (blocking > 0) {
+      return waitFor("waiting for " + blocking + " blocking tasks on " + leaving.name());
+    }
     return followNodes()
         .or(() -> replicateState(!leaving.isOut()))
         .filter(_ -> !advising)
