@@ -43,6 +43,7 @@ public final class Main implements Runnable {
           StatusCommand.class,
           EventsCommand.class,
           TasksCommand.class,
+          JobsCommand.class,
           WhyCommand.class,
           RunCommand.class,
           StateCommand.class,
