@@ -2,8 +2,12 @@ package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.JobScenario;
+import io.cusinart.benchmarks.placement.JobSimulation;
+import io.cusinart.benchmarks.placement.SimulatedJob;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,12 +34,38 @@ final class JobsBenchCommand implements Callable<Integer> {
               + " Default: all except long, which takes six minutes per system.")
   private @Nullable String scenarios;
 
+  @Option(
+      names = "--simulate",
+      description = "Simulates the scheduler with 10, 100 and 1,000 workers instead.")
+  private boolean simulate;
+
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
+    if (simulate) {
+      if (spec.commandLine().getParseResult().matchedOptions().size() > 1) {
+        throw new IllegalArgumentException("--simulate takes no other option; leave them out");
+      }
+      printSimulation(spec.commandLine().getOut());
+      return 0;
+    }
     List<JobScenario> selected =
         scenarios == null ? JobScenario.defaults() : JobScenario.parse(scenarios);
     return options.run(BenchmarkSuite.JOBS, selected, spec);
+  }
+
+  private static void printSimulation(PrintWriter out) {
+    List<Integer> sizes = List.of(10, 100, 1_000);
+    out.println("simulated job time divided by that of one ideal shared queue; seed 1");
+    out.printf("%-14s", "workers");
+    sizes.forEach(workers -> out.printf(Locale.ROOT, "%7d", workers));
+    for (SimulatedJob.Scenario scenario : SimulatedJob.Scenario.values()) {
+      out.printf("%n%-14s", scenario.name().toLowerCase(Locale.ROOT));
+      for (int workers : sizes) {
+        out.printf(Locale.ROOT, "%7.2f", JobSimulation.ratioToIdeal(scenario, workers, 1)).flush();
+      }
+    }
+    out.printf("%n").flush();
   }
 }
