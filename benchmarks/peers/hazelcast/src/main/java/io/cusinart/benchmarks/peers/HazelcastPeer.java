@@ -76,7 +76,16 @@ public final class HazelcastPeer implements Peer {
   }
 
   static HazelcastInstance start(MemberAddress address) {
-    return Hazelcast.newHazelcastInstance(config(address));
+    Config config = config(address);
+    if (address.driver()) {
+      // A driver that starts first would otherwise found a cluster that the members never contact.
+      config
+          .getNetworkConfig()
+          .getJoin()
+          .getTcpIpConfig()
+          .setRequiredMember(address.addresses().getFirst());
+    }
+    return Hazelcast.newHazelcastInstance(config);
   }
 
   static Config config(MemberAddress address) {
