@@ -256,7 +256,13 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
         return false;
       }
       exhausted = !remaining.hasNext();
-      return !exhausted && hasRoom() && closed.get().isEmpty() && batcher.hasRoom(wake);
+      // A job may always have one input in flight. The engine may be full of the held tasks of a
+      // stream
+      // whose reader waits for this job.
+      return !exhausted
+          && hasRoom()
+          && closed.get().isEmpty()
+          && (inFlight == 0 || batcher.hasRoom(wake));
     }
 
     /**
