@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -68,6 +69,9 @@ final class RejoinState {
   private final ClusterDiscovery discovery;
   private volatile Optional<String> outsideReason = Optional.of(STARTING);
   private volatile long incarnation;
+
+  /** The termination of the latest actor system, which a bad network can delay. */
+  private volatile CompletableFuture<?> systemTerminated = CompletableFuture.completedFuture(true);
 
   /**
    * Opens the node's data directory, if it has one, and its port.
@@ -308,8 +312,10 @@ final class RejoinState {
    * Creates the actor system and starts the node's actors.
    *
    * @throws RuntimeFailure.Invalid if its port cannot be bound
+   * @throws RuntimeFailure.Unavailable if the previous actor system may still hold the port
    */
   ActorSystem<NodeGuardian.Command> createSystem(NodeGuardian.Progress progress) {
+    boolean portReleased = systemTerminated.isDone();
     try {
       Config config =
           PartitionResolver.configure(
@@ -323,8 +329,13 @@ final class RejoinState {
               settings.cluster(),
               ArteryTls.setup(dependencies.identity(), streams.audit(), config));
       diagnostics.setPing(() -> NodeGuardian.echo(system));
+      systemTerminated = system.getWhenTerminated().toCompletableFuture();
       return system;
     } catch (org.apache.pekko.remote.RemoteTransportException unbindable) {
+      if (!portReleased) {
+        throw new RuntimeFailure.Unavailable(
+            "its previous actor system has not released its port yet", Duration.ofSeconds(1));
+      }
       throw new RuntimeFailure.Invalid(
           "cannot listen on %s:%d: %s; choose another cusinart.transport.actor-port, or 0 for a free one"
               .formatted(
