@@ -57,6 +57,7 @@ final class HouseRulesTest {
           "RejoinLoop.awaitNext",
           "RejoinLoop.stop",
           "NodeWatchdog.run",
+          "NodeWatchdog.close",
           "NodeShutdown.awaitDone",
           "NodeShutdown.leave",
           "ClusterExecutionEngine.awaitEmpty",

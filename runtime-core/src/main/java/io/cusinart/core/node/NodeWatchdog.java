@@ -32,6 +32,8 @@ final class NodeWatchdog implements AutoCloseable {
   /** Number of checks for which a full heap counts as the cause of a failure. */
   private static final int CHECKS_AFTER_FULL_HEAP = 240;
 
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
   private static final int CANARY_BYTES = 64 * 1_024;
   private static final int RESERVE_BYTES = 2_000_000;
 
@@ -45,6 +47,7 @@ final class NodeWatchdog implements AutoCloseable {
   private volatile @Nullable String failure;
   private volatile @Nullable OutOfMemoryError serviceError;
   private volatile int remainingChecks;
+  private volatile @Nullable Thread thread;
   private volatile boolean closed;
 
   /** The JVM clears all soft references before it throws an {@link OutOfMemoryError}. */
@@ -67,13 +70,16 @@ final class NodeWatchdog implements AutoCloseable {
    * @param stop stops the node for good; called again if it throws
    */
   void start(Supplier<Incarnation> current, Runnable stop) {
-    Thread.ofPlatform().daemon().name("cusinart-watchdog").start(() -> run(current, stop));
+    thread = Thread.ofPlatform().daemon().name("cusinart-watchdog").start(() -> run(current, stop));
   }
 
   private void run(Supplier<Incarnation> current, Runnable stop) {
     while (!closed) {
       try {
         LockSupport.parkNanos(INTERVAL_NANOS);
+        if (closed) {
+          return;
+        }
         if (failure == null) {
           check(current.get());
         }
@@ -172,8 +178,19 @@ final class NodeWatchdog implements AutoCloseable {
     return Runtime.getRuntime().maxMemory() >> 20;
   }
 
+  /** Stops the watchdog's thread and waits for it, unless that thread is the caller. */
   @Override
   public void close() {
     closed = true;
+    Thread watching = thread;
+    if (watching == null || watching.equals(Thread.currentThread())) {
+      return;
+    }
+    LockSupport.unpark(watching);
+    try {
+      var _ = watching.join(CLOSE_TIMEOUT);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

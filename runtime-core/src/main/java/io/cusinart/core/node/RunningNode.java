@@ -264,10 +264,11 @@ public final class RunningNode implements AutoCloseable {
       engine.nodeEnded();
       services.close();
       rejoinState.close();
+      // Last, so that the watchdog can try again if a step above runs out of memory.
+      rejoinState.diagnostics().watchdog().close();
     } finally {
       completeEnded();
     }
-    rejoinState.diagnostics().watchdog().close();
   }
 
   /**
