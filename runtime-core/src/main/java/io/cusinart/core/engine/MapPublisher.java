@@ -257,8 +257,7 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
       }
       exhausted = !remaining.hasNext();
       // A job may always have one input in flight. The engine may be full of the held tasks of a
-      // stream
-      // whose reader waits for this job.
+      // stream whose reader waits for this job.
       return !exhausted
           && hasRoom()
           && closed.get().isEmpty()

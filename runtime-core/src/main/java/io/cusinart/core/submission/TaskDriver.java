@@ -113,6 +113,7 @@ final class TaskDriver {
         String detail =
             "no worker became available within the timeout (Options.withTimeout): "
                 + entry.waitingFor;
+        entry.group.recordNoWorker();
         reject(entry, Outcome.Reason.NO_ELIGIBLE_NODE, detail, Duration.ofSeconds(1));
       }
       var _ = cancel(entry, Outcome.Cause.DEADLINE);

@@ -39,6 +39,11 @@ public final class TaskGroup {
     dispatched = true;
   }
 
+  /** Records that an input has timed out without a worker, so that later ones do not wait again. */
+  void recordNoWorker() {
+    dispatched = false;
+  }
+
   /** Returns whether a map has had a worker, so that it waits if all its workers are gone. */
   boolean isUnderWay() {
     return dispatched && kind != Kind.EXECUTOR;

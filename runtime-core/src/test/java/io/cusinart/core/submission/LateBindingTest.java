@@ -255,6 +255,20 @@ final class LateBindingTest {
     assertThat(outcomes.toString()).contains("NO_ELIGIBLE_NODE");
   }
 
+  @Test
+  void aJobWithoutWorkersWaitsForOneTimeoutAndNotOnceForEachLookAhead() {
+    workers(A);
+    group = new TaskGroup(TaskGroup.Kind.STREAM);
+    submit(2, Options.DEFAULT);
+    workers();
+    sweepAfter(Duration.ofMinutes(6));
+    outcomes.clear();
+
+    submit(3, Options.DEFAULT);
+
+    assertThat(outcomes).hasSize(3).allMatch(each -> each.toString().contains("NO_ELIGIBLE_NODE"));
+  }
+
   private void fillHeapOfAUnderThreeTasks(int suspects, boolean proven) {
     workers(A);
     IntStream.range(0, 3)
