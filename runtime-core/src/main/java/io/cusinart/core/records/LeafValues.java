@@ -45,13 +45,13 @@ final class LeafValues {
   private LeafValues() {}
 
   /** Replaces the values that Jackson's default form would alter. */
-  static Object write(Object value) {
+  static Object write(Object value, JavaType declared) {
     return switch (value) {
       case ZonedDateTime _, OffsetDateTime _ -> value.toString();
       case Instant instant when instant.isBefore(Instant.EPOCH) -> value.toString();
       case Duration duration when duration.isNegative() -> value.toString();
       case BitSet bits -> bits.toByteArray();
-      default -> value;
+      default -> TypeNames.isJdk(value.getClass()) ? value : new TypedLeaf(value, declared);
     };
   }
 

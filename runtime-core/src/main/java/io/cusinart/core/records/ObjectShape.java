@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.annotation.Annotation;
@@ -86,12 +87,18 @@ record ObjectShape(Constructor<?> constructor, List<Component> components) {
     return SHAPES.get(type);
   }
 
-  /** Returns true if Jackson annotations change more than the names of the components. */
+  /**
+   * Returns true for Jackson's own trees, and if its annotations change more than the names of the
+   * components.
+   */
   static boolean isCustomized(Class<?> type) {
     return CUSTOMIZED.get(type);
   }
 
   private static boolean declaresMapping(Class<?> type) {
+    if (type == JsonNode.class) {
+      return true;
+    }
     return Stream.<AnnotatedElement[]>of(
             new Class<?>[] {type},
             type.getDeclaredFields(),

@@ -1,6 +1,7 @@
 package io.cusinart.core.records;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.reflect.Array;
@@ -33,7 +34,9 @@ final class TreeReader {
 
   @Nullable Object read(@Nullable Object node, JavaType declared, ValuePath path) {
     try {
-      return node instanceof Map<?, ?> map && map.get(TypeNames.TYPE) instanceof String tag
+      return node instanceof Map<?, ?> map
+              && map.get(TypeNames.TYPE) instanceof String tag
+              && isTag(tag, declared)
           ? readTagged(map, tag, declared, path)
           : readUntagged(node, infer(node, declared, path), null, path);
     } catch (RecordMappingException nested) {
@@ -42,6 +45,13 @@ final class TreeReader {
       // Collections call the application's hashCode and compareTo.
       throw new RecordMappingException(path, LeafValues.mismatch(node, declared), failed);
     }
+  }
+
+  /** Returns false for an entry of the application's own map or tree that only looks like a tag. */
+  private static boolean isTag(String text, JavaType declared) {
+    return declared.isMapLikeType()
+        ? text.startsWith("java.util.")
+        : !JsonNode.class.isAssignableFrom(declared.getRawClass());
   }
 
   private @Nullable Object readTagged(Map<?, ?> node, String tag, JavaType declared, ValuePath path)
@@ -136,7 +146,7 @@ final class TreeReader {
     if (unknown != null
         && !TypeNames.isJdk(value.getClass())
         && (node instanceof Map || node instanceof List)) {
-      unknown.onReadByJackson(value, node, path);
+      unknown.onReadByJackson(new TypedLeaf(value, type), node, path);
     }
     return value;
   }

@@ -70,6 +70,7 @@ final class TreeWriter {
     }
     return switch (value) {
       case String _, Boolean _, Integer _, Double _, Float _, BigDecimal _, byte[] _ -> false;
+      case Long number -> number == number.intValue(); // A small one is parsed as an Integer.
       case Path _, Charset _, TimeZone _, Calendar _, InetAddress _, ByteBuffer _ ->
           declared == Object.class;
       default -> !declared.isArray();
@@ -87,7 +88,7 @@ final class TreeWriter {
         Optional<ObjectShape> shape = ObjectShape.of(value.getClass());
         yield shape.isPresent()
             ? writeObject(value, shape.get(), type, path)
-            : LeafValues.write(value);
+            : LeafValues.write(value, type);
       }
     };
   }

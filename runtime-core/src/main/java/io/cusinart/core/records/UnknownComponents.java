@@ -80,7 +80,7 @@ public final class UnknownComponents {
   }
 
   /** Notes a value with a custom mapping, whose unknown components cannot be written back. */
-  void onReadByJackson(Object value, Object node, ValuePath path) {
+  void onReadByJackson(TypedLeaf value, Object node, ValuePath path) {
     try {
       findDropped(node, LeafValues.toTree(value), path);
     } catch (IOException failed) {

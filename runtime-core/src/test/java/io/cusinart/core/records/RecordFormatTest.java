@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonSubTypes.Type;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -42,6 +48,9 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("ArrayRecordComponent") // Compared recursively.
 final class RecordFormatTest {
 
+  private static final CBORMapper FIRST_FORMAT =
+      CBORMapper.builder().addModules(new JavaTimeModule(), new Jdk8Module()).build();
+
   record Box<T>(T value) {}
 
   record Ranking(SortedSet<String> names) {}
@@ -76,6 +85,18 @@ final class RecordFormatTest {
       Optional<Instant> at,
       Map<Long, DayOfWeek> days,
       Set<BigDecimal> sums) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+  @JsonSubTypes({@Type(value = Cat.class, name = "cat"), @Type(value = Dog.class, name = "dog")})
+  sealed interface Pet {}
+
+  record Cat(int lives) implements Pet {}
+
+  record Dog(String name) implements Pet {}
+
+  record Household(Pet oldest, List<Pet> all, Optional<Pet> guest, Box<Pet> boxed) {}
+
+  record Document(JsonNode body, Map<String, Object> attributes) {}
 
   private static Object copy(Object value) {
     RecordCodec<Object> codec = RecordCodec.of(value.getClass());
@@ -163,10 +184,17 @@ final class RecordFormatTest {
     }
   }
 
+  private static <T> void assertExchangedWithTheFirstFormat(T value, Class<T> type)
+      throws IOException {
+    var format = new RecordFormat<>(type);
+
+    assertThat(format.decode(FIRST_FORMAT.writeValueAsBytes(value))).isEqualTo(value);
+    assertThat(FIRST_FORMAT.readValue(format.encode(value).bytes(), type)).isEqualTo(value);
+    assertThat(format.encode(value).extended()).isFalse();
+  }
+
   @Test
   void ordinaryRecordsAreExchangedWithTheFirstFormat() throws IOException {
-    var first = CBORMapper.builder().addModules(new JavaTimeModule(), new Jdk8Module()).build();
-    var format = new RecordFormat<>(Ordinary.class);
     var value =
         new Ordinary(
             1,
@@ -177,9 +205,35 @@ final class RecordFormatTest {
             Map.of(Long.MIN_VALUE, DayOfWeek.MONDAY, 1L << 31, DayOfWeek.FRIDAY),
             Set.of(new BigDecimal("1.50")));
 
-    assertThat(format.decode(first.writeValueAsBytes(value))).isEqualTo(value);
-    assertThat(first.readValue(format.encode(value).bytes(), Ordinary.class)).isEqualTo(value);
-    assertThat(format.encode(value).extended()).isFalse();
+    assertExchangedWithTheFirstFormat(value, Ordinary.class);
+  }
+
+  @Test
+  void componentsWithJacksonsTypeIdsAreExchangedWithTheFirstFormat() throws IOException {
+    var value =
+        new Household(
+            new Cat(9),
+            List.of(new Dog("Rex"), new Cat(1)),
+            Optional.of(new Cat(2)),
+            new Box<>(new Dog("Bo")));
+
+    assertExchangedWithTheFirstFormat(value, Household.class);
+  }
+
+  @Test
+  void untypedDocumentsAreExchangedWithTheFirstFormat() throws IOException {
+    JsonNode body = new JsonMapper().readTree("{\"~type\": \"x\", \"a\": [1, 2.5, null]}");
+
+    assertExchangedWithTheFirstFormat(new Document(body, Map.of("id", 1L << 40)), Document.class);
+  }
+
+  @Test
+  void aMapOfTheFirstFormatMayHaveAKeyThatLooksLikeATag() throws IOException {
+    var value = new Document(IntNode.valueOf(1), Map.of("~type", "null"));
+
+    assertThat(new RecordFormat<>(Document.class).decode(FIRST_FORMAT.writeValueAsBytes(value)))
+        .isEqualTo(value);
+    assertThat(copy(value)).isEqualTo(value);
   }
 
   @Test
