@@ -57,8 +57,13 @@ step() {
 # Runs the given long tests, or all, on classes that are already compiled. Failsafe only records
 # failures and crashed JVMs until its verify goal runs, so a failure does not stop later modules.
 run_long_tests() { # [CLASS[#METHOD]]...
-  local maven=(mvn -B -ntp -Plong,long-only,no-compile) status=0 selected
-  (($# == 0)) || maven+=("-Dit.test=$(IFS=, && echo "$*")")
+  local maven=(mvn -B -ntp -Plong,long-only,no-compile) status=0 selected patterns=()
+  # The name of a class alone would not select the tests of its nested classes.
+  for selected in "$@"; do
+    patterns+=("$selected")
+    [[ $selected == *#* ]] || patterns+=("$selected\$*")
+  done
+  (($# == 0)) || maven+=("-Dit.test=$(IFS=, && echo "${patterns[*]}")")
   find . -path '*/target/long-tests' -prune -exec rm -r {} +
   "${maven[@]}" integration-test || status=1
 
@@ -81,5 +86,5 @@ search_long_reports() { # FILES REGEX
 long_test_exists() { # CLASS[#METHOD]
   local class method
   IFS='#' read -r class method <<<"$1"
-  search_long_reports "TEST-*.$class.xml" "<testcase name=\"$method" >/dev/null
+  search_long_reports "TEST-*.${class}[.\$]*xml" "<testcase name=\"$method" >/dev/null
 }
