@@ -256,12 +256,15 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
         return false;
       }
       exhausted = !remaining.hasNext();
-      // A job may always have one input in flight. The engine may be full of the held tasks of a
-      // stream whose reader waits for this job.
-      return !exhausted
-          && hasRoom()
-          && closed.get().isEmpty()
-          && (inFlight == 0 || batcher.hasRoom(wake));
+      return !exhausted && hasRoom() && (!batcher.isEmpty() || mayStartBatch());
+    }
+
+    /**
+     * Tests if the engine takes another batch. A job may always have one in flight, because the
+     * engine may be full of the held tasks of a stream whose reader waits for this job.
+     */
+    private boolean mayStartBatch() {
+      return closed.get().isEmpty() && (inFlight == 0 || batcher.hasRoom(wake));
     }
 
     /**
