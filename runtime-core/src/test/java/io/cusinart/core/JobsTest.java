@@ -124,6 +124,15 @@ final class JobsTest {
   }
 
   @Test
+  void anInputThatIsNotSerializableIsNamedByItsIndex() {
+    List<Object> inputs = List.of(0, 1, new Thread(), 3);
+
+    assertThatThrownBy(() -> client.engine().mapAll((Object _, TaskContext _) -> 0, inputs))
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageEndingWith("(input at index 2)");
+  }
+
+  @Test
   void aStreamPairsEveryOutcomeWithItsInputAndContinuesAfterFailures() {
     List<String> texts = numbers(10_000).stream().map(n -> n % 1_000 == 7 ? "x" : "" + n).toList();
 

@@ -3,6 +3,7 @@ package io.cusinart.core.engine;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.serialization.BatchDecoder;
@@ -69,6 +70,8 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   private boolean lastStartsNextBatch;
   private long capacity;
 
+  private long nextIndex;
+
   MapBatcher(Work<I, ?> work, JobSubmitter job, Sender<I, O> sender) {
     this.work = work;
     this.name = work.computation().getClass().getName();
@@ -83,7 +86,12 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   public void add(I input, long newCapacity, long readNanos) {
     lastCost = work.computation().estimateCost(input);
     int before = writer.size();
-    writer.add(input);
+    try {
+      writer.add(input);
+    } catch (RuntimeFailure.Invalid unserializable) {
+      throw withIndex(unserializable, nextIndex);
+    }
+    nextIndex++;
     if (job.group.kind() == TaskGroup.Kind.STREAM) {
       keptInputs.add(input);
     }
@@ -98,6 +106,14 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
               || lastBytes > largestBytes
               || !haveEqualCost(cost, lastCost);
     }
+  }
+
+  /** Returns the failure of an input that cannot be submitted, with the index of that input. */
+  static RuntimeFailure.Invalid withIndex(RuntimeFailure.Invalid failure, long index) {
+    var located =
+        new RuntimeFailure.Invalid(failure.getMessage() + " (input at index " + index + ")");
+    located.initCause(failure.getCause());
+    return located;
   }
 
   private void startBatch() {

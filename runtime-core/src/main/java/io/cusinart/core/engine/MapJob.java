@@ -2,6 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Outcome;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.jobs.JobProgress;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.serialization.Payload;
@@ -84,7 +85,11 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
 
   @Override
   public Runnable send(EncodedTask task, List<I> inputs, Consumer<List<R>> sink) {
-    submitter.engine().requireFits(task);
+    try {
+      submitter.engine().requireFits(task);
+    } catch (RuntimeFailure.Invalid tooLarge) {
+      throw MapBatcher.withIndex(tooLarge, nextIndex);
+    }
     long firstIndex = nextIndex;
     nextIndex += Math.max(1, task.elements());
     Optional<JobProgress> counter = progress;
