@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -45,7 +46,21 @@ final class HeapWatch {
 
   private record Baseline(Reading heap, long allocatedBytes) {}
 
-  private record Warning(Set<AttemptKey> suspects, long nanos) {}
+  /**
+   * The suspects at one moment.
+   *
+   * @param ends the time at which each of them has ended, if it has
+   */
+  private record Warning(Set<AttemptKey> suspects, long nanos, Map<AttemptKey, Long> ends) {
+
+    Warning(Set<AttemptKey> suspects, long nanos) {
+      this(suspects, nanos, new ConcurrentHashMap<>());
+    }
+
+    boolean hadSuspectAfter(long sinceNanos) {
+      return suspects.stream().map(ends::get).anyMatch(end -> end == null || end - sinceNanos > 0);
+    }
+  }
 
   private final long maxBytes;
   private final Supplier<Reading> heap;
@@ -87,12 +102,23 @@ final class HeapWatch {
     return pools.stream().map(usage).filter(Objects::nonNull).mapToLong(MemoryUsage::getUsed).sum();
   }
 
-  /** Returns whether another attempt has recently been suspected of filling the heap. */
-  boolean blamesAnother(AttemptKey attempt, long nowNanos) {
+  /**
+   * Returns whether another attempt has recently been suspected of filling the heap, and was still
+   * running when this one started.
+   */
+  boolean blamesAnother(AttemptKey attempt, long startedNanos, long nowNanos) {
     Warning last = warning;
-    return !last.suspects().isEmpty()
-        && nowNanos - last.nanos() < WARNING_NANOS
-        && !last.suspects().contains(attempt);
+    return nowNanos - last.nanos() < WARNING_NANOS
+        && !last.suspects().contains(attempt)
+        && last.hadSuspectAfter(startedNanos);
+  }
+
+  /** Records that an attempt's code has returned, so that its memory can be collected. */
+  void onEnded(AttemptKey attempt) {
+    Warning last = warning;
+    if (!last.suspects().isEmpty() && last.suspects().contains(attempt)) {
+      last.ends().put(attempt, System.nanoTime());
+    }
   }
 
   /** Sends a warning for each of the attempts if the heap has grown and there is a suspect. */

@@ -114,6 +114,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     }
     cpuStartedNanos = measuresCpuTime() ? context.cpuClock().getAsLong() : -1;
     Reply reply = body.run();
+    context.heap().onEnded(task.key());
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
       replies.tell(withLoad(reply));
@@ -248,7 +249,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   boolean isGivenUpBy(Throwable thrown) {
     return cancelled
         || (thrown instanceof OutOfMemoryError
-            && context.heap().blamesAnother(task.key(), System.nanoTime()));
+            && context.heap().blamesAnother(task.key(), startedNanos, System.nanoTime()));
   }
 
   /**

@@ -82,12 +82,23 @@ final class HeapWatchTest {
 
   @Test
   void anotherTaskThatRunsOutOfMemoryIsGivenUpSoThatItIsRetried() {
+    run(
+        2,
+        _ -> {
+          runTaskThatAllocates(500, 600, 600);
+          throw new OutOfMemoryError();
+        });
+    assertThat(replies).endsWith(new Reply.GivenUp(Orders.key(2), true));
+  }
+
+  @Test
+  void aTaskThatStartsAfterTheSuspectHasEndedIsToBlameForItsOwnError() {
     runTaskThatAllocates(500, 600, 600);
     run(
         2,
         _ -> {
           throw new OutOfMemoryError();
         });
-    assertThat(replies).endsWith(new Reply.GivenUp(Orders.key(2), true));
+    assertThat(replies.getLast()).asString().contains("OutOfMemoryError");
   }
 }
