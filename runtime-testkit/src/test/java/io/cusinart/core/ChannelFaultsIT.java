@@ -1,7 +1,6 @@
 package io.cusinart.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
@@ -33,8 +32,8 @@ final class ChannelFaultsIT {
   private static final String RELAYED = RelayedWorkers.RELAYED;
 
   /**
-   * Two threads, so that more tasks wait on a node than complete between two interruptions. The
-   * limit for silence tolerates that hosts pause virtual machines for up to two seconds.
+   * Two threads, so that more tasks wait than complete between two interruptions. The limit for
+   * silence tolerates that hosts pause virtual machines for up to two seconds.
    */
   private static final List<String> SETTINGS =
       List.of("execution.cpu-threads=2", "transport.keep-alive=500ms", "transport.silence=3000ms");
@@ -42,7 +41,7 @@ final class ChannelFaultsIT {
   private static final int DEEP = 900;
   private static final int SHALLOW = 60;
 
-  /** Initial retry budget, smaller than the number of tasks that one interruption moves. */
+  /** Initial retry budget, far smaller than the number of open tasks. */
   private static final double SMALL_RESERVE = 50;
 
   private static final double NO_LIMIT = 1e9;
@@ -84,10 +83,10 @@ final class ChannelFaultsIT {
     flap(60, SMALL_RESERVE);
   }
 
-  // Shows that the test above fails without a retry budget.
+  // Fails if tasks queue on the workers: each interruption would move hundreds of them.
   @Test
-  void flappingWithoutARetryBudgetMovesTooManyTasks() {
-    assertThatThrownBy(() -> flap(8, NO_LIMIT)).hasMessageContaining("moves on suspicion");
+  void flappingMovesFewTasksEvenWithoutARetryBudget() throws Exception {
+    flap(8, NO_LIMIT);
   }
 
   private void flap(int times, double reserve) throws Exception {

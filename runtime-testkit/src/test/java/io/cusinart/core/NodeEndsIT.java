@@ -156,7 +156,8 @@ final class NodeEndsIT {
       // Half of the jobs, which are blocking, and those that the cpu pools of three nodes with four
       // threads run.
       Awaitility.await("started jobs").atMost(TIMEOUT).until(() -> started(workers, jobs) >= 30);
-      assertThat(held(workers)).isEqualTo(jobs);
+      // The jobs for which no thread is free wait on the submitter.
+      assertThat(held(workers)).isBetween(30, jobs);
 
       submitter.kill();
       trace.event("killed the submitter");
