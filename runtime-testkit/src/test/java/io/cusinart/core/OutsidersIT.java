@@ -243,7 +243,11 @@ final class OutsidersIT {
       // The other clients do not know that their connection was dropped from the accept queue.
       assertThat(connections.ended()).as("closed").isGreaterThan(2 * MOST_WAITING);
     }
-    assertThat(refusals() - lines).as("lines of the log").isBetween(1, MOST_LINES);
+    // The log is rate-limited, so it may say no more after another test of the same minute.
+    String refusal =
+        port == NodePort.ACTORS ? "to the actor system was refused" : "Connection with";
+    assertThat(workers.printedWith(refusal)).as("lines about this port").isPositive();
+    assertThat(refusals() - lines).as("lines of the log").isLessThanOrEqualTo(MOST_LINES);
   }
 
   private int refusals() {
