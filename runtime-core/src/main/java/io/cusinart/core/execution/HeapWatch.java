@@ -137,7 +137,9 @@ final class HeapWatch {
       long allocated = thread.isVirtual() ? -1 : allocations.applyAsLong(thread);
       long before = Objects.requireNonNullElse(allocatedByThread.put(thread, allocated), 0L);
       Baseline start = baselines.getOrDefault(key, new Baseline(previous, before));
-      next.put(key, start);
+      // The heap may have held the garbage of an earlier task when this one started.
+      boolean collected = now.usedBytes() < start.heap().usedBytes();
+      next.put(key, collected ? new Baseline(now, start.allocatedBytes()) : start);
       if (!hasFilled(start.heap().usedBytes(), now.usedBytes())) {
         continue;
       }

@@ -69,6 +69,22 @@ final class HeapWatchTest {
   }
 
   @Test
+  void aTaskThatStartsOnAHeapFullOfGarbageIsASuspectOnceItHasFilledItAgain() {
+    heap = new HeapWatch.Reading(800, 100);
+    watch.sweep(List.of(), System.nanoTime());
+    run(
+        1,
+        attempt -> {
+          heap = new HeapWatch.Reading(100, 100);
+          watch.sweep(List.of(attempt), System.nanoTime());
+          allocated = 500;
+          heap = new HeapWatch.Reading(600, 600);
+          watch.sweep(List.of(attempt), System.nanoTime());
+        });
+    assertThat(replies).contains(new Reply.HeapWarning(Orders.key(1), true, true));
+  }
+
+  @Test
   void garbageProvesNothing() {
     runTaskThatAllocates(500, 600, 100);
     assertThat(replies).contains(new Reply.HeapWarning(Orders.key(1), true, false));
