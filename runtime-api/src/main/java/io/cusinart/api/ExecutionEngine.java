@@ -99,10 +99,10 @@ public interface ExecutionEngine extends AutoCloseable {
    * before it blocked.
    *
    * <p><b>End of the stream.</b> An input that cannot be submitted ends the stream with {@link
-   * RuntimeFailure.Invalid}. If the engine is closed while inputs are left, no more are read, and
-   * the stream ends with {@link RuntimeFailure.Unavailable} after the outcomes of the tasks in
-   * flight. Cancelling the subscription cancels the tasks in flight. Each subscriber runs the
-   * computation on all inputs again.
+   * RuntimeFailure.Invalid}. If the engine is closed while inputs are left, no further batch is
+   * started, and the stream ends with {@link RuntimeFailure.Unavailable} after the outcomes of the
+   * tasks in flight. Cancelling the subscription cancels the tasks in flight. Each subscriber runs
+   * the computation on all inputs again.
    */
   <I, O> Flow.Publisher<Outcome<O>> map(
       DistributedComputation<I, O> computation, Iterable<? extends I> inputs, Options options);
