@@ -6,12 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.transport.NegotiationFailure.Kind;
 import io.cusinart.core.transport.Peers.RecordingListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -44,6 +55,42 @@ final class ConnectorTest {
   }
 
   @Test
+  void connectionThatTimesOutIsUnreachableAfterAllAttempts() throws Exception {
+    var attempts = new AtomicInteger();
+    var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try (var listening = Peers.listening(1)) {
+      var connector =
+          new Connector(
+              group, () -> false, (channel, _) -> channel.pipeline().addLast(timingOut(attempts)));
+      var pool = new ConnectionPool("peer", Peers.ONE_CONNECTION, _ -> new CompletableFuture<>());
+
+      Peers.assertFailsWith(
+          connector.connect(Peers.addressOf(listening), pool, Peers.pool()),
+          Kind.UNREACHABLE,
+          "after 3 attempts");
+      assertThat(attempts).hasValue(3);
+    } finally {
+      group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+  }
+
+  /** Returns a handler that fails each attempt to connect before it reaches the network. */
+  private static ChannelHandler timingOut(AtomicInteger attempts) {
+    return new ChannelOutboundHandlerAdapter() {
+      @Override
+      public void connect(
+          ChannelHandlerContext context,
+          SocketAddress remote,
+          SocketAddress local,
+          ChannelPromise promise) {
+        attempts.incrementAndGet();
+        var _ = promise.setFailure(new ConnectTimeoutException());
+      }
+    };
+  }
+
+  /** The system may drop a connection beyond the backlog, or complete it and leave it unread. */
+  @Test
   void addressThatDoesNotAnswerIsUnreachable() throws Exception {
     try (var full = Peers.listening(1)) {
       var sockets = fill(full);
@@ -51,9 +98,9 @@ final class ConnectorTest {
       Peers.assertFailsWith(
           open(client, Peers.addressOf(full), new RecordingListener()),
           Kind.UNREACHABLE,
-          "after 3 attempts");
+          Integer.toString(full.getLocalPort()));
       assertThat(resultOf(client.probe(Peers.addressOf(full))))
-          .isEqualTo(StreamManager.Reachability.SILENT);
+          .isNotEqualTo(StreamManager.Reachability.REFUSES);
       for (Socket socket : sockets) {
         socket.close();
       }
