@@ -38,8 +38,13 @@ public sealed interface Delivery {
   }
 
   /**
-   * At least once, with a single visible result per key. Needs a {@link ResultStore}. Not supported
-   * yet: {@code submit} rejects this delivery.
+   * At least once with up to three attempts, and with a single visible result per key. The worker
+   * first looks the key up in the cluster's {@link ResultStore}, and runs the task only if there is
+   * no result. It stores the result before it replies. Failures are not stored. The body may still
+   * run several times, so its side effects must be idempotent.
+   *
+   * @param key 1 to 512 characters that identify the work in the whole cluster; in a job, the
+   *     prefix of the {@linkplain JobOptions#withKeys keys of its inputs}
    */
   record EffectivelyOnce(String key) implements Delivery {}
 
@@ -53,7 +58,7 @@ public sealed interface Delivery {
     return new AtLeastOnce(attempts);
   }
 
-  /** Returns a delivery with a single visible result for {@code key}. Not supported yet. */
+  /** Returns a delivery with a single visible result for {@code key}. */
   static Delivery effectivelyOnce(String key) {
     return new EffectivelyOnce(key);
   }

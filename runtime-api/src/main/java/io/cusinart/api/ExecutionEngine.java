@@ -42,7 +42,7 @@ import java.util.stream.Stream;
  * <p><b>Errors on submission.</b> A task that can never work is rejected by the submitting call
  * itself with {@link RuntimeFailure.Invalid}, before anything is sent. Examples are a class that
  * must not be sent (the message names the path of the field and the setting to change), also as the
- * declared result, an input over the size limit, and an option that is not supported yet.
+ * declared result, an input over the size limit, and options that contradict each other.
  */
 public interface ExecutionEngine extends AutoCloseable {
 

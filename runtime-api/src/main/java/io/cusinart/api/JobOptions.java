@@ -3,6 +3,7 @@ package io.cusinart.api;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The options of a job, which is one computation over many inputs. Immutable; every {@code with…}
@@ -12,16 +13,20 @@ public final class JobOptions {
   private static final int MAX_NAME_LENGTH = 100;
 
   /** No name, no progress bar, and {@link Options#DEFAULT} for each task. */
-  public static final JobOptions DEFAULT = new JobOptions(Options.DEFAULT, "", false);
+  public static final JobOptions DEFAULT =
+      new JobOptions(Options.DEFAULT, "", false, Optional.empty());
 
   private final Options tasks;
   private final String name;
   private final boolean progressBar;
+  private final Optional<Function<Object, String>> keys;
 
-  private JobOptions(Options tasks, String name, boolean progressBar) {
+  private JobOptions(
+      Options tasks, String name, boolean progressBar, Optional<Function<Object, String>> keys) {
     this.tasks = tasks;
     this.name = name;
     this.progressBar = progressBar;
+    this.keys = keys;
   }
 
   /**
@@ -43,12 +48,12 @@ public final class JobOptions {
               + name.replaceAll("\\p{Cc}", "?")
               + "]");
     }
-    return new JobOptions(Options.DEFAULT, name, false);
+    return new JobOptions(Options.DEFAULT, name, false, Optional.empty());
   }
 
   /** Returns a copy with these options for each task. */
   public JobOptions withTasks(Options options) {
-    return new JobOptions(requireNonNull(options, "options"), name, progressBar);
+    return new JobOptions(requireNonNull(options, "options"), name, progressBar, keys);
   }
 
   /**
@@ -56,7 +61,27 @@ public final class JobOptions {
    * otherwise as a line every ten seconds.
    */
   public JobOptions withProgressBar() {
-    return new JobOptions(tasks, name, true);
+    return new JobOptions(tasks, name, true, keys);
+  }
+
+  /**
+   * Returns a copy with which each input is delivered {@linkplain Delivery.EffectivelyOnce
+   * effectively once} under its own key. When the job is run again, inputs that have a stored
+   * result are not computed again. If the delivery of the tasks is {@code effectivelyOnce(prefix)},
+   * the key of an input is the prefix, a slash, and the result of the function.
+   *
+   * @param keyOf returns the key of an input; called on the submitting node
+   * @param <I> the type of the job's inputs
+   */
+  @SuppressWarnings("unchecked") // The engine reports an input of another type.
+  public <I> JobOptions withKeys(Function<I, String> keyOf) {
+    var ofAnyInput = (Function<Object, String>) requireNonNull(keyOf, "keyOf");
+    return new JobOptions(tasks, name, progressBar, Optional.of(ofAnyInput));
+  }
+
+  /** Returns the function that was passed to {@link #withKeys}, if any. */
+  public Optional<Function<Object, String>> keys() {
+    return keys;
   }
 
   /** Returns the options of each task. */

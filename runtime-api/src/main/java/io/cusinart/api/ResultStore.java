@@ -7,8 +7,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * A store that keeps one result per key for a limited time, so that only one result of a task is
  * ever visible although the task may have run several times. {@link
- * Delivery#effectivelyOnce(String)} needs such a store. No runtime accepts one yet, so that
- * delivery is rejected on submission.
+ * Delivery#effectivelyOnce(String)} needs such a store. The module {@code sharding} has one, which
+ * starts on first use; a plugin may provide another.
  *
  * <p>Implementations guarantee:
  *

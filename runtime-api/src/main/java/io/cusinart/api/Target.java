@@ -1,5 +1,7 @@
 package io.cusinart.api;
 
+import java.util.Optional;
+
 /** The nodes on which a task may run. Immutable. */
 public sealed interface Target {
 
@@ -16,7 +18,28 @@ public sealed interface Target {
    * The node that owns a key of a sharded structure. {@link KeyOwners} are asked for it before each
    * attempt; a node that has none rejects this target on submission.
    */
-  record OwnerOf(String key) implements Target {}
+  record OwnerOf(String key) implements Target {
+
+    /**
+     * Encloses a service's name at the start of the key. A noncharacter, which no text contains.
+     */
+    private static final char MARK = '\uFFFF';
+
+    /** Returns the service that was passed to {@link Target#ownerOf(String, String)}, if any. */
+    public Optional<String> service() {
+      int end = endOfService();
+      return end < 0 ? Optional.empty() : Optional.of(key.substring(1, end));
+    }
+
+    /** Returns the key without the name of the service, which {@link #key} includes. */
+    public String keyInService() {
+      return key.substring(endOfService() + 1);
+    }
+
+    private int endOfService() {
+      return key.indexOf(MARK) == 0 ? key.indexOf(MARK, 1) : -1;
+    }
+  }
 
   /** Returns a target that matches any worker node. */
   static Target anywhere() {
@@ -40,9 +63,18 @@ public sealed interface Target {
 
   /**
    * Returns a target for the node that owns {@code key}. On a node that has opened entities or
-   * other shards, this is the leader of the key's shard; other nodes need {@link KeyOwners}.
+   * other shards, this is the leader of the key's shard; other nodes need {@link KeyOwners}. The
+   * keys of the service {@code kvs} need {@link #ownerOf(String, String)}.
    */
   static Target ownerOf(String key) {
     return new OwnerOf(key);
+  }
+
+  /**
+   * Returns a target for the node that owns {@code key} in a service, such as {@code kvs}, {@code
+   * entities}, or the name of an application's shards.
+   */
+  static Target ownerOf(String service, String key) {
+    return new OwnerOf(OwnerOf.MARK + service + OwnerOf.MARK + key);
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.api;
 
+import io.cusinart.api.state.StateManager;
 import java.time.Instant;
 
 /** The context of a running computation: its task, node, deadline and cancellation. Thread-safe. */
@@ -48,4 +49,28 @@ public interface TaskContext {
    * nested tasks again.
    */
   ExecutionEngine engine();
+
+  /**
+   * Returns the cluster's replicated state, like {@code service(StateManager.class)}. A task may
+   * run more than once, so its updates should be idempotent.
+   */
+  default StateManager state() {
+    return service(StateManager.class);
+  }
+
+  /**
+   * Returns the object of this type that a service provides on the node that runs this attempt,
+   * such as the entities, the client of the key-value store, or a plugin's connection pool. All
+   * tasks of the node share the object, so they must not close it. Blocks for up to a minute while
+   * the service starts.
+   *
+   * @throws RuntimeFailure.Invalid if no service provides the type; the message says how to enable
+   *     one
+   * @throws RuntimeFailure.Unavailable if the service does not start in time
+   */
+  default <T> T service(Class<T> type) {
+    throw new RuntimeFailure.Invalid(
+        "this TaskContext has no %s; run the task on a node or in a TaskHarness"
+            .formatted(type.getName()));
+  }
 }

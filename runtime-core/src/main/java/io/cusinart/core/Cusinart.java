@@ -11,7 +11,9 @@ import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.node.RunningNode;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ProgramClassLoader;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -36,22 +38,35 @@ public final class Cusinart implements AutoCloseable {
    * @throws RuntimeFailure.Unavailable if no seed admits the node
    */
   public static Cusinart start(NodeSettings settings) {
-    return new Cusinart(RunningNode.start(settings, Extensions.NONE));
+    return start(settings, Extensions.NONE);
   }
 
   /** Starts a node that uses this balancing strategy instead of the one named in the settings. */
   public static Cusinart start(NodeSettings settings, BalancingStrategy strategy) {
-    return new Cusinart(RunningNode.start(settings, Extensions.NONE.withStrategy(strategy)));
+    return start(settings, Extensions.NONE.withStrategy(strategy));
   }
 
   /** Starts a node with the program's own extensions. */
   public static Cusinart start(NodeSettings settings, Extensions extensions) {
-    return new Cusinart(RunningNode.start(settings, extensions));
+    return ProgramClassLoader.callWith(
+        () -> new Cusinart(RunningNode.start(settings, extensions)).startPlugins());
+  }
+
+  private Cusinart startPlugins() {
+    try {
+      node.services().provideNode(Cusinart.class, this);
+      node.services().startPlugins();
+      return this;
+    } catch (RuntimeException | Error failed) {
+      close();
+      throw failed;
+    }
   }
 
   /**
    * Starts several real nodes in this JVM, for tests and first steps. They are named local-1,
-   * local-2, … and use free ports of 127.0.0.1. Blocks until all nodes see each other.
+   * local-2, … and use free ports of 127.0.0.1. Blocks until all nodes see each other. Any service
+   * on the class path starts when it is first needed.
    */
   public static LocalCluster local(int nodes) {
     return LocalCluster.start(nodes, NodeSettings.defaults());
@@ -87,6 +102,11 @@ public final class Cusinart implements AutoCloseable {
   @Deprecated
   public KernelServices foundation() {
     return node.services();
+  }
+
+  /** Returns the addresses at which the node's services accept clients, by the service's name. */
+  public Map<String, InetSocketAddress> serviceAddresses() {
+    return node.services().addresses();
   }
 
   /** Returns the directory of known nodes. */

@@ -3,6 +3,7 @@ package io.cusinart.core;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.node.Extensions;
+import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.DataSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
@@ -38,12 +39,14 @@ public final class LocalCluster implements AutoCloseable {
    * used only once. {@code cusinart.cluster.size} defaults to {@code count}.
    */
   public static LocalCluster start(int count, NodeSettings settings) {
-    return start(count, settings, Cusinart::start);
+    return start(count, settings, Extensions.NONE);
   }
 
   /** Starts nodes that all use the given extensions. */
   public static LocalCluster start(int count, NodeSettings settings, Extensions extensions) {
-    return start(count, settings, each -> Cusinart.start(each, extensions));
+    Extensions local =
+        extensions.withPlugins(extensions.plugins().withMode(PluginOptions.Mode.LOCAL));
+    return start(count, settings, each -> Cusinart.start(each, local));
   }
 
   static LocalCluster start(
@@ -138,6 +141,16 @@ public final class LocalCluster implements AutoCloseable {
   /** Returns the engine of the first node. */
   public ExecutionEngine engine() {
     return nodes.getFirst().engine();
+  }
+
+  /**
+   * Returns an object that a service provides on the first node, such as the {@code StateManager}
+   * that tasks use. Blocks while the service starts.
+   *
+   * @throws RuntimeFailure.Invalid if no service on the class path provides the type
+   */
+  public <T> T service(Class<T> type) {
+    return nodes.getFirst().services().service(type);
   }
 
   /** Returns the nodes, sorted by their number. */

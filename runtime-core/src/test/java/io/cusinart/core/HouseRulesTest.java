@@ -69,6 +69,7 @@ final class HouseRulesTest {
           "TaskFuture.get",
           "TaskFuture.awaitUnlessCancelled",
           "NestedTasks.awaitRoom",
+          "KeyedComputation.withRetries",
           "WorkerPool.awaitReclaim",
           // On a pool's own thread while its queue is empty.
           "WorkerPool.awaitStartable",

@@ -21,7 +21,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("console", "joining"),
           Set.of("operator"),
           Set.of("engine", "routing"),
-          Set.of("shared", "jobs"),
+          Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
           Set.of("protocol", "task", "scheduling"),
           Set.of("balancing"),

@@ -266,12 +266,12 @@ final class LocalClusterTest {
   }
 
   @Test
-  void effectivelyOnceDeliveryIsNotSupportedYet() {
+  void effectivelyOnceDeliveryWithoutAStoreNamesTheDependency() {
     Options once = Options.DEFAULT.withDelivery(Delivery.effectivelyOnce("key"));
 
     assertThatThrownBy(() -> engine.submit(new Sum(), new Order("x", List.of()), once))
         .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContaining("not supported yet")
+        .hasMessageContaining("io.cusinart:sharding")
         .hasMessageContaining("ResultStore");
   }
 

@@ -117,4 +117,13 @@ public final class ConsoleClient implements AutoCloseable {
   public void close() {
     timeouts.close();
   }
+
+  /** Returns whether a line is a valid command that changes a setting on all nodes. */
+  public static boolean changesAllNodes(String line) {
+    try {
+      return ConsoleCommand.parse(line) instanceof ConsoleCommand.Put put && put.allNodes();
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
 }

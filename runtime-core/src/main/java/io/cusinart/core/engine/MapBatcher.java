@@ -74,7 +74,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
 
   MapBatcher(Work<I, ?> work, JobSubmitter job, Sender<I, O> sender) {
     this.work = work;
-    this.name = work.computation().getClass().getName();
+    this.name = ClusterExecutionEngine.classOf(work.computation()).getName();
     this.job = job;
     this.sender = sender;
     this.writer = job.engine().codec.writer();

@@ -78,7 +78,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   }
 
   private String defaultName() {
-    String name = work.computation().getClass().getSimpleName();
+    String name = ClusterExecutionEngine.classOf(work.computation()).getSimpleName();
     int lambda = name.indexOf("$$");
     return lambda < 0 ? name : "lambda in " + name.substring(0, lambda);
   }

@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.results.StoreFailure;
 import io.cusinart.core.protocol.Reply.Flaw;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.IncompatibleClassException;
@@ -99,7 +100,10 @@ final class OutcomeDecoder {
   @SuppressWarnings({"unchecked", "NullAway"})
   private static <O> Outcome<O> completed(ResultReader result, Receipt receipt) {
     try {
-      return new Outcome.Completed<>((O) result.read(), receipt);
+      Object value = result.read();
+      return value instanceof StoreFailure failure
+          ? failure.toOutcome(receipt)
+          : new Outcome.Completed<>((O) value, receipt);
     } catch (RuntimeFailure.Invalid unreadable) {
       return new Outcome.Failed<>(unreadable, receipt);
     } catch (IncompatibleClassException foreign) {

@@ -4,6 +4,7 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,9 @@ final class AttemptBody {
     Object input;
     try {
       computation = context.computations().decode(task.computation());
-      computationName = computation == null ? "null" : computation.getClass().getName();
+      Object named =
+          computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
+      computationName = named == null ? "null" : named.getClass().getName();
       if (computation instanceof DistributedComputation<?, ?> body && task.elements() != null) {
         return BatchAttempt.run(attempt, body, task.elements());
       }

@@ -2,8 +2,10 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.serialization.StatelessComputations;
 import io.cusinart.core.serialization.UserObjectCodec;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -22,7 +24,8 @@ record AttemptContext(
     LoadSampler load,
     LongSupplier clock,
     LongSupplier cpuClock,
-    HeapWatch heap) {
+    HeapWatch heap,
+    Function<Class<?>, Object> services) {
 
   AttemptContext(
       NodeId node,
@@ -39,6 +42,11 @@ record AttemptContext(
         load,
         clock,
         cpuClock,
-        HeapWatch.ofThisJvm());
+        HeapWatch.ofThisJvm(),
+        AttemptContext::noService);
+  }
+
+  static Object noService(Class<?> type) {
+    throw new RuntimeFailure.Invalid("this node has no services, and so no " + type.getName());
   }
 }

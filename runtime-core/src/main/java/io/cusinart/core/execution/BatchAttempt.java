@@ -247,5 +247,10 @@ final class BatchAttempt {
     public ExecutionEngine engine() {
       return batch.engine();
     }
+
+    @Override
+    public <T> T service(Class<T> type) {
+      return batch.service(type);
+    }
   }
 }

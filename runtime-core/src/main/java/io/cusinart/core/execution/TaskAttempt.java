@@ -406,6 +406,11 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   }
 
   @Override
+  public <T> T service(Class<T> type) {
+    return type.cast(context.services().apply(type));
+  }
+
+  @Override
   public int depth() {
     return task.depth();
   }

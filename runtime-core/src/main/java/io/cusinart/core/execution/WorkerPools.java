@@ -10,6 +10,7 @@ import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.serialization.StatelessComputations;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.ExecutionSettings;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -53,7 +55,18 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
 
   /** The services of a node that its worker pools use. */
   public record NodeContext(
-      NodeId node, long incarnation, UserObjectCodec codec, Supplier<ExecutionEngine> engine) {}
+      NodeId node,
+      long incarnation,
+      UserObjectCodec codec,
+      Supplier<ExecutionEngine> engine,
+      Function<Class<?>, Object> services) {
+
+    /** Creates the context of a node without services. */
+    public NodeContext(
+        NodeId node, long incarnation, UserObjectCodec codec, Supplier<ExecutionEngine> engine) {
+      this(node, incarnation, codec, engine, AttemptContext::noService);
+    }
+  }
 
   private volatile ExecutionSettings settings;
   private final MetricsCollector metrics;
@@ -86,10 +99,13 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
         new AttemptContext(
             node,
             nodeContext.codec(),
+            new StatelessComputations(nodeContext.codec()),
             nodeContext.engine(),
             new LoadSampler(metrics::read, System::nanoTime),
             System::nanoTime,
-            cpuClock());
+            cpuClock(),
+            HeapWatch.ofThisJvm(),
+            nodeContext.services());
     this.rejections = new RejectionReplies(node, () -> this.settings, statistics::serviceNanos);
     this.cpu =
         createPool(

@@ -2,6 +2,7 @@ package io.cusinart.core.node;
 
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -29,6 +30,9 @@ public interface ActorAccess {
 
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */
   Registration onIncarnation(IncarnationListener listener);
+
+  /** Returns a stage that completes when the node has ended for good. */
+  CompletionStage<Void> whenEnded();
 
   /**
    * Returns the smallest heap limit of all workers, this one included. Workers that have not

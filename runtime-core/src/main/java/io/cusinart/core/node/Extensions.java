@@ -2,6 +2,8 @@ package io.cusinart.core.node;
 
 import io.cusinart.api.KeyOwners;
 import io.cusinart.core.balancing.BalancingStrategy;
+import io.cusinart.core.services.PluginOptions;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,12 +15,14 @@ import java.util.concurrent.CompletionStage;
  * @param owners finds the nodes that own the keys of {@code Target.ownerOf}; without it such
  *     targets are rejected
  * @param readyAfter {@code /ready} fails until this stage completes, so that a program can first
- *     start its services on the node
+ *     start its services on the node. Until then, tasks and other nodes start no service on demand
+ * @param plugins the services that the node starts
  */
 public record Extensions(
     Optional<BalancingStrategy> strategy,
     Optional<KeyOwners> owners,
-    CompletionStage<?> readyAfter) {
+    CompletionStage<?> readyAfter,
+    PluginOptions plugins) {
 
   private static final CompletionStage<?> IMMEDIATELY = CompletableFuture.completedStage(true);
 
@@ -27,21 +31,31 @@ public record Extensions(
 
   /** Creates extensions that do not delay readiness. */
   public Extensions(Optional<BalancingStrategy> strategy, Optional<KeyOwners> owners) {
-    this(strategy, owners, IMMEDIATELY);
+    this(strategy, owners, IMMEDIATELY, PluginOptions.DEFAULT);
   }
 
   /** Returns a copy with which the node is not ready before this stage has completed. */
   public Extensions withReadyAfter(CompletionStage<?> stage) {
-    return new Extensions(strategy, owners, stage);
+    return new Extensions(strategy, owners, stage, plugins);
   }
 
   /** Returns a copy with this balancing strategy. */
   public Extensions withStrategy(BalancingStrategy newStrategy) {
-    return new Extensions(Optional.of(newStrategy), owners, readyAfter);
+    return new Extensions(Optional.of(newStrategy), owners, readyAfter, plugins);
   }
 
   /** Returns a copy with these key owners. */
   public Extensions withOwners(KeyOwners newOwners) {
-    return new Extensions(strategy, Optional.of(newOwners), readyAfter);
+    return new Extensions(strategy, Optional.of(newOwners), readyAfter, plugins);
+  }
+
+  /** Returns a copy with which the node also starts the services of these names. */
+  public Extensions withServices(String... names) {
+    return withPlugins(plugins.withServices(List.of(names)));
+  }
+
+  /** Returns a copy with these options for plugins. */
+  public Extensions withPlugins(PluginOptions newPlugins) {
+    return new Extensions(strategy, owners, readyAfter, newPlugins);
   }
 }

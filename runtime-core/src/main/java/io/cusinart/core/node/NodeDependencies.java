@@ -1,11 +1,13 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.Options;
+import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.task.RetryBudget;
@@ -32,6 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 record NodeDependencies(
     KeyOwnerRegistry keyOwners,
+    ServiceRegistry services,
+    PluginOptions plugins,
     Supplier<TaskScheduler> scheduler,
     UserObjectCodec codec,
     RetryBudget budget,
@@ -57,9 +61,11 @@ record NodeDependencies(
     ClassLoader loader = ofCaller == null ? NodeGuardian.class.getClassLoader() : ofCaller;
     NodeSettings settings = live.now();
     KernelSettings kernel = settings.kernel();
-    var keyOwners = new KeyOwnerRegistry();
+    var keyOwners = new KeyOwnerRegistry(extensions.owners());
     return new NodeDependencies(
         keyOwners,
+        new ServiceRegistry(extensions.readyAfter()),
+        extensions.plugins(),
         liveScheduler(live, extensions, keyOwners),
         UserObjectCodec.create(kernel.serialization(), loader),
         budget,
@@ -85,7 +91,7 @@ record NodeDependencies(
             .strategy()
             .map(own -> TaskScheduler.create(kernel.scheduling(), own, logOnce()))
             .orElseGet(() -> TaskScheduler.create(kernel.scheduling()));
-    return scheduler.withOwners(extensions.owners().orElse(keyOwners), logOnce());
+    return scheduler.withOwners(keyOwners, logOnce());
   }
 
   /**

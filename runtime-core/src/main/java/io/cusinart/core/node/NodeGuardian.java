@@ -273,7 +273,11 @@ final class NodeGuardian {
   private WorkerPools createWorkerPools(NodeInfo self) {
     var surroundings =
         new WorkerPools.NodeContext(
-            self.id(), self.incarnation(), dependencies.codec(), this::engine);
+            self.id(),
+            self.incarnation(),
+            dependencies.codec(),
+            this::engine,
+            dependencies.services()::requireForTask);
     var pools = new WorkerPools(surroundings, kernel.execution(), diagnostics.metrics());
     cleanups.add(
         dependencies

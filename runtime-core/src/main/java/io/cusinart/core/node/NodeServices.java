@@ -1,11 +1,16 @@
 package io.cusinart.core.node;
 
+import com.typesafe.config.Config;
 import io.cusinart.api.KeyOwners;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.console.Configurators;
+import io.cusinart.core.events.EventDetails;
 import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.health.HealthRules;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.plugins.PluginHost;
+import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.peers.NodePeers;
 import io.cusinart.core.security.TlsIdentity;
@@ -24,9 +29,14 @@ import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.services.Storage;
 import io.cusinart.core.storage.ServiceStorages;
 import io.cusinart.core.transport.StreamManager;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -43,12 +53,17 @@ public final class NodeServices implements KernelServices, ActorAccess {
   private final NodePeers peers;
   private final ServiceStorages storages;
   private final FoundingGuard founding;
+  private final PluginHost plugins;
+  private final CompletionStage<Void> ended;
+  private final Map<String, InetSocketAddress> addresses = new ConcurrentSkipListMap<>();
 
   NodeServices(
       RejoinState rejoinState,
       Supplier<Incarnation> current,
       NodeShutdown shutdown,
-      IncarnationListeners incarnations) {
+      IncarnationListeners incarnations,
+      CompletionStage<Void> ended) {
+    this.ended = ended;
     this.rejoinState = rejoinState;
     this.current = current;
     this.shutdown = shutdown;
@@ -65,6 +80,22 @@ public final class NodeServices implements KernelServices, ActorAccess {
     scheduler.onOutOfMemory(rejoinState.diagnostics().watchdog()::onServiceError);
     MembershipMetrics.register(metrics(), membership());
     rejoinState.identity().ifPresent(this::reloadLater);
+    this.plugins = rejoinState.createPluginHost(this);
+    shutdown.beforeServices(plugins::stop);
+    ServiceRegistry registry = rejoinState.services();
+    registry.provideBuiltIn(KernelServices.class, this);
+    registry.provideBuiltIn(Configurators.class, rejoinState.live().configurators());
+    registry.provideBuiltIn(NodeControl.class, control());
+  }
+
+  /** Starts the plugins of the node. Blocks. */
+  public void startPlugins() {
+    plugins.start(rejoinState.settings().worker());
+  }
+
+  /** Provides the object by which the program holds this node. */
+  public <T> void provideNode(Class<T> type, T node) {
+    rejoinState.services().provideBuiltIn(type, node);
   }
 
   /** Reloads the TLS certificate and key at intervals, if their files have changed. */
@@ -157,6 +188,52 @@ public final class NodeServices implements KernelServices, ActorAccess {
   }
 
   @Override
+  public Registration addKeyOwners(String service, KeyOwners owners) {
+    return rejoinState.keyOwners().add(service, owners)::run;
+  }
+
+  @Override
+  public <T> Registration provide(Class<T> type, T service) {
+    return rejoinState.services().provide(type, service);
+  }
+
+  @Override
+  public <T> Optional<T> findService(Class<T> type) {
+    return rejoinState.services().find(type);
+  }
+
+  @Override
+  public <T> T service(Class<T> type) {
+    return rejoinState.services().require(type);
+  }
+
+  @Override
+  public Config config() {
+    return plugins.config();
+  }
+
+  @Override
+  public void recordEvent(String kind, String text) {
+    String name = rejoinState.settings().name().value();
+    rejoinState.diagnostics().recordEvent(new EventDetails(kind, name, text));
+  }
+
+  @Override
+  public void publishAddress(String service, InetSocketAddress address) {
+    addresses.put(service, address);
+  }
+
+  /** Returns the addresses that services have published, by name in alphabetical order. */
+  public Map<String, InetSocketAddress> addresses() {
+    return Collections.unmodifiableMap(addresses);
+  }
+
+  @Override
+  public CompletionStage<Void> whenEnded() {
+    return ended;
+  }
+
+  @Override
   public Registration beforeLeaving(Runnable action) {
     return shutdown.beforeLeaving(action)::run;
   }
@@ -178,6 +255,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   /** Drops the timers and releases the files of services, when the node has ended. */
   void close() {
+    plugins.stop();
     scheduler.close();
     storages.close();
   }

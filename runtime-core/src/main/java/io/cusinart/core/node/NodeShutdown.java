@@ -38,7 +38,9 @@ final class NodeShutdown {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** Time limit for all actions of {@link #beforeLeaving} together. */
-  private static final Duration SERVICES_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration SERVICES_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration ACTION_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration NO_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
 
@@ -49,6 +51,7 @@ final class NodeShutdown {
   private final CountDownLatch done = new CountDownLatch(1);
   private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
   private final Thread hook = new Thread(this::onJvmEnd, "cusinart-exit-watch");
+  private volatile Runnable beforeServices = () -> {};
   private boolean exitSeen;
 
   /**
@@ -109,6 +112,11 @@ final class NodeShutdown {
     Runnable added = () -> close.run();
     closeActions.add(added);
     return () -> closeActions.remove(added);
+  }
+
+  /** Sets the action that precedes those of {@link #beforeLeaving}, and may still add some. */
+  void beforeServices(Runnable action) {
+    beforeServices = action;
   }
 
   /** Registers the shutdown hook of the JVM. {@link #removeExitHook} removes it. */
@@ -200,22 +208,26 @@ final class NodeShutdown {
   }
 
   /**
-   * Runs the registered actions on a separate thread, because one may hang or close the node again.
+   * Runs each registered action on its own thread, because one may hang or close the node again.
    */
   private void runCloseActions() {
-    if (closeActions.isEmpty()) {
-      return;
-    }
-    var closed = new CountDownLatch(1);
-    Thread.ofPlatform()
-        .daemon()
-        .name("cusinart-close-services-" + name())
-        .start(() -> {
-          List.copyOf(closeActions).reversed().forEach(NodeShutdown::runCloseAction);
-          closed.countDown();
-        });
-    if (!awaitDone(closed, SERVICES_TIMEOUT)) {
-      LOG.warn("The services on node [{}] did not close within [{}]", name(), SERVICES_TIMEOUT);
+    long deadlineNanos = System.nanoTime() + SERVICES_TIMEOUT.toNanos();
+    beforeServices.run();
+    for (Runnable action : List.copyOf(closeActions).reversed()) {
+      var closed = new CountDownLatch(1);
+      Thread.ofPlatform()
+          .daemon()
+          .name("cusinart-close-services-" + name())
+          .start(() -> {
+            runCloseAction(action);
+            closed.countDown();
+          });
+      var timeout =
+          Duration.ofNanos(
+              Math.clamp(deadlineNanos - System.nanoTime(), 0, ACTION_TIMEOUT.toNanos()));
+      if (!awaitDone(closed, timeout)) {
+        LOG.warn("The services on node [{}] did not close within [{}]", name(), timeout);
+      }
     }
   }
 

@@ -9,6 +9,8 @@ import io.cusinart.core.console.ConsoleCommandHandler;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.console.SettingsRequestHandler;
 import io.cusinart.core.datadir.DataDirectory;
+import io.cusinart.core.internal.plugins.PluginHost;
+import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.joining.ClusterDiscovery;
 import io.cusinart.core.membership.ClusterMembership;
 import io.cusinart.core.membership.MemberObserver;
@@ -28,6 +30,7 @@ import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Admin;
+import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
@@ -199,6 +202,19 @@ final class RejoinState {
 
   KeyOwnerRegistry keyOwners() {
     return dependencies.keyOwners();
+  }
+
+  ServiceRegistry services() {
+    return dependencies.services();
+  }
+
+  PluginHost createPluginHost(KernelServices node) {
+    return new PluginHost(
+        node,
+        dependencies.services(),
+        dependencies.plugins(),
+        dependencies.loader(),
+        data.map(DataDirectory::path));
   }
 
   UserObjectCodec codec() {

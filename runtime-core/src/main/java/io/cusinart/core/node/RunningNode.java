@@ -79,7 +79,7 @@ public final class RunningNode implements AutoCloseable {
     this.engine = new NodeEngine(first.components().engine());
     this.rejoinLoop = new RejoinLoop(rejoinState);
     this.shutdown = new NodeShutdown(rejoinLoop::stop, () -> current, this::closeResources);
-    this.services = new NodeServices(rejoinState, () -> current, shutdown, listeners);
+    this.services = new NodeServices(rejoinState, () -> current, shutdown, listeners, ended);
   }
 
   /**
@@ -165,7 +165,8 @@ public final class RunningNode implements AutoCloseable {
 
   private static RunningNode start(RejoinState rejoinState, CompletionStage<?> servicesStarted) {
     var node = new RunningNode(rejoinState, Incarnation.start(rejoinState, START_TIMEOUTS));
-    node.engine.startServices(node.services);
+    node.engine.startServices(
+        node.services, rejoinState.services(), rejoinState.settings().worker());
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);
     CompletionStage<?> mayLeave = whenMayLeave(servicesStarted);

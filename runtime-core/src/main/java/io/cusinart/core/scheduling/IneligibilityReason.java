@@ -90,11 +90,14 @@ enum IneligibilityReason {
       case Target.Anywhere _ -> "may run it";
       case Target.Node(var id) -> "is not the target node [" + id + "]";
       case Target.Label(var label) -> "does not carry the label [" + label + "]";
-      case Target.OwnerOf(var key) ->
+      case Target.OwnerOf target ->
           request
               .owner()
-              .map(owner -> "does not own the key [%s], but [%s] does".formatted(key, owner))
-              .orElse("does not own the key [" + key + "], whose owner is unknown");
+              .map(owner ->
+                  "does not own the key [%s], but [%s] does"
+                      .formatted(target.keyInService(), owner))
+              .orElse(
+                  "does not own the key [" + target.keyInService() + "], whose owner is unknown");
     };
   }
 }

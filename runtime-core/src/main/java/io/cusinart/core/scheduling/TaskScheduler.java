@@ -110,11 +110,12 @@ public final class TaskScheduler {
         strategy, warnings, prediction, new KeyOwnerResolver(Optional.of(known), ownerWarnings));
   }
 
-  /** Returns whether key owners are known; if not, no node matches a target that names a key. */
-  public boolean knowsOwners() {
+  /** Returns whether the owners of a target's keys are known; if not, no node matches it. */
+  public boolean knowsOwners(Target.OwnerOf target) {
     return owners
         .known()
-        .filter(known -> !(known instanceof KeyOwnerRegistry services && services.isEmpty()))
+        .filter(known ->
+            !(known instanceof KeyOwnerRegistry services && services.find(target).isEmpty()))
         .isPresent();
   }
 
@@ -123,8 +124,9 @@ public final class TaskScheduler {
    * that is unknown or gone by themselves.
    */
   public boolean failsOver(Target target) {
-    return target instanceof Target.OwnerOf
-        && owners.known().orElse(null) instanceof KeyOwnerRegistry;
+    return target instanceof Target.OwnerOf ownerOf
+        && owners.known().orElse(null) instanceof KeyOwnerRegistry services
+        && services.isOfService(ownerOf);
   }
 
   /** Returns whether the target selects this node now, regardless of the node's state. */

@@ -1,6 +1,10 @@
 package io.cusinart.core.services;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.KeyOwners;
+import io.cusinart.api.RuntimeFailure;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -62,10 +66,64 @@ public interface KernelServices {
     return () -> {};
   }
 
+  /** Lets a service answer {@code Target.ownerOf(service, key)} for the tasks of this node. */
+  default Registration addKeyOwners(String service, KeyOwners owners) {
+    return () -> {};
+  }
+
+  /**
+   * Makes an object available to tasks and other services on this node, in place of an earlier one
+   * of this type.
+   *
+   * @param service must be thread-safe
+   */
+  default <T> Registration provide(Class<T> type, T service) {
+    return () -> {};
+  }
+
+  /** Returns the object that is provided for a type now. Starts nothing and does not block. */
+  default <T> Optional<T> findService(Class<T> type) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the object that is provided for a type, as {@code TaskContext.service} does. Blocks for
+   * up to a minute if its service has to start. The node itself provides its {@code Cusinart}, and
+   * the {@code Configurators} to which a service adds its live settings.
+   *
+   * @throws RuntimeFailure.Invalid if no service provides the type
+   * @throws RuntimeFailure.Unavailable if the service does not start in time
+   */
+  default <T> T service(Class<T> type) {
+    return findService(type)
+        .orElseThrow(() ->
+            new RuntimeFailure.Invalid(
+                "no service on this node provides %s; start one first".formatted(type.getName())));
+  }
+
+  /** Returns the node's configuration, in which the settings of services are below "cusinart". */
+  default Config config() {
+    return ConfigFactory.load();
+  }
+
+  /**
+   * Adds an event to those that {@code cusinart events} shows for this node.
+   *
+   * @param kind one word, such as the name of the service
+   * @param text one line for operators
+   */
+  default void recordEvent(String kind, String text) {}
+
+  /**
+   * Publishes the address at which a service accepts its clients. {@code cusinart node} and {@code
+   * up} print the addresses that were published while the node started.
+   */
+  default void publishAddress(String service, InetSocketAddress address) {}
+
   /**
    * Adds an action that runs when the node is closed by its program, by an operator or by the end
    * of its JVM: after its tasks have ended and before it leaves the cluster. Actions run in reverse
-   * order and have 5 s together.
+   * order. Each has 5 s, and all together have 10 s.
    */
   Registration beforeLeaving(Runnable action);
 

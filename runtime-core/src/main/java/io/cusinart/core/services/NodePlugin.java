@@ -1,13 +1,62 @@
 package io.cusinart.core.services;
 
+import com.typesafe.config.Config;
+import java.util.Optional;
+import java.util.Set;
+
 /**
- * The code of an application that runs on each node that {@code cusinart node} or {@code up}
- * starts, such as the declaration of its entities. The node finds implementations in the jars of
- * {@code --lib} by {@link java.util.ServiceLoader}.
+ * A service that runs on each worker of a cluster. Nodes find implementations by {@link
+ * java.util.ServiceLoader}, on their class path and in the jars of {@code --lib}. Tools create
+ * instances too, so the constructor must not start anything.
+ *
+ * <p>The plugin's settings are a section below {@code cusinart} in the {@code reference.conf} of
+ * its jar, and {@link KernelServices#config} returns their values. If the section has the name of
+ * the plugin, {@code cusinart up} and {@code Cusinart.local} give each of its settings named {@code
+ * port} a different value on each node.
  */
 @FunctionalInterface
 public interface NodePlugin {
 
-  /** Starts on a node that has joined its cluster. May block; an exception ends the node. */
+  /** Starts on a node that has joined its cluster. May block; an exception ends a starting node. */
   void start(KernelServices node);
+
+  /**
+   * Returns the name by which {@code --service} enables this plugin: lower-case letters, digits and
+   * hyphens. By default a plugin has no name, and {@code cusinart node} always starts it.
+   */
+  default Optional<String> name() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the position in the start order; lower values start earlier. The default is 0.
+   * Replicated state, the store and the chat start before that, and self-healing starts last.
+   */
+  default int order() {
+    return 0;
+  }
+
+  /**
+   * Returns the types that {@link #start} passes to {@link KernelServices#provide}. A node uses
+   * them to find the plugin when a task asks for a type that is missing.
+   */
+  default Set<Class<?>> provides() {
+    return Set.of();
+  }
+
+  /**
+   * Returns true if the plugin need not be enabled: it starts on all workers when one of its
+   * {@linkplain #provides types} is first requested, and afterwards with each node.
+   */
+  default boolean startsOnDemand() {
+    return false;
+  }
+
+  /**
+   * Validates the plugin's settings before a command starts any node.
+   *
+   * @throws IllegalArgumentException with a message that begins with the full key, such as
+   *     "cusinart.bank.limit must be positive but is 0"
+   */
+  default void checkSettings(Config config) {}
 }

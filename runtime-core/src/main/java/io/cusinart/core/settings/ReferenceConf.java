@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URL;
 import java.util.Collections;
+import java.util.List;
 
 /**
  * Reads the files {@code reference.conf} that have settings under one root. Reading those of all
@@ -39,6 +40,30 @@ public final class ReferenceConf {
     }
   }
 
+  /**
+   * Returns the settings below {@code cusinart} in the files that only the program's class loader
+   * finds, such as those in the jars of {@code --lib}.
+   */
+  static Config readPlugins() {
+    ClassLoader own = ReferenceConf.class.getClassLoader();
+    ClassLoader program = ProgramClassLoader.ofCaller();
+    Config all = ConfigFactory.empty();
+    if (program.equals(own)) {
+      return all;
+    }
+    try {
+      List<String> known = own.resources("reference.conf").map(URL::toString).toList();
+      for (URL each : Collections.list(program.getResources("reference.conf"))) {
+        if (!known.contains(each.toString()) && contains(each, NodeSettings.ROOT)) {
+          all = all.withFallback(ConfigFactory.parseURL(each).withOnlyPath(NodeSettings.ROOT));
+        }
+      }
+      return all.resolve();
+    } catch (IOException broken) {
+      throw new UncheckedIOException("cannot read reference.conf", broken);
+    }
+  }
+
   private static void requireMerged(Config all, String root) {
     if (root.equals(NodeSettings.ROOT) && !all.hasPath(root + ".node")) {
       throw new RuntimeFailure.Invalid(
@@ -56,7 +81,7 @@ public final class ReferenceConf {
   /** Returns the settings under this root that {@code ConfigFactory.load()} would return. */
   public static Config load(String root) {
     // Read first, because the initializer of the schema would wrap a failure in an Error.
-    Config reference = read(root);
+    Config reference = read(root).withFallback(readPlugins());
     try {
       return SettingsSchema.ofReference()
           .withTypedValues(

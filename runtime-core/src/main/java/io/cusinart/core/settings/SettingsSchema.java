@@ -30,8 +30,13 @@ final class SettingsSchema {
     this.types = Collections.unmodifiableSortedMap(byKey);
   }
 
+  /** Returns the schema of the runtime's modules and of the calling program's plugins. */
   static SettingsSchema ofReference() {
-    return OF_REFERENCE;
+    Config plugins = ReferenceConf.readPlugins();
+    return plugins.isEmpty()
+        ? OF_REFERENCE
+        : new SettingsSchema(
+            OF_REFERENCE.defaults.withFallback(plugins.getConfig(NodeSettings.ROOT)));
   }
 
   private static SettingsSchema read() {

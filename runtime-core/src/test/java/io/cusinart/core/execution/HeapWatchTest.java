@@ -43,7 +43,8 @@ final class HeapWatchTest {
             new LoadSampler(() -> new LoadReport(7, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, null), () -> 0),
             () -> 0,
             () -> -1,
-            watch);
+            watch,
+            AttemptContext::noService);
     var attempt =
         new TaskAttempt(
             Orders.order(task).computing(new RunsBody()), replies::add, context, (_, _) -> {});

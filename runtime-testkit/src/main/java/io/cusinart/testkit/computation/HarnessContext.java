@@ -22,12 +22,18 @@ final class HarnessContext implements TaskContext {
   private final Instant deadline;
   private final int cancelAtCheck;
   private final Optional<ExecutionEngine> engine;
+  private final HarnessServices services;
   private final Thread body = Thread.currentThread();
   private final List<Progress> progress = new ArrayList<>();
   private int checks;
 
   HarnessContext(
-      int attempt, Instant deadline, int cancelAtCheck, Optional<ExecutionEngine> engine) {
+      int attempt,
+      Instant deadline,
+      int cancelAtCheck,
+      Optional<ExecutionEngine> engine,
+      HarnessServices services) {
+    this.services = services;
     this.attempt = attempt;
     this.deadline = deadline;
     this.cancelAtCheck = cancelAtCheck;
@@ -74,6 +80,11 @@ final class HarnessContext implements TaskContext {
     return engine.orElseThrow(() ->
         new IllegalStateException(
             "the computation submits nested tasks; pass an engine to the harness with withEngine"));
+  }
+
+  @Override
+  public <T> T service(Class<T> type) {
+    return services.service(type);
   }
 
   synchronized List<Progress> progress() {

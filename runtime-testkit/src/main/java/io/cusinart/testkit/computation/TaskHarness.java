@@ -4,6 +4,7 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.SerializationSettings;
 import java.time.Instant;
@@ -17,6 +18,9 @@ import java.util.Optional;
  * time limits, retries or other nodes. Immutable; start with {@link #of} and modify with the {@code
  * with…} methods.
  *
+ * <p>If the computation asks for state or another service that the harness was not given, the
+ * harness starts a node for that run, as {@code Cusinart.local(1)} does.
+ *
  * @param <I> the input type of the computation
  * @param <O> its result type
  */
@@ -28,6 +32,7 @@ public final class TaskHarness<I, O> {
   private final int cancelAtCheck;
   private final Optional<ExecutionEngine> engine;
   private final SerializationSettings serialization;
+  private final HarnessServices.Given services;
 
   private TaskHarness(
       DistributedComputation<I, O> computation,
@@ -35,13 +40,15 @@ public final class TaskHarness<I, O> {
       Instant deadline,
       int cancelAtCheck,
       Optional<ExecutionEngine> engine,
-      SerializationSettings serialization) {
+      SerializationSettings serialization,
+      HarnessServices.Given services) {
     this.computation = computation;
     this.attempt = attempt;
     this.deadline = deadline;
     this.cancelAtCheck = cancelAtCheck;
     this.engine = engine;
     this.serialization = serialization;
+    this.services = services;
   }
 
   /**
@@ -55,7 +62,8 @@ public final class TaskHarness<I, O> {
         Instant.MAX,
         Integer.MAX_VALUE,
         Optional.empty(),
-        NodeSettings.defaults().kernel().serialization());
+        NodeSettings.defaults().kernel().serialization(),
+        HarnessServices.Given.NONE);
   }
 
   /**
@@ -75,7 +83,7 @@ public final class TaskHarness<I, O> {
       throw new IllegalArgumentException("the attempt must be at least 1 but is " + newAttempt);
     }
     return new TaskHarness<>(
-        computation, newAttempt, deadline, cancelAtCheck, engine, serialization);
+        computation, newAttempt, deadline, cancelAtCheck, engine, serialization, services);
   }
 
   /**
@@ -83,7 +91,7 @@ public final class TaskHarness<I, O> {
    */
   public TaskHarness<I, O> withDeadline(Instant newDeadline) {
     return new TaskHarness<>(
-        computation, attempt, newDeadline, cancelAtCheck, engine, serialization);
+        computation, attempt, newDeadline, cancelAtCheck, engine, serialization, services);
   }
 
   /**
@@ -96,13 +104,34 @@ public final class TaskHarness<I, O> {
       throw new IllegalArgumentException(
           "the number of the call must be at least 1 but is " + look);
     }
-    return new TaskHarness<>(computation, attempt, deadline, look, engine, serialization);
+    return new TaskHarness<>(computation, attempt, deadline, look, engine, serialization, services);
   }
 
   /** Returns this harness with an engine for nested tasks of the body. */
   public TaskHarness<I, O> withEngine(ExecutionEngine newEngine) {
     return new TaskHarness<>(
-        computation, attempt, deadline, cancelAtCheck, Optional.of(newEngine), serialization);
+        computation,
+        attempt,
+        deadline,
+        cancelAtCheck,
+        Optional.of(newEngine),
+        serialization,
+        services);
+  }
+
+  /** Returns this harness with the object that the body gets for a type, such as a fake. */
+  public <T> TaskHarness<I, O> withService(Class<T> type, T service) {
+    return withServices(services.with(type, service));
+  }
+
+  /** Returns this harness with the services of a node, whose state outlasts the runs. */
+  public TaskHarness<I, O> withServicesOf(KernelServices node) {
+    return withServices(new HarnessServices.Given(services.objects(), Optional.of(node)));
+  }
+
+  private TaskHarness<I, O> withServices(HarnessServices.Given given) {
+    return new TaskHarness<>(
+        computation, attempt, deadline, cancelAtCheck, engine, serialization, given);
   }
 
   /** Returns this harness with these entries as the configurable part of the allow-list. */
@@ -114,7 +143,8 @@ public final class TaskHarness<I, O> {
         cancelAtCheck,
         engine,
         new SerializationSettings(
-            List.of(names), serialization.maxDepth(), serialization.maxBytes()));
+            List.of(names), serialization.maxDepth(), serialization.maxBytes()),
+        services);
   }
 
   /**
@@ -126,11 +156,17 @@ public final class TaskHarness<I, O> {
    * @throws Exception the unchanged exception of the body
    */
   public TaskRun<O> run(I input) throws Exception {
+    try (var ofRun = new HarnessServices(services)) {
+      return run(input, ofRun);
+    }
+  }
+
+  private TaskRun<O> run(I input, HarnessServices ofRun) throws Exception {
     var codec =
         UserObjectCodec.create(serialization, Thread.currentThread().getContextClassLoader());
     byte[] body = codec.encode(computation);
     byte[] encodedInput = codec.encode(input);
-    var context = new HarnessContext(attempt, deadline, cancelAtCheck, engine);
+    var context = new HarnessContext(attempt, deadline, cancelAtCheck, engine, ofRun);
     byte[] result = codec.encode(execute(codec, body, encodedInput, context));
     return new TaskRun<>(
         read(codec, result),

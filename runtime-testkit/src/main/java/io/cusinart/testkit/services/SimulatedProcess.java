@@ -30,6 +30,7 @@ final class SimulatedProcess implements KernelServices {
   private final SimulatedAdmin admin = new SimulatedAdmin();
   private final Map<String, Storage> storages = new LinkedHashMap<>();
   private final Map<String, Supplier<Optional<HealthIssue>>> checks = new LinkedHashMap<>();
+  private final Map<Class<?>, Object> provided = new LinkedHashMap<>();
   private final Deque<Runnable> beforeLeaving = new ArrayDeque<>();
   private final Queue<Runnable> delayed = new ArrayDeque<>();
   private final NodeHandover handover =
@@ -201,6 +202,17 @@ final class SimulatedProcess implements KernelServices {
   public Registration beforeRemoval(Handover service) {
     requireRunning();
     return handover.add(service);
+  }
+
+  @Override
+  public <T> Registration provide(Class<T> type, T service) {
+    provided.put(type, service);
+    return () -> provided.remove(type, service);
+  }
+
+  @Override
+  public <T> Optional<T> findService(Class<T> type) {
+    return Optional.ofNullable(type.cast(provided.get(type)));
   }
 
   @Override

@@ -1,0 +1,119 @@
+package io.cusinart.core.internal.plugins;
+
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.core.services.Registration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the other workers to start the services that this node has started on demand. Each worker,
+ * including one that joins later, is asked until it reports that it runs them. A node without such
+ * services sends nothing. Thread-safe.
+ */
+final class ServiceAnnouncer
+    implements PeerHandler<ServiceAnnouncer.Running, ServiceAnnouncer.Running> {
+
+  /** The services that run on the sender and are needed on all workers. */
+  record Running(List<String> services) {}
+
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final int MAX_SERVICES = 100;
+
+  private final KernelServices node;
+  private final Consumer<String> onAnnounced;
+  private final Set<String> own = ConcurrentHashMap.newKeySet();
+  private final Map<PeerId, List<String>> reported = new ConcurrentHashMap<>();
+  private final List<Registration> registrations = new ArrayList<>();
+  private @Nullable PeerClient<Running, Running> peers;
+  private boolean repeating;
+  private boolean closed;
+
+  /**
+   * Creates an announcer.
+   *
+   * @param onAnnounced receives each service that another node runs and this one lacks; must not
+   *     block
+   */
+  ServiceAnnouncer(KernelServices node, Consumer<String> onAnnounced) {
+    this.node = node;
+    this.onAnnounced = onAnnounced;
+  }
+
+  /** Starts to exchange announcements. */
+  synchronized void start() {
+    if (!closed) {
+      var codec = RecordCodec.of(Running.class);
+      peers = node.peers().register(PeerProtocol.of("on-demand-services", codec, codec), this);
+      registrations.add(peers);
+      registrations.add(node.membership().onChange(_ -> sendSoon()));
+      sendSoon();
+    }
+  }
+
+  /** Adds a service that runs on this node. */
+  void announce(String service) {
+    if (own.add(service)) {
+      sendSoon();
+    }
+  }
+
+  private void sendSoon() {
+    if (!own.isEmpty()) {
+      node.scheduler().execute(this::send);
+    }
+  }
+
+  private synchronized void send() {
+    if (closed || peers == null) {
+      return;
+    }
+    var running = new Running(List.copyOf(own));
+    List<PeerId> others = node.membership().now().others();
+    reported.keySet().retainAll(others);
+    for (PeerId peer : others) {
+      if (!reported.getOrDefault(peer, List.of()).containsAll(running.services())) {
+        var _ = peers.call(peer, running).thenAccept(reply -> reported.put(peer, reply.services()));
+        repeatLater();
+      }
+    }
+  }
+
+  private void repeatLater() {
+    if (!repeating) {
+      repeating = true;
+      var _ = node.scheduler().after(INTERVAL, this::repeat);
+    }
+  }
+
+  private synchronized void repeat() {
+    repeating = false;
+    send();
+  }
+
+  @Override
+  public CompletionStage<Running> onRequest(PeerId from, Running running) {
+    running.services().stream()
+        .limit(MAX_SERVICES)
+        .filter(each -> !own.contains(each))
+        .forEach(onAnnounced);
+    return CompletableFuture.completedStage(new Running(List.copyOf(own)));
+  }
+
+  synchronized void close() {
+    closed = true;
+    registrations.forEach(Registration::close);
+  }
+}

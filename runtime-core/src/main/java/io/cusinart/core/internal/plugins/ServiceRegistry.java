@@ -1,0 +1,114 @@
+package io.cusinart.core.internal.plugins;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.services.Registration;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The objects that services provide on a node, by type. It exists before the node's {@link
+ * PluginHost}, because tasks may arrive as soon as the node is a member. Thread-safe.
+ */
+public final class ServiceRegistry {
+
+  private static final long START_TIMEOUT_SECONDS = 60;
+
+  private final Map<Class<?>, Object> provided = new ConcurrentHashMap<>();
+
+  /** The types for which the host need not be asked while they are provided. */
+  private final Set<Class<?>> known = ConcurrentHashMap.newKeySet();
+
+  private final CompletableFuture<PluginHost> host = new CompletableFuture<>();
+  private final CompletableFuture<PluginHost> readyHost;
+
+  /**
+   * Creates an empty registry.
+   *
+   * @param programReady completes when the program has started its own services on the node
+   */
+  public ServiceRegistry(CompletionStage<?> programReady) {
+    this.readyHost = host.thenCombine(programReady.handle((_, _) -> true), (first, _) -> first);
+  }
+
+  /** Provides an object until the registration is closed. */
+  public <T> Registration provide(Class<T> type, T service) {
+    provided.put(type, type.cast(requireNonNull(service, "service")));
+    return () -> provided.remove(type, service);
+  }
+
+  /** Provides a part of the node itself, which no plugin starts. */
+  public <T> void provideBuiltIn(Class<T> type, T part) {
+    known.add(type);
+    provided.put(type, part);
+  }
+
+  /** Returns the object that is provided for a type now. */
+  public <T> Optional<T> find(Class<T> type) {
+    return Optional.ofNullable(type.cast(provided.get(type)));
+  }
+
+  /** Returns an object for the program or a plugin, and starts its service if necessary. Blocks. */
+  public <T> T require(Class<T> type) {
+    return require(type, host);
+  }
+
+  /** Like {@link #require}, but starts nothing before the program has started its own services. */
+  public <T> T requireForTask(Class<T> type) {
+    return require(type, readyHost);
+  }
+
+  private <T> T require(Class<T> type, CompletableFuture<PluginHost> starter) {
+    Object present = provided.get(type);
+    if (present != null) {
+      if (!known.contains(type) && known.add(type)) {
+        var _ = host.thenAccept(each -> each.onFirstUse(type));
+      }
+      return type.cast(present);
+    }
+    // Not thenCompose: a starting plugin must call the host on its own thread.
+    PluginHost running = awaitStart(starter, type);
+    return type.cast(awaitStart(running.startProviderOf(type), type));
+  }
+
+  private static <T> T awaitStart(CompletableFuture<T> start, Class<?> type) {
+    return Stages.join(
+            start
+                .thenApply(Optional::of)
+                .completeOnTimeout(Optional.empty(), START_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+        .orElseThrow(() ->
+            new RuntimeFailure.Unavailable(
+                "the service of %s has not started within %d s; see the node's log"
+                    .formatted(type.getName(), START_TIMEOUT_SECONDS),
+                Duration.ofSeconds(1)));
+  }
+
+  void attach(PluginHost started) {
+    host.complete(started);
+  }
+
+  /** Returns a stage that completes when the program has started its own services. */
+  CompletionStage<?> whenProgramReady() {
+    return readyHost;
+  }
+
+  /** Returns why this node can never provide a type; empty if it may. */
+  public Optional<String> findWhyMissing(Class<?> type) {
+    return provided.containsKey(type) || !readyHost.isDone()
+        ? Optional.empty()
+        : readyHost.resultNow().findWhyMissing(type);
+  }
+
+  /** Starts the service of a name in the background, if it starts on demand; else returns false. */
+  public boolean startOnDemand(String service) {
+    return host.isDone() && host.resultNow().startOnDemand(service);
+  }
+}

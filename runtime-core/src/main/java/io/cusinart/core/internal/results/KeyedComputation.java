@@ -1,0 +1,116 @@
+package io.cusinart.core.internal.results;
+
+import com.typesafe.config.Config;
+import io.cusinart.api.ComputationCost;
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.ResultStore;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.api.TaskContext;
+import io.cusinart.core.serialization.DelegatingComputation;
+import io.cusinart.core.services.KernelServices;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a computation unless its key has a stored result, and returns the one result that the store
+ * has accepted. Since the worker stores the result, the submitter needs no access to the store, and
+ * a result survives a submitter that dies before the reply arrives.
+ *
+ * @param <I> the input of the user's computation
+ */
+public record KeyedComputation<I>(DistributedComputation<I, ?> body)
+    implements DistributedComputation<KeyedInput<I>, Object>, DelegatingComputation {
+
+  private static final String TIME_TO_LIVE = "cusinart.results.time-to-live";
+  private static final Duration DEFAULT_TIME_TO_LIVE = Duration.ofDays(1);
+
+  /** Time for which calls to the store are repeated. */
+  private static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+  /** Time before the task's deadline at which it reports that the store is unavailable. */
+  private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(1);
+
+  /** Returns this computation with the result type of its body, see {@link StoreFailure}. */
+  @SuppressWarnings("unchecked") // The engine turns every other result into an outcome.
+  public <O> DistributedComputation<KeyedInput<I>, O> typed() {
+    return (DistributedComputation<KeyedInput<I>, O>)
+        (DistributedComputation<KeyedInput<I>, ?>) this;
+  }
+
+  @Override
+  public ComputationCost estimateCost(KeyedInput<I> keyed) {
+    return body.estimateCost(keyed.input());
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // The result is null only if the body's was.
+  public Object execute(KeyedInput<I> keyed, TaskContext task) throws Exception {
+    ResultStore store;
+    KernelServices node;
+    try {
+      store = task.service(ResultStore.class);
+      node = task.service(KernelServices.class);
+      Optional<byte[]> stored = withRetries(task, () -> store.find(keyed.key()));
+      if (stored.isPresent()) {
+        return decode(node, keyed.key(), stored.get());
+      }
+    } catch (RuntimeFailure failed) {
+      return StoreFailure.of(keyed.key(), false, failed);
+    }
+    Object result = body.execute(keyed.input(), task);
+    boolean _ = Thread.interrupted();
+    if (task.cancelled()) {
+      // The body may have returned early, with a result that must not become permanent.
+      throw new CancellationException("the task was cancelled");
+    }
+    try {
+      byte[] own = node.objects().encode(result);
+      Duration timeToLive = timeToLive(node.config());
+      byte[] winner = withRetries(task, () -> store.putIfAbsent(keyed.key(), own, timeToLive));
+      return Arrays.equals(own, winner) ? result : decode(node, keyed.key(), winner);
+    } catch (RuntimeFailure failed) {
+      return StoreFailure.of(keyed.key(), true, failed);
+    }
+  }
+
+  private static Duration timeToLive(Config config) {
+    return config.hasPath(TIME_TO_LIVE) ? config.getDuration(TIME_TO_LIVE) : DEFAULT_TIME_TO_LIVE;
+  }
+
+  private static @Nullable Object decode(KernelServices node, String key, byte[] stored) {
+    try {
+      return node.objects().decode(stored);
+    } catch (RuntimeFailure.Invalid unreadable) {
+      throw new RuntimeFailure.Invalid(
+          "its stored result cannot be read (%s); if the result's class has changed, use another key than [%s]"
+              .formatted(unreadable.getMessage(), key));
+    }
+  }
+
+  /** Calls the store until it answers. Both of its methods are idempotent. */
+  private static <T> T withRetries(TaskContext task, Supplier<CompletionStage<T>> call) {
+    long endNanos = System.nanoTime() + STORE_TIMEOUT.toNanos();
+    while (true) {
+      try {
+        return Stages.join(call.get());
+      } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failed) {
+        if (System.nanoTime() - endNanos >= 0
+            || task.cancelled()
+            || Instant.now().plus(DEADLINE_MARGIN).isAfter(task.deadline())) {
+          throw failed;
+        }
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      }
+    }
+  }
+}

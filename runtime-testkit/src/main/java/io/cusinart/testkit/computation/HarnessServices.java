@@ -1,0 +1,54 @@
+package io.cusinart.testkit.computation;
+
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.core.services.KernelServices;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services of one run of a {@link TaskHarness}: the objects that the test has given it, and for
+ * other types those of a node. Without a given node, it starts one on first use. Thread-safe.
+ */
+final class HarnessServices implements AutoCloseable {
+
+  /** The objects and the node that a test has given to the harness. Immutable. */
+  record Given(Map<Class<?>, Object> objects, Optional<KernelServices> node) {
+
+    static final Given NONE = new Given(Map.of(), Optional.empty());
+
+    Given with(Class<?> type, Object service) {
+      var all = new HashMap<>(objects);
+      all.put(type, service);
+      return new Given(Map.copyOf(all), node);
+    }
+  }
+
+  private final Given given;
+  private @Nullable LocalCluster cluster;
+
+  HarnessServices(Given given) {
+    this.given = given;
+  }
+
+  <T> T service(Class<T> type) {
+    Object object = given.objects().get(type);
+    return object != null ? type.cast(object) : given.node().orElseGet(this::ownNode).service(type);
+  }
+
+  private synchronized KernelServices ownNode() {
+    if (cluster == null) {
+      cluster = Cusinart.local(1);
+    }
+    return cluster.nodes().getFirst().services();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+}
