@@ -1,53 +1,67 @@
 package io.cusinart.samples.counter;
 
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.Options;
+import io.cusinart.api.TaskContext;
+import io.cusinart.api.TaskId;
+import io.cusinart.api.state.ORSet;
+import io.cusinart.api.state.StateManager;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.List;
-import java.util.Locale;
+import java.util.Collections;
 
 /**
- * A sample of a replicated counter: three processes count, and one of them is killed and restarted.
+ * A sample of tasks that update replicated state, and of what a retry does to it.
  *
- * <p>Each change is confirmed by two of the three nodes, so no change is lost when one node dies.
+ * <p>A task is delivered at least once. An increment is not idempotent, so a task that fails after
+ * its increment and is retried counts twice. Adding the task's id to a set is idempotent, because
+ * the id is the same in every attempt.
  */
 public final class Visits {
 
+  private static final int NODES = 3;
+  private static final int VISITS = 30;
+
   private Visits() {}
 
-  /** Runs the sample. With arguments, runs one of its nodes: {@code NAME [SEED]...}. */
-  public static void main(String[] args) throws IOException {
-    if (args.length == 0) {
-      run(System.out);
-    } else {
-      CounterNode.run(args[0], List.of(args).subList(1, args.length), System.in, System.out);
-    }
-  }
+  /** Counts a visit in both ways, and then fails in its first attempt. */
+  record FailsOnce() implements DistributedComputation<String, Long> {
 
-  static void run(PrintStream out) throws IOException {
-    try (CounterProcess one = CounterProcess.start("node-1", List.of());
-        CounterProcess two = CounterProcess.start("node-2", List.of(one.address()));
-        CounterProcess three = CounterProcess.start("node-3", List.of(one.address()))) {
-      add(one, 5, out);
-      add(two, 7, out);
-      add(three, -3, out);
-
-      two.kill();
-      out.println("node-2 is killed");
-      add(one, 10, out);
-      add(three, -4, out);
-
-      try (CounterProcess again =
-          CounterProcess.start("node-2", List.of(one.address(), three.address()))) {
-        out.println("node-2 is started again");
-        for (CounterProcess each : List.of(one, again, three)) {
-          out.printf("%s reads %s%n", each.name(), each.request(CounterNode.READ));
-        }
+    @Override
+    public Long execute(String page, TaskContext task) throws IOException {
+      Long count = new CountVisit().execute(page, task);
+      // tag::idempotent
+      ORSet<TaskId> visits = task.state().orSet("visit-ids/" + page);
+      visits.at(CountVisit.MAJORITY).blocking().add(task.id());
+      // end::idempotent
+      if (task.attempt() == 1) {
+        throw new IOException("the first attempt fails after its updates");
       }
+      return count;
     }
   }
 
-  private static void add(CounterProcess child, long by, PrintStream out) throws IOException {
-    String _ = child.request(Long.toString(by));
-    out.printf(Locale.ROOT, "%s adds %d%n", child.name(), by);
+  /** Runs the sample. */
+  public static void main(String[] args) {
+    run(System.out);
+  }
+
+  static void run(PrintStream out) {
+    try (LocalCluster cluster = Cusinart.local(NODES)) {
+      // tag::local
+      var _ = cluster.engine().mapAll(new CountVisit(), Collections.nCopies(VISITS, "home"));
+
+      StateManager state = cluster.service(StateManager.class);
+      long visits = state.pnCounter("visits/home").at(CountVisit.MAJORITY).blocking().get();
+      // end::local
+      out.println(VISITS + " tasks: the counter is " + visits);
+
+      var _ = cluster.engine().submit(new FailsOnce(), "shop", Options::withRetryOfFailures).join();
+      long counted = state.pnCounter("visits/shop").at(CountVisit.MAJORITY).blocking().get();
+      int ids = state.orSet("visit-ids/shop").at(CountVisit.MAJORITY).blocking().get().size();
+      out.println("1 retried task: the counter is " + counted + ", the set of task ids has " + ids);
+    }
   }
 }

@@ -1,7 +1,4 @@
-/**
- * A counter that three processes share: {@link io.cusinart.samples.counter.Visits}. It starts each
- * {@code CounterNode} as a {@code CounterProcess}.
- */
+/** A replicated counter that tasks increment: {@link io.cusinart.samples.counter.Visits}. */
 @NullMarked
 package io.cusinart.samples.counter;
 

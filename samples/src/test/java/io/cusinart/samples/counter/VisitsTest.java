@@ -10,8 +10,10 @@ import org.junit.jupiter.api.Timeout;
 class VisitsTest {
 
   @Test
-  void allNodesReadTheSameCountAfterOneWasKilledAndRestarted() {
+  void retriedTaskCountsTwiceInTheCounterAndOnceInTheSet() {
     assertThat(CommandResult.linesOf(Visits::run))
-        .endsWith("node-1 reads 15", "node-2 reads 15", "node-3 reads 15");
+        .endsWith(
+            "30 tasks: the counter is 30",
+            "1 retried task: the counter is 2, the set of task ids has 1");
   }
 }

@@ -26,6 +26,7 @@ class GuideSnippetsTest {
       List.of(
           "samples/src/test/java/io/cusinart/samples/guide",
           "samples/src/main/java/io/cusinart/samples/greeting",
+          "samples/src/main/java/io/cusinart/samples/counter",
           "samples/src/test/java/io/cusinart/samples/greeting",
           "ddata-state/src/test/java/io/cusinart/state/guide",
           "kvs-sample/src/test/java/io/cusinart/kvs/guide",
