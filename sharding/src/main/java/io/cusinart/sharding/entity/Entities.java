@@ -17,6 +17,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -57,6 +58,12 @@ public final class Entities implements AutoCloseable {
   /** The calls of {@code open} minus those of {@code close}. Guarded by the slot. */
   private int users;
 
+  /** Whether the service {@code entities} keeps this instance open. Guarded by the slot. */
+  private boolean ownedByNode;
+
+  /** Whether the program has opened this instance. Guarded by the slot. */
+  private boolean openedByProgram;
+
   private Entities(KernelServices node, EntitySettings settings, Slot slot) {
     this.node = node;
     this.settings = settings;
@@ -74,7 +81,7 @@ public final class Entities implements AutoCloseable {
             settings.keyRetention(),
             node.scheduler()::execute);
     this.shards =
-        RaftShards.open(
+        RaftShards.openNamed(
             node,
             "entities",
             settings.shards(),
@@ -87,6 +94,7 @@ public final class Entities implements AutoCloseable {
     registrations.add(inMemory);
     registrations.add(node.addHealthCheck("entity-memory", memory::issue));
     registrations.add(node.admin().register(EntityAdmin.SERVICE, commands));
+    registrations.add(node.provide(Entities.class, this));
   }
 
   /**
@@ -115,7 +123,25 @@ public final class Entities implements AutoCloseable {
     return acquire(node, _ -> settings);
   }
 
+  /** Opens the entities for as long as the node runs. */
+  static void openAsService(KernelServices node) {
+    acquire(node, UnaryOperator.identity(), entities -> entities.ownedByNode = true);
+  }
+
   private static Entities acquire(KernelServices node, UnaryOperator<EntitySettings> configure) {
+    return acquire(node, configure, Entities::onOpenedByProgram);
+  }
+
+  /** Takes over {@code Target.ownerOf(key)}, which a start as a service does not. */
+  private void onOpenedByProgram() {
+    if (!openedByProgram) {
+      openedByProgram = true;
+      registrations.add(node.addKeyOwners(shards));
+    }
+  }
+
+  private static Entities acquire(
+      KernelServices node, UnaryOperator<EntitySettings> configure, Consumer<Entities> onOpened) {
     Slot slot = SLOTS.computeIfAbsent(node, _ -> new Slot());
     synchronized (slot) {
       Entities entities = slot.instance.get();
@@ -128,6 +154,7 @@ public final class Entities implements AutoCloseable {
                 .formatted(entities.settings));
       }
       entities.users++;
+      onOpened.accept(entities);
       return entities;
     }
   }
@@ -219,12 +246,13 @@ public final class Entities implements AutoCloseable {
   /**
    * Fails the open commands of this node and stops its replicas, which blocks for a few seconds.
    * In-memory entities stay until the node leaves. If {@code open} was called several times, only
-   * the last matching call of this method has an effect.
+   * the last matching call of this method has an effect. None has if the node runs the service
+   * {@code entities}.
    */
   @Override
   public void close() {
     synchronized (slot) {
-      if (--users == 0) {
+      if (--users == 0 && !ownedByNode) {
         slot.instance.clear();
         closeClients();
         registrations.forEach(Registration::close);

@@ -3,14 +3,17 @@ package io.cusinart.sharding.replication;
 import io.cusinart.api.KeyOwners;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardSettings;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -23,6 +26,7 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
 
   private final HashSpace space;
   private final Function<Optional<ShardTable>, ShardNode> nodes;
+  private final List<Registration> keyOwners = new CopyOnWriteArrayList<>();
   private volatile ShardNode node;
   private boolean closed;
 
@@ -62,6 +66,21 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
       ShardSettings settings,
       Supplier<ReplicatedStateMachine> machines,
       int version) {
+    RaftShards shards = openNamed(node, name, settings, machines, version);
+    shards.keyOwners.add(node.addKeyOwners(shards));
+    return shards;
+  }
+
+  /**
+   * Opens shards that answer only {@code Target.ownerOf(name, key)}. Those from {@code open} also
+   * answer {@code Target.ownerOf(key)}.
+   */
+  public static RaftShards openNamed(
+      KernelServices node,
+      String name,
+      ShardSettings settings,
+      Supplier<ReplicatedStateMachine> machines,
+      int version) {
     if (version < 0) {
       throw new IllegalArgumentException("the version must be 0 or more but is " + version);
     }
@@ -75,11 +94,12 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
             settings.space(),
             store -> new ShardNode(node, name, settings, machines, version, store));
     shards.start();
+    shards.keyOwners.add(node.addKeyOwners(name, shards));
     return shards;
   }
 
   private void start() {
-    node.start(this);
+    node.start();
     var _ =
         node.whenReplaced()
             .thenAccept(this::reopen)
@@ -135,6 +155,11 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
     return node.leaderOf(shardOf(key.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /** Returns the node that leads a shard, as far as this node knows. */
+  public Optional<NodeId> leaderOf(int shard) {
+    return node.leaderOf(Objects.checkIndex(shard, count()));
+  }
+
   /** Returns the node that should lead a shard in a calm cluster, if it is known. */
   public Optional<NodeId> firstOwnerOf(int shard) {
     return node.firstOwnerOf(Objects.checkIndex(shard, count()));
@@ -145,6 +170,7 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
     synchronized (this) {
       closed = true;
     }
+    keyOwners.forEach(Registration::close);
     node.close();
   }
 }

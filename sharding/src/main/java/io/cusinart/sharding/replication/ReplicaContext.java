@@ -14,6 +14,7 @@ record ReplicaContext(
     String name,
     ShardSettings settings,
     ReplicaDisk disk,
+    ReplicaHost host,
     Scheduler scheduler,
     Metrics metrics,
     Network network,

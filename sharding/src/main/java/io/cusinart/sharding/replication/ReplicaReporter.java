@@ -64,6 +64,19 @@ final class ReplicaReporter {
     }
   }
 
+  /** Logs that a new group begins with this replica's log. */
+  void onRecovery(long lastIndex) {
+    LOG.warn(
+        "Shard [{}] of [{}] has lost a majority of its replicas and {}",
+        shard,
+        service,
+        lastIndex == 0
+            ? "begins empty"
+            : "is formed anew from this node's; what was written after its entry "
+                + lastIndex
+                + " is lost");
+  }
+
   /** Records that the data is deleted, in favour of a group with this term. */
   void onObsolete(long groupTerm, RaftMember raft) {
     fault = Optional.empty();

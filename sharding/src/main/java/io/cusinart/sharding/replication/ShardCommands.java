@@ -8,7 +8,6 @@ import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -48,9 +47,7 @@ final class ShardCommands implements Admin.Handler {
     return switch (command.verb()) {
       case "list" ->
           CompletableFuture.completedStage(
-              toJson(
-                  new TreeMap<>(
-                      Map.of("shards", inspector.describeAll(), "store", inspector.storeName()))));
+              toJson(new ShardStatus.Listing(inspector.describeAll(), inspector.storeName())));
       case "recover" -> recovery.recover(shardOf(command.json())).thenApply(ShardCommands::toJson);
       case "faults" ->
           CompletableFuture.completedStage(toJson(Map.of("faults", recovery.faults())));

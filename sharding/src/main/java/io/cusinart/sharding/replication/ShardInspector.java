@@ -112,7 +112,8 @@ final class ShardInspector {
         members,
         isLost(shard),
         own.last(),
-        note);
+        note,
+        storeName());
   }
 
   private static long lagOf(long member, ReplicaStatus own) {

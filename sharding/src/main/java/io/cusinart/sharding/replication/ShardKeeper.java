@@ -44,7 +44,7 @@ final class ShardKeeper {
     ReplicaStatus status = replica.status();
     List<Long> owners = assignment.ownersOf(shard);
     if (Epochs.startOf(row.term()) > status.term() || hasMovedAway(row, owners)) {
-      replica.retire(row);
+      replica.tell(new ReplicaMessage.Retire(row));
     }
     if (status.leads()) {
       new GroupPlan(
@@ -60,7 +60,7 @@ final class ShardKeeper {
     } else if (status.leader() == RaftMember.NOBODY
         && owners.indexOf(directory.self()) == 0
         && assignment.serving().containsAll(owners)) {
-      replica.campaignOnce();
+      replica.tell(ReplicaMessage.Signal.CAMPAIGN_ONCE);
     }
   }
 
@@ -78,13 +78,11 @@ final class ShardKeeper {
     LOG.debug("Shard [{}]: {}", shard, step);
     switch (step) {
       case GroupPlan.ChangeMembers(var next) ->
-          replica.withRaft(raft -> {
-            if (raft.configuration().equals(plannedFor.configuration())) {
-              var _ = raft.changeConfiguration(next);
-            }
-          });
+          replica.tell(new ReplicaMessage.ChangeMembers(plannedFor.configuration(), next));
       case GroupPlan.TransferLeadership(long to) ->
-          replica.transferLeadership(to, !assignment.serving().contains(directory.self()));
+          replica.tell(
+              new ReplicaMessage.TransferLeadership(
+                  to, !assignment.serving().contains(directory.self())));
     }
   }
 
@@ -115,7 +113,7 @@ final class ShardKeeper {
       if (replica != null && member != RaftMember.NOBODY && !isTrusted(member, trusted)) {
         List<Long> others = replica.status().configuration().without(member).voters();
         boolean first = !others.isEmpty() && others.get(shard % others.size()) == directory.self();
-        replica.withRaft(raft -> raft.onMemberDied(member, first));
+        replica.tell(new ReplicaMessage.MemberDied(member, first));
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.cusinart.sharding.replication;
 
-import io.cusinart.api.KeyOwners;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
@@ -95,7 +94,14 @@ final class ShardNode {
     var disk = new ReplicaDisk(node, name);
     this.context =
         new ReplicaContext(
-            name, settings, disk, node.scheduler(), node.metrics(), this::sendRaft, this::onChange);
+            name,
+            settings,
+            disk,
+            ReplicaHost.of(node),
+            node.scheduler(),
+            node.metrics(),
+            this::sendRaft,
+            this::onChange);
     this.agreement = new TableAgreement(node, settings.space(), disk.logs());
     store.ifPresent(agreement::adopt);
     this.versions = new VersionGate(context, version);
@@ -119,7 +125,7 @@ final class ShardNode {
   }
 
   /** Opens the replicas that are on the disk, and takes part in their groups. Blocks. */
-  void start(KeyOwners owners) {
+  void start() {
     Optional<RuntimeFailure> wrong = router.findWrongSetting();
     if (wrong.isPresent()) {
       var _ = stop();
@@ -132,7 +138,6 @@ final class ShardNode {
     registrations.add(router.register(node.peers()));
     registrations.add(
         new ShardCommands(inspector, recovery).register(node.admin(), context.name()));
-    registrations.add(node.addKeyOwners(owners));
     registrations.add(node.membership().onChange(this::onMembership));
     registrations.add(node.membership().beforeResize(inspector::consentToResize));
     registrations.add(
@@ -202,7 +207,9 @@ final class ShardNode {
     long now = node.scheduler().nanoTime();
     boolean quick = closing.get() || now - changedNanos < QUICK_PERIOD.toNanos();
     try {
-      replicas.all().forEach(ShardReplica::tick);
+      if (quick || !context.host().sendsTicks()) {
+        replicas.all().forEach(each -> each.tell(ReplicaMessage.Signal.TICK));
+      }
       clients.forEach(each -> each.tick(now));
       if (probeDiskIfDue(now) || quick) {
         takeStep(now);

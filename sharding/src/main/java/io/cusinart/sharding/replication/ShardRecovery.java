@@ -61,19 +61,7 @@ final class ShardRecovery {
           POLL_INTERVAL);
     }
     long knownTerm = directory.table().rowOf(shard).term();
-    replica.recover(raft -> {
-      LOG.warn(
-          "Shard [{}] of [{}] has lost a majority of its replicas and {}",
-          shard,
-          context.name(),
-          raft.lastIndex() == 0
-              ? "begins empty"
-              : "is formed anew from this node's; what was written after its entry "
-                  + raft.lastIndex()
-                  + " is lost");
-      long now = context.scheduler().currentTimeMillis();
-      raft.forceNewGroup(Epochs.next(Math.max(knownTerm, raft.term()), replica.member(), now));
-    });
+    replica.tell(new ReplicaMessage.Recover(knownTerm));
     return await(shard, () -> replica.status().leads(), "has no leader yet");
   }
 
@@ -105,7 +93,8 @@ final class ShardRecovery {
         context.name(),
         command.position(),
         command.entry());
-    replica.skip(command, context.scheduler().nanoTime() + TIMEOUT.toNanos());
+    replica.tell(
+        new ReplicaMessage.Skip(command, context.scheduler().nanoTime() + TIMEOUT.toNanos()));
     return await(
         shard,
         () -> !waitsAt(replica, command) && replica.failure().isEmpty(),
@@ -133,7 +122,7 @@ final class ShardRecovery {
               shard,
               context.name()));
     }
-    replica.discardConflict();
+    replica.tell(ReplicaMessage.Signal.DISCARD_CONFLICT);
     return await(shard, () -> !replica.equals(replicas.get(shard)), "still has its replica here");
   }
 
@@ -194,7 +183,7 @@ final class ShardRecovery {
     if (replica == null) {
       replicas.openLater(shard);
     } else if (replica.status().last().index() > 0) {
-      replica.discard();
+      replica.tell(ReplicaMessage.Signal.DISCARD);
     } else if (replica.failure().isEmpty()) {
       lostSince.remove(shard);
       var _ = recover(shard);

@@ -15,6 +15,21 @@ import io.cusinart.sharding.raft.RaftMessage.SnapshotReply;
 import io.cusinart.sharding.raft.RaftSettings;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import io.cusinart.sharding.replication.CommandBatch.Command;
+import io.cusinart.sharding.replication.ReplicaMessage.ChangeMembers;
+import io.cusinart.sharding.replication.ReplicaMessage.Execute;
+import io.cusinart.sharding.replication.ReplicaMessage.FromPeer;
+import io.cusinart.sharding.replication.ReplicaMessage.MemberDied;
+import io.cusinart.sharding.replication.ReplicaMessage.Propose;
+import io.cusinart.sharding.replication.ReplicaMessage.Query;
+import io.cusinart.sharding.replication.ReplicaMessage.Reconnected;
+import io.cusinart.sharding.replication.ReplicaMessage.Recover;
+import io.cusinart.sharding.replication.ReplicaMessage.Retire;
+import io.cusinart.sharding.replication.ReplicaMessage.Signal;
+import io.cusinart.sharding.replication.ReplicaMessage.Skip;
+import io.cusinart.sharding.replication.ReplicaMessage.SnapshotFailed;
+import io.cusinart.sharding.replication.ReplicaMessage.SnapshotReceived;
+import io.cusinart.sharding.replication.ReplicaMessage.Synced;
+import io.cusinart.sharding.replication.ReplicaMessage.TransferLeadership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's replica of one shard: a Raft member with its log, its snapshots and the state
- * machine. All of it runs in one {@link ReplicaExecutor}, which never waits for a write.
- * Thread-safe.
+ * machine. It changes only in {@link #handle}, which its {@link ReplicaHost} calls with one message
+ * at a time, and which never waits for a write. The other methods are thread-safe.
  */
 final class ShardReplica implements RaftHost {
 
@@ -39,7 +54,7 @@ final class ShardReplica implements RaftHost {
   private final int shard;
   private final long member;
   private final ReplicaContext context;
-  private final ReplicaExecutor executor;
+  private final Consumer<ReplicaMessage> mailbox;
   private final RaftJournal journal;
   private final SnapshotStore snapshots;
   private final SnapshotTransfer transfer;
@@ -57,6 +72,7 @@ final class ShardReplica implements RaftHost {
   private long measuredIndex;
 
   private volatile ReplicaStatus status = ReplicaStatus.NONE;
+  private volatile boolean closing;
   private volatile long stateBytes = 1;
   private volatile @Nullable Throwable failure;
   private volatile OptionalLong obsolete = OptionalLong.empty();
@@ -76,15 +92,13 @@ final class ShardReplica implements RaftHost {
     this.shard = shard;
     this.member = member;
     this.context = context;
-    this.executor =
-        new ReplicaExecutor(context.scheduler()::execute, () -> guard(this::finishBatch));
     var files = ReplicaFiles.open(context, table, shard, member);
     this.snapshots = files.snapshots();
     this.journal = files.journal();
     GroupConfiguration initial = table.initialMembersOf(shard);
     this.transfer =
         new SnapshotTransfer(
-            snapshots, context.scheduler()::execute, failed -> submit(() -> fail(failed)));
+            snapshots, context.scheduler()::execute, failed -> tell(new SnapshotFailed(failed)));
     this.state = new ReplicaState(context, journal, snapshots, machines);
     this.reporter = new ReplicaReporter(context.name(), shard);
     this.clock = new GroupClock(context.scheduler());
@@ -97,6 +111,7 @@ final class ShardReplica implements RaftHost {
       journal.recover(raft, snapshots.latest());
       updateStatus();
     });
+    this.mailbox = context.host().spawn(context.name() + "-" + shard, this::handle);
   }
 
   private long nowMillis() {
@@ -143,8 +158,52 @@ final class ShardReplica implements RaftHost {
     return obsolete;
   }
 
-  private void submit(Runnable task) {
-    executor.execute(() -> guard(task));
+  /** Sends a message to this replica. */
+  void tell(ReplicaMessage message) {
+    mailbox.accept(message);
+  }
+
+  private void handle(ReplicaMessage message) {
+    if (message instanceof Recover && isSuperseded() && !closed.isDone()) {
+      failure = null;
+    }
+    if (message instanceof ReplicaMessage.Request request) {
+      onRequest(request);
+    } else if (message == Signal.CLOSE) {
+      onClose();
+    } else if (failure == null) {
+      guard(() -> handleWhileRunning(message));
+    } else if (message == Signal.DISCARD_CONFLICT
+        && failure instanceof ReplicaConflict conflict
+        && !closed.isDone()) {
+      stopAsObsolete(conflict.groupTerm());
+    }
+  }
+
+  private void handleWhileRunning(ReplicaMessage message) {
+    switch (message) {
+      case FromPeer(var request) -> receive(request);
+      case Synced(var failed, Runnable next) -> failed.ifPresentOrElse(this::stop, next);
+      case Signal.END_OF_BATCH -> finishBatch();
+      case Signal.TICK -> tick();
+      case Signal.CAMPAIGN_ONCE -> campaignOnce();
+      case Signal.DISCARD -> stopAsObsolete(raft.term());
+      case SnapshotReceived _ -> raft.installSnapshot(requireNonNull(snapshots.latest()));
+      case SnapshotFailed(Throwable cause) -> fail(cause);
+      case Reconnected(long peer) -> raft.onReconnected(peer);
+      case MemberDied(long peer, boolean first) -> raft.onMemberDied(peer, first);
+      case ChangeMembers(var expected, var next) -> {
+        if (raft.configuration().equals(expected)) {
+          var _ = raft.changeConfiguration(next);
+        }
+      }
+      case TransferLeadership(long to, boolean urgent) -> requests.transferTo(to, urgent);
+      case Skip(CommandId command, long deadlineNanos) -> state.requestSkip(command, deadlineNanos);
+      case Recover(long knownTerm) -> recover(knownTerm);
+      case Retire(var row) -> retire(row);
+      case Signal.DISCARD_CONFLICT, Signal.CLOSE -> {}
+      case ReplicaMessage.Request _ -> throw new IllegalArgumentException("handled before");
+    }
   }
 
   /** Stops the replica at the first exception: it must not go on with a state that may differ. */
@@ -198,33 +257,37 @@ final class ShardReplica implements RaftHost {
 
   /** Stops the replica and releases its files. Deletes the snapshots if it is obsolete. */
   CompletionStage<Void> close() {
-    executor.execute(() -> {
-      if (closed.isDone()) {
-        return;
-      }
-      guard(() -> stop(new RuntimeFailure.Unavailable("the replica is closed", RETRY_AFTER)));
-      metrics.close();
-      journal.close();
-      snapshots.close();
-      obsolete.ifPresent(_ -> snapshots.delete());
-      closed.complete(null);
-    });
+    closing = true;
+    tell(Signal.CLOSE);
     return closed;
   }
 
-  // ---- requests ----
+  private void onClose() {
+    closing = true;
+    if (closed.isDone()) {
+      return;
+    }
+    guard(() -> stop(closedFailure()));
+    metrics.close();
+    journal.close();
+    snapshots.close();
+    obsolete.ifPresent(_ -> snapshots.delete());
+    closed.complete(null);
+  }
 
-  void receive(ShardRequest.Raft request) {
+  private static RuntimeFailure closedFailure() {
+    return new RuntimeFailure.Unavailable("the replica is closed", RETRY_AFTER);
+  }
+
+  private void receive(ShardRequest.Raft request) {
     RaftMessage message = request.message();
-    submit(() -> {
-      if (Epochs.startOf(message.term()) <= raft.term()) {
-        clock.onReceived(request, raft.term());
-        raft.receive(message);
-        stopIfFailedAlone(request);
-      } else if (request.isFromLeader()) {
-        yieldToEpoch(message.term());
-      }
-    });
+    if (Epochs.startOf(message.term()) <= raft.term()) {
+      clock.onReceived(request, raft.term());
+      raft.receive(message);
+      stopIfFailedAlone(request);
+    } else if (request.isFromLeader()) {
+      yieldToEpoch(message.term());
+    }
   }
 
   /** Stops the replica if a leader that serves has applied the command that has failed here. */
@@ -239,117 +302,89 @@ final class ShardReplica implements RaftHost {
     }
   }
 
-  void tick() {
-    submit(() -> {
-      raft.tick(nowMillis());
-      requests.addDueCommand();
-      state.proposeSkipIfDue(raft);
-      state.compact(raft, transfer);
-      updateStatus();
-    });
+  private void tick() {
+    raft.tick(nowMillis());
+    requests.addDueCommand();
+    state.proposeSkipIfDue(raft);
+    state.compact(raft, transfer);
+    updateStatus();
   }
 
-  /** Runs an action with the Raft member, such as a change of the members. */
-  void withRaft(Consumer<RaftMember> action) {
-    submit(() -> action.accept(raft));
+  private void campaignOnce() {
+    if (!hadLeader) {
+      hadLeader = true;
+      raft.campaign();
+    }
   }
 
-  /** Starts the first election of this replica without waiting for the timeout. */
-  void campaignOnce() {
-    submit(() -> {
-      if (!hadLeader) {
-        hadLeader = true;
-        raft.campaign();
-      }
-    });
+  private void recover(long knownTerm) {
+    reporter.onRecovery(raft.lastIndex());
+    long now = context.scheduler().currentTimeMillis();
+    raft.forceNewGroup(Epochs.next(Math.max(knownTerm, raft.term()), member, now));
   }
 
-  /** Lets another member lead, see {@link LeaderRequests#transferTo}. */
-  void transferLeadership(long to, boolean urgent) {
-    submit(() -> requests.transferTo(to, urgent));
+  private void retire(PartitionTable.Row row) {
+    if (Epochs.startOf(row.term()) > raft.term()) {
+      yieldToEpoch(row.term());
+    } else if (raft.leaderId() == RaftMember.NOBODY
+        && !row.version().isBefore(raft.lastPosition())
+        && !row.includes(member)) {
+      stopAsObsolete(row.term());
+    }
   }
 
-  /** Tries until a deadline to have the group skip the command that has failed here. */
-  void skip(CommandId command, long deadlineNanos) {
-    submit(() -> state.requestSkip(command, deadlineNanos));
-  }
-
-  /** Runs an action that starts a new epoch, even if the replica {@link #isSuperseded}. */
-  void recover(Consumer<RaftMember> action) {
-    executor.execute(() -> {
-      if (isSuperseded() && !closed.isDone()) {
-        failure = null;
-      }
-      guard(() -> action.accept(raft));
-    });
-  }
-
-  /** Marks the replica as obsolete if it has stopped with a {@link ReplicaConflict}. */
-  void discardConflict() {
-    executor.execute(() -> {
-      if (failure instanceof ReplicaConflict conflict && !closed.isDone()) {
-        stopAsObsolete(conflict.groupTerm());
-      }
-    });
-  }
-
-  /** Marks the replica as obsolete. */
-  void discard() {
-    submit(() -> stopAsObsolete(raft.term()));
-  }
-
-  /** Marks the replica as obsolete, unless it has entries after this row of the table. */
-  void retire(PartitionTable.Row row) {
-    submit(() -> {
-      if (Epochs.startOf(row.term()) > raft.term()) {
-        yieldToEpoch(row.term());
-      } else if (raft.leaderId() == RaftMember.NOBODY
-          && !row.version().isBefore(raft.lastPosition())
-          && !row.includes(member)) {
-        stopAsObsolete(row.term());
-      }
-    });
-  }
+  // ---- requests ----
 
   CompletionStage<ShardReply> execute(Command command) {
-    PassiveStateMachine primary = state.machine().passive();
-    if (primary == null || command.session() == CommandBatch.NEW_SESSION) {
-      return request(new CompletableFuture<>(), reply -> requests.addCommand(command, reply));
-    }
-    return request(
-        new CompletableFuture<>(),
-        reply -> {
-          PassiveStateMachine.Proposer proposer =
-              update -> request(reply, _ -> requests.addCommand(command.withData(update), reply));
-          if (!primary.execute(command.data(), proposer)) {
-            reply.complete(ShardReply.Busy.INSTANCE);
-          }
-        });
+    var reply = new CompletableFuture<ShardReply>();
+    return state.machine().passive() == null || command.session() == CommandBatch.NEW_SESSION
+        ? ask(new Propose(command, reply))
+        : ask(new Execute(command, reply));
   }
 
   CompletionStage<ShardReply> query(byte[] query) {
-    return request(new CompletableFuture<>(), reply -> requests.addQuery(query, reply));
+    return ask(new Query(query, new CompletableFuture<>()));
+  }
+
+  private CompletionStage<ShardReply> ask(ReplicaMessage.Request request) {
+    tell(request);
+    if (closing) {
+      // The request may be behind CLOSE. One that was accepted before has its reply by then.
+      var _ = closed.thenRun(() -> request.reply().completeExceptionally(closedFailure()));
+    }
+    return request.reply();
   }
 
   /** Accepts a request if this replica leads. Nothing is proposed before the end of the batch. */
-  private CompletionStage<ShardReply> request(
-      CompletableFuture<ShardReply> reply, Consumer<CompletableFuture<ShardReply>> accept) {
-    executor.execute(() -> {
-      CommandFailure failed = state.failure();
-      if (raft.isLeader() && failed == null) {
-        guard(() -> accept.accept(reply));
+  private void onRequest(ReplicaMessage.Request request) {
+    CompletableFuture<ShardReply> reply = request.reply();
+    CommandFailure failed = state.failure();
+    if (raft.isLeader() && failed == null) {
+      guard(() -> accept(request));
+    }
+    if (failure != null) {
+      reply.completeExceptionally(
+          new RuntimeFailure.Unavailable("a replica has stopped: " + failure, RETRY_AFTER));
+    } else if (failed != null) {
+      String advice = ReplicaFault.of(shard, failed, raft, member).advice();
+      reply.completeExceptionally(new RuntimeFailure.Unavailable("it " + advice, RETRY_AFTER));
+    } else if (!raft.isLeader()) {
+      reply.complete(new ShardReply.NotLeader(raft.leaderId()));
+    }
+  }
+
+  private void accept(ReplicaMessage.Request request) {
+    switch (request) {
+      case Propose(Command command, var reply) -> requests.addCommand(command, reply);
+      case Query(byte[] query, var reply) -> requests.addQuery(query, reply);
+      case Execute(Command command, var reply) -> {
+        PassiveStateMachine primary = requireNonNull(state.machine().passive());
+        if (!primary.execute(
+            command.data(), update -> ask(new Propose(command.withData(update), reply)))) {
+          reply.complete(ShardReply.Busy.INSTANCE);
+        }
       }
-      if (failure != null) {
-        reply.completeExceptionally(
-            new RuntimeFailure.Unavailable("a replica has stopped: " + failure, RETRY_AFTER));
-      } else if (failed != null) {
-        String advice = ReplicaFault.of(shard, failed, raft, member).advice();
-        reply.completeExceptionally(new RuntimeFailure.Unavailable("it " + advice, RETRY_AFTER));
-      } else if (!raft.isLeader()) {
-        reply.complete(new ShardReply.NotLeader(raft.leaderId()));
-      }
-    });
-    return reply;
+    }
   }
 
   private void finishBatch() {
@@ -424,7 +459,7 @@ final class ShardReplica implements RaftHost {
     context.disk().onWritten();
     journal.sync(failed -> {
       failed.ifPresent(context.disk()::onFailure);
-      submit(failed.isEmpty() ? then : () -> stop(failed.get()));
+      tell(new Synced(failed, then));
     });
   }
 
@@ -459,11 +494,7 @@ final class ShardReplica implements RaftHost {
   @Override
   public void receiveSnapshot(SnapshotMetadata snapshot, long offset, byte[] data) {
     context.disk().onWritten();
-    transfer.receive(
-        snapshot,
-        offset,
-        data,
-        () -> submit(() -> raft.installSnapshot(requireNonNull(snapshots.latest()))));
+    transfer.receive(snapshot, offset, data, () -> tell(new SnapshotReceived()));
   }
 
   @Override

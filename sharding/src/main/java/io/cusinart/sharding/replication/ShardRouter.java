@@ -220,11 +220,12 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
       if (message.message() instanceof RaftMessage.AppendEntries append) {
         leaderCommits.lazySet(message.shard(), append.leaderCommit());
       }
-      replica.receive(message);
+      replica.tell(new ReplicaMessage.FromPeer(message));
     } else if (message.isFromLeader()
         && message.shard() < context.settings().space().shards()
         && findWrongSetting().isEmpty()) {
-      replicas.openLater(message.shard(), opened -> opened.receive(message));
+      replicas.openLater(
+          message.shard(), opened -> opened.tell(new ReplicaMessage.FromPeer(message)));
     }
   }
 
@@ -233,6 +234,6 @@ final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> {
     directory
         .memberOf(to)
         .ifPresent(member ->
-            replicas.all().forEach(each -> each.withRaft(raft -> raft.onReconnected(member))));
+            replicas.all().forEach(each -> each.tell(new ReplicaMessage.Reconnected(member))));
   }
 }

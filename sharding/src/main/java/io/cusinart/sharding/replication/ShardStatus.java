@@ -1,6 +1,8 @@
 package io.cusinart.sharding.replication;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.cusinart.sharding.raft.LogPosition;
 import java.util.List;
 
@@ -12,8 +14,9 @@ import java.util.List;
  * @param lost whether no majority of its disks is there
  * @param last end of the log on this node; zero without a replica
  * @param note its move or its problem, for operators
+ * @param store name of the node's store; empty if its release reports none
  */
-record ShardStatus(
+public record ShardStatus(
     String space,
     int shard,
     String leader,
@@ -21,7 +24,12 @@ record ShardStatus(
     List<Replica> replicas,
     boolean lost,
     LogPosition last,
-    String note) {
+    String note,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) String store) {
+
+  /** The reply to the command {@code list}. */
+  public record Listing(
+      List<ShardStatus> shards, @JsonSetter(nulls = Nulls.AS_EMPTY) String store) {}
 
   /**
    * A member of the group.
@@ -30,11 +38,11 @@ record ShardStatus(
    *     disk now
    * @param lag entries that it lacks; -1 unless the reporting node leads
    */
-  record Replica(String node, String state, long lag) {}
+  public record Replica(String node, String state, long lag) {}
 
   /** Returns whether the shard has a leader and all its replicas, where they belong. */
   @JsonProperty
-  boolean healthy() {
+  public boolean healthy() {
     return note.isEmpty();
   }
 }

@@ -1,0 +1,171 @@
+package io.cusinart.sharding.internal.results;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cusinart.core.records.RecordFormat;
+import io.cusinart.sharding.ReplicatedStateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * The results of one shard, in the format of {@code docs/protocols/results.md}. Deterministic: the
+ * time is the group's, and each command carries the memory limit. Called by one thread at a time.
+ */
+final class ResultTable implements ReplicatedStateMachine {
+
+  /** The memory that an entry takes in addition to its key and its result. */
+  static final int OVERHEAD_BYTES = 160;
+
+  /** The first byte of a reply that continues with the result. Any other reply is empty. */
+  private static final byte FOUND = 1;
+
+  private static final int SNAPSHOT_VERSION = 1;
+
+  /** Limits the work of one command, and with it the delay of the following ones. */
+  private static final int MAX_EXPIRED_AT_ONCE = 10_000;
+
+  /** The expired results of an idle shard are removed together, after this delay. */
+  private static final long EXPIRY_DELAY_MILLIS = 10_000;
+
+  private static final RecordFormat<Put> PUT = new RecordFormat<>(Put.class);
+
+  /**
+   * The only command. Without a time to live it stores nothing, and only removes expired results.
+   *
+   * @param limitBytes the memory that the shard may use afterwards
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Put(String key, byte[] result, long timeToLiveMillis, long limitBytes) {
+
+    byte[] encode() {
+      return PUT.encode(this).bytes();
+    }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Entry(String key, byte[] result, long expiresMillis) {
+
+    long sizeBytes() {
+      return OVERHEAD_BYTES + 2L * key.length() + result.length;
+    }
+
+    byte[] toReply() {
+      return ByteBuffer.allocate(1 + result.length).put(FOUND).put(result).array();
+    }
+  }
+
+  private final Map<String, Entry> byKey = new HashMap<>();
+  private final TreeSet<Entry> byExpiry =
+      new TreeSet<>(Comparator.comparingLong(Entry::expiresMillis).thenComparing(Entry::key));
+  private long sizeBytes;
+
+  /** Returns the result in a reply; empty if the key has none, or the shard is full. */
+  static Optional<byte[]> resultOf(byte[] reply) {
+    return reply.length == 0
+        ? Optional.empty()
+        : Optional.of(Arrays.copyOfRange(reply, 1, reply.length));
+  }
+
+  @Override
+  public byte[] apply(byte[] command, long timeMillis) {
+    Put put = PUT.decode(command);
+    for (int i = 0; i < MAX_EXPIRED_AT_ONCE && hasExpired(timeMillis); i++) {
+      remove(byExpiry.first());
+    }
+    Entry present = byKey.get(put.key());
+    if (present != null) {
+      if (present.expiresMillis() > timeMillis) {
+        return present.toReply();
+      }
+      remove(present);
+    }
+    var entry = new Entry(put.key(), put.result(), timeMillis + put.timeToLiveMillis());
+    if (put.timeToLiveMillis() == 0 || sizeBytes + entry.sizeBytes() > put.limitBytes()) {
+      return new byte[0];
+    }
+    add(entry);
+    return entry.toReply();
+  }
+
+  private boolean hasExpired(long timeMillis) {
+    return !byExpiry.isEmpty() && byExpiry.first().expiresMillis() <= timeMillis;
+  }
+
+  private void add(Entry entry) {
+    byKey.put(entry.key(), entry);
+    byExpiry.add(entry);
+    sizeBytes += entry.sizeBytes();
+  }
+
+  private void remove(Entry entry) {
+    byKey.remove(entry.key());
+    byExpiry.remove(entry);
+    sizeBytes -= entry.sizeBytes();
+  }
+
+  @Override
+  public byte[] query(byte[] query, long timeMillis) {
+    Entry entry = byKey.get(new String(query, UTF_8));
+    return entry == null || entry.expiresMillis() <= timeMillis ? new byte[0] : entry.toReply();
+  }
+
+  @Override
+  public Optional<byte[]> dueCommand(long timeMillis) {
+    return hasExpired(timeMillis - EXPIRY_DELAY_MILLIS)
+        ? Optional.of(new Put("", new byte[0], 0, 0).encode())
+        : Optional.empty();
+  }
+
+  @Override
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    List<Entry> entries = List.copyOf(byExpiry);
+    return target -> {
+      var out = new DataOutputStream(target);
+      out.writeInt(SNAPSHOT_VERSION);
+      out.writeInt(entries.size());
+      for (Entry each : entries) {
+        out.writeUTF(each.key());
+        out.writeLong(each.expiresMillis());
+        out.writeInt(each.result().length);
+        out.write(each.result());
+      }
+      out.flush();
+    };
+  }
+
+  @Override
+  public void restore(InputStream snapshot) throws IOException {
+    var in = new DataInputStream(snapshot);
+    int version = in.readInt();
+    if (version != SNAPSHOT_VERSION) {
+      throw new IOException(
+          "the snapshot of results has version %d, but this node reads version %d; upgrade it"
+              .formatted(version, SNAPSHOT_VERSION));
+    }
+    byKey.clear();
+    byExpiry.clear();
+    sizeBytes = 0;
+    for (int count = in.readInt(); count > 0; count--) {
+      String key = in.readUTF();
+      long expiresMillis = in.readLong();
+      byte[] result = new byte[in.readInt()];
+      in.readFully(result);
+      add(new Entry(key, result, expiresMillis));
+    }
+  }
+}

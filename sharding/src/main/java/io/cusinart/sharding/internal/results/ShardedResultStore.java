@@ -1,0 +1,136 @@
+package io.cusinart.sharding.internal.results;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cusinart.api.ResultStore;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.ReplicatedShards;
+import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.replication.RaftShards;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * A result store on Raft shards. It survives a restart of all nodes if they have data directories.
+ * Stages complete on virtual threads. Thread-safe.
+ */
+final class ShardedResultStore implements ResultStore {
+
+  static final int SHARDS = 8;
+  private static final int MAX_KEY_LENGTH = 512;
+  private static final int HEAP_DIVISOR = 16;
+  private static final int SNAPSHOT_BYTES = 4 << 20;
+
+  private final KernelServices node;
+  private final ReplicatedShards shards;
+  private final Supplier<ResultSettings> settings;
+
+  private ShardedResultStore(
+      KernelServices node, ReplicatedShards shards, Supplier<ResultSettings> settings) {
+    this.node = node;
+    this.shards = shards;
+    this.settings = settings;
+  }
+
+  /** Opens the store on a node, which closes it. Blocks while its files are read. */
+  static ShardedResultStore open(KernelServices node, Supplier<ResultSettings> settings) {
+    ShardSettings layout =
+        ShardSettings.DEFAULT
+            .withSpace(new HashSpace(SHARDS, HashSpace.DEFAULT_REPLICAS))
+            .withSnapshotBytes(SNAPSHOT_BYTES);
+    return new ShardedResultStore(
+        node, RaftShards.openNamed(node, "results", layout, ResultTable::new, 0), settings);
+  }
+
+  @Override
+  public CompletionStage<byte[]> putIfAbsent(String key, byte[] result, Duration timeToLive) {
+    Optional<String> problem = checkKey(key).or(() -> checkResult(result, timeToLive));
+    if (problem.isPresent()) {
+      return CompletableFuture.failedStage(new RuntimeFailure.Invalid(problem.get()));
+    }
+    long limitBytes = shardLimitBytes();
+    var put = new ResultTable.Put(key, result, Math.max(1, timeToLive.toMillis()), limitBytes);
+    return shards
+        .execute(shards.shardOf(key.getBytes(UTF_8)), put.encode())
+        .handleAsync(
+            (reply, failure) -> {
+              if (failure != null) {
+                throw new CompletionException(PeerClient.causeOf(failure));
+              }
+              return ResultTable.resultOf(reply).orElseThrow(() -> full(result, limitBytes));
+            },
+            node.scheduler()::execute);
+  }
+
+  @Override
+  public CompletionStage<Optional<byte[]>> find(String key) {
+    Optional<String> problem = checkKey(key);
+    if (problem.isPresent()) {
+      return CompletableFuture.failedStage(new RuntimeFailure.Invalid(problem.get()));
+    }
+    byte[] query = key.getBytes(UTF_8);
+    return shards
+        .query(shards.shardOf(query), query)
+        .handleAsync(
+            (reply, failure) -> {
+              if (failure != null) {
+                throw new RuntimeFailure.Unavailable(
+                    String.valueOf(PeerClient.causeOf(failure).getMessage()),
+                    Duration.ofSeconds(1));
+              }
+              return ResultTable.resultOf(reply);
+            },
+            node.scheduler()::execute);
+  }
+
+  private static Optional<String> checkKey(String key) {
+    if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
+      return Optional.of(
+          "the key of a result must have 1 to %s characters but has %s; use a hash of a longer one"
+              .formatted(MAX_KEY_LENGTH, key.length()));
+    }
+    return UTF_8.newEncoder().canEncode(key)
+        ? Optional.empty()
+        : Optional.of(
+            "the key of a result has half of a surrogate pair; cut it between characters");
+  }
+
+  private Optional<String> checkResult(byte[] result, Duration timeToLive) {
+    if (!timeToLive.isPositive() || timeToLive.compareTo(ResultSettings.MAX_TIME_TO_LIVE) > 0) {
+      return Optional.of(
+          "the time to live must be above zero and at most 365 d but is " + timeToLive);
+    }
+    long limit = settings.get().maxResultBytes();
+    return result.length <= limit
+        ? Optional.empty()
+        : Optional.of(
+            "the result has %s bytes, more than cusinart.results.max-result %s; return less, or raise it to at most 7 MiB"
+                .formatted(result.length, limit));
+  }
+
+  /** Returns an equal share of the limit, because one worker may have replicas of all shards. */
+  private long shardLimitBytes() {
+    long configured = settings.get().maxMemoryBytes();
+    if (configured > 0) {
+      return configured / SHARDS;
+    }
+    long heap =
+        node instanceof ActorAccess real ? real.leastWorkerHeapBytes() : node.maxHeapBytes();
+    return heap / HEAP_DIVISOR / SHARDS;
+  }
+
+  private static RuntimeFailure full(byte[] result, long limitBytes) {
+    return new RuntimeFailure.Invalid(
+        ("the result store is full: %d more bytes do not fit into a shard's %d of %d bytes; raise"
+                + " cusinart.results.max-memory (live: Results::MaxMemory), or wait until results expire")
+            .formatted(result.length, limitBytes, limitBytes * SHARDS));
+  }
+}

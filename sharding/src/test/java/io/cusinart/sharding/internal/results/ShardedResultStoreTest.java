@@ -1,0 +1,125 @@
+package io.cusinart.sharding.internal.results;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.ResultStore;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.testkit.services.SimulatedCluster;
+import io.cusinart.testkit.services.SimulatedNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The guarantees of {@link ResultStore}, on simulated nodes. */
+final class ShardedResultStoreTest {
+
+  private static final Duration DAY = Duration.ofDays(1);
+  private static final ResultSettings SETTINGS = new ResultSettings(DAY, 1_000, 80_000);
+
+  private static ResultStore open(KernelServices node) {
+    return ShardedResultStore.open(node, () -> SETTINGS);
+  }
+
+  private static List<ResultStore> openAll(SimulatedCluster cluster) {
+    var stores = new ArrayList<ResultStore>();
+    cluster.nodes().forEach(each -> stores.add(open(each.services())));
+    cluster.advance(Duration.ofSeconds(5));
+    return stores;
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void eachKeyHasOneWinnerThroughFaultsAndARestartOfAllNodes(long seed) {
+    var cluster = new SimulatedCluster(3, seed);
+    List<ResultStore> stores = openAll(cluster);
+    var seen = new TreeMap<String, Set<String>>();
+    for (int round = 0; round < 60; round++) {
+      String key = "key-" + round / 2;
+      for (int i = 0; i < 3; i++) {
+        var _ =
+            stores
+                .get(i)
+                .putIfAbsent(key, (round + " of " + i).getBytes(UTF_8), DAY)
+                .thenAccept(winner ->
+                    seen.computeIfAbsent(key, _ -> new TreeSet<>()).add(new String(winner, UTF_8)));
+      }
+      cluster.advance(Duration.ofMillis(cluster.random().nextInt(20)));
+      int victim = cluster.random().nextInt(3);
+      switch (cluster.random().nextInt(8)) {
+        case 0 -> restart(cluster, stores, victim);
+        case 1 -> cluster.isolate(cluster.node(victim + 1));
+        default -> cluster.joinAll();
+      }
+      cluster.advance(Duration.ofMillis(cluster.random().nextInt(1_500)));
+    }
+    cluster.joinAll();
+    cluster.advance(Duration.ofSeconds(15));
+    cluster.nodes().forEach(SimulatedNode::kill);
+    cluster.nodes().forEach(each -> stores.set(cluster.nodes().indexOf(each), open(each.start())));
+    cluster.advance(Duration.ofSeconds(10));
+
+    assertThat(seen).hasSizeGreaterThan(20);
+    seen.forEach((key, results) ->
+        assertThat(results)
+            .as(key)
+            .containsExactly(
+                new String(cluster.await(stores.getFirst().find(key)).orElseThrow(), UTF_8)));
+  }
+
+  private static void restart(SimulatedCluster cluster, List<ResultStore> stores, int index) {
+    cluster.node(index + 1).kill();
+    stores.set(index, open(cluster.node(index + 1).start()));
+  }
+
+  @Test
+  void nodeWithoutAQuorumDoesNotGuess() {
+    var cluster = new SimulatedCluster(3, 1);
+    ResultStore store = openAll(cluster).getFirst();
+    var _ = cluster.await(store.putIfAbsent("a", new byte[1], DAY));
+    cluster.isolate(cluster.node(1));
+
+    assertThatThrownBy(() -> cluster.await(store.find("a")))
+        .hasCauseInstanceOf(RuntimeFailure.Unavailable.class);
+  }
+
+  @Test
+  void resultExpiresWithoutFurtherCommands() {
+    var cluster = new SimulatedCluster(1, 1);
+    ResultStore store = openAll(cluster).getFirst();
+    var _ = cluster.await(store.putIfAbsent("a", new byte[1], Duration.ofSeconds(30)));
+
+    cluster.advance(Duration.ofSeconds(29));
+    assertThat(cluster.await(store.find("a"))).isPresent();
+    cluster.advance(Duration.ofSeconds(2));
+    assertThat(cluster.await(store.find("a"))).isEmpty();
+  }
+
+  @Test
+  void callBeyondALimitNamesIt() {
+    var cluster = new SimulatedCluster(1, 1);
+    ResultStore store = openAll(cluster).getFirst();
+
+    assertThatThrownBy(() -> cluster.await(store.putIfAbsent("a", new byte[1_001], DAY)))
+        .hasMessageContaining("1001 bytes, more than cusinart.results.max-result 1000");
+    assertThatThrownBy(() -> cluster.await(store.find("\uD83D"))).hasMessageContaining("surrogate");
+    assertThatThrownBy(() -> cluster.await(store.putIfAbsent("a", new byte[1], Duration.ZERO)))
+        .hasMessageContaining("time to live");
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 80; i++) {
+                var _ = cluster.await(store.putIfAbsent("key-" + i, new byte[1_000], DAY));
+              }
+            })
+        .hasCauseInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContaining("cusinart.results.max-memory");
+  }
+}
