@@ -114,6 +114,10 @@ public final class ChatServer implements AutoCloseable {
     return engine;
   }
 
+  void setMaxConnections(int limit) {
+    acceptor.setMaxConnections(limit);
+  }
+
   /** Returns the port for users. */
   public int port() {
     return port;

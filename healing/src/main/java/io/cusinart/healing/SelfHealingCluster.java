@@ -7,7 +7,6 @@ import io.cusinart.core.console.AtomicSettings;
 import io.cusinart.core.console.LiveSetting;
 import io.cusinart.core.console.RecordConfigurator;
 import io.cusinart.core.node.NodeControl;
-import io.cusinart.core.node.NodeServices;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerHandler;
@@ -83,7 +82,7 @@ public final class SelfHealingCluster implements AutoCloseable {
     node.configurators()
         .register(new RecordConfigurator<>("Healing", live, List.of(modeSetting())));
     return new SelfHealingCluster(
-        node.services(), ((NodeServices) node.services()).control(), provisioner, live::now);
+        node.services(), node.services().service(NodeControl.class), provisioner, live::now);
   }
 
   private static LiveSetting<HealingSettings> modeSetting() {

@@ -2,6 +2,7 @@ package io.cusinart.kvs;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
@@ -9,6 +10,7 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.kvs.resp.RespServer;
 import io.cusinart.kvs.resp.RespSettings;
 import io.cusinart.kvs.resp.ServerFigures;
+import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.StoreClient;
 import io.cusinart.kvs.store.StoreMemory;
 import io.cusinart.kvs.store.StoreStateMachine;
@@ -81,6 +83,7 @@ public final class KvsServer implements AutoCloseable {
                 "Open connections of Redis clients.",
                 server::connections));
     registrations.add(node.admin().register(KvsCommands.SERVICE, new KvsCommands(client)));
+    registrations.add(node.provide(KvsClient.class, client));
     registrations.add(node.beforeLeaving(this::close));
   }
 
@@ -93,6 +96,13 @@ public final class KvsServer implements AutoCloseable {
    *     without TLS
    */
   public static KvsServer start(KernelServices node, KvsSettings settings) {
+    KvsServer server = startNamed(node, settings);
+    server.registrations.add(node.addKeyOwners(server::ownerOf));
+    return server;
+  }
+
+  /** Starts a store that answers {@code Target.ownerOf} only if the target names it. */
+  static KvsServer startNamed(KernelServices node, KvsSettings settings) {
     requireSafe(settings.access());
     KvsSettings.Placement placement = settings.placement();
     var shards =
@@ -104,13 +114,25 @@ public final class KvsServer implements AutoCloseable {
     var replicas = new ReplicaGauges();
     var clock = new ClusterWallClock(node);
     var opened =
-        RaftShards.open(
+        RaftShards.openNamed(
             node, NAME, shards, () -> replicas.newStateMachine(clock), StoreStateMachine.VERSION);
     KvsServer server = start(node, opened, settings);
+    server.registrations.add(node.addKeyOwners(NAME, server::ownerOf));
     server.registrations.addAll(replicas.register(node.metrics()));
     server.registrations.add(
         node.addHealthCheck(MEMORY_CHECK, () -> checkMemory(server.client.store(), replicas)));
     return server;
+  }
+
+  /** Returns the leader of a key's shard, which its hash tag decides if it has one. */
+  private Optional<NodeId> ownerOf(String key) {
+    return shards instanceof RaftShards raft
+        ? raft.leaderOf(client.store().shardOf(Bytes.of(key)))
+        : Optional.empty();
+  }
+
+  void setMaxConnections(int limit) {
+    server.setMaxConnections(limit);
   }
 
   /** Queries the leaders only if a local replica is nearly full. */

@@ -62,7 +62,7 @@ record StoreDescription(int shards, int replicas, int keyBytes, int valueBytes, 
         LockSupport.parkNanos(RETRY_AFTER.toNanos());
       } while (deadline - System.nanoTime() > 0);
       throw new RuntimeFailure.Unavailable(
-          "no node of the cluster has a key-value store (%s); start them with `cusinart kvs-server`"
+          "no node of the cluster has a key-value store (%s); start them with `cusinart kvs-server`, or with --service kvs"
               .formatted(problem),
           RETRY_AFTER);
     }

@@ -83,6 +83,11 @@ public final class ClientAcceptor implements AutoCloseable {
     return portOf(channel);
   }
 
+  /** Changes the limit of connections. Those that are open stay open. Thread-safe. */
+  public void setMaxConnections(int limit) {
+    limiter.setMax(limit);
+  }
+
   private static int portOf(Channel channel) {
     return ((InetSocketAddress) channel.localAddress()).getPort();
   }

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Limits the number of open connections, in total and from one address. Thread-safe. */
 final class ConnectionLimiter {
 
-  private final int max;
+  private int max;
   private final int maxPerAddress;
   private final Map<InetAddress, Integer> countByAddress = new HashMap<>();
   private int count;
@@ -17,6 +17,10 @@ final class ConnectionLimiter {
   ConnectionLimiter(int max, int maxPerAddress) {
     this.max = max;
     this.maxPerAddress = maxPerAddress;
+  }
+
+  synchronized void setMax(int newMax) {
+    max = newMax;
   }
 
   /** Counts a new connection and returns empty, or returns why it is refused. */

@@ -51,6 +51,7 @@ public final class RespServer implements AutoCloseable {
   private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory() / 6);
 
   private final long startNanos = System.nanoTime();
+  private volatile int maxConnections;
 
   private RespServer(
       StoreClient store,
@@ -62,6 +63,7 @@ public final class RespServer implements AutoCloseable {
     this.context =
         new CommandContext(store, settings, store.scheduler()::currentTimeMillis, figures(details));
     this.tls = tls;
+    this.maxConnections = settings.maxConnections();
     this.group =
         new MultiThreadIoEventLoopGroup(
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
@@ -108,6 +110,11 @@ public final class RespServer implements AutoCloseable {
   /** Returns the number of open connections. */
   public int connections() {
     return connections.get();
+  }
+
+  /** Changes the limit of connections. Those that are open stay open. */
+  public void setMaxConnections(int limit) {
+    maxConnections = limit;
   }
 
   private ServerFigures figures(Map<String, String> details) {
@@ -168,7 +175,7 @@ public final class RespServer implements AutoCloseable {
             .awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new RuntimeFailure.Invalid(
-          "cannot listen on %s:%s: %s; choose another port with --resp-port, or 0 for a free one"
+          "cannot listen on %s:%s: %s; choose another port with --resp-port or kvs.port, or 0 for a free one"
               .formatted(
                   settings.host(), settings.port(), String.valueOf(bound.cause().getMessage())));
     }
@@ -179,7 +186,7 @@ public final class RespServer implements AutoCloseable {
     var _ = channels.add(channel);
     tls.ifPresent(engines -> channel.pipeline().addLast(new SslHandler(engines.get())));
     RespSettings settings = context.settings();
-    if (connections.incrementAndGet() > settings.maxConnections()) {
+    if (connections.incrementAndGet() > maxConnections) {
       connections.decrementAndGet();
       var refusal =
           Unpooled.copiedBuffer(
