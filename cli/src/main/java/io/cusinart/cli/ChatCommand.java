@@ -1,13 +1,11 @@
 package io.cusinart.cli;
 
 import io.cusinart.chat.ChatLog;
-import io.cusinart.chat.ChatServer;
+import io.cusinart.chat.ChatPlugin;
 import io.cusinart.chat.ChatSettings;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.ParentWatch;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
+import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -16,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs a node with a chat server in this process until SIGTERM. */
+/** A preset of {@code node} with the service {@code chat}. Runs until SIGTERM. */
 @Command(
     name = "chat",
     mixinStandardHelpOptions = true,
@@ -43,49 +41,31 @@ final class ChatCommand implements Callable<Integer> {
       description = "Port for other servers. Default: the configured port, or a free one.")
   private @Nullable Integer nodePort;
 
-  @Option(
-      names = "--seed",
-      paramLabel = "HOST:PORT",
-      description =
-          "Node port of another server; may be repeated. Without it, a new cluster is formed.")
-  private List<String> seeds = new ArrayList<>();
-
-  @Mixin private ConfigOption config = new ConfigOption();
-
-  @Mixin private TlsOption tls = new TlsOption();
+  @Mixin private NodeOptions options = new NodeOptions();
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
-    ParentWatch.exitWithParent();
+    options.load();
     ChatSettings settings = chatSettings();
+    PrintWriter out = spec.commandLine().getOut();
+    var chat =
+        new ChatPlugin(settings, new ChatLog(out::println, spec.commandLine().getErr()::println));
     NodeProcess process =
-        NodeProcess.start(nodeSettings(settings), config.state(), spec.commandLine());
-    ChatServer chat = open(process, settings);
-    process.closeOnExit(chat::close);
-    spec.commandLine().getOut().printf(Locale.ROOT, "Listening on port %d%n", chat.port());
-    chat.tlsPort()
-        .ifPresent(actual ->
-            spec.commandLine()
-                .getOut()
-                .printf(Locale.ROOT, "Listening on port %d (TLS)%n", actual));
+        options.start(
+            nodeSettings(settings),
+            Optional.of(new NodeProcess.OwnPlugin(chat, chat::close)),
+            spec.commandLine());
+    process.portOf("chat").ifPresent(actual -> out.println("Listening on port " + actual));
+    process
+        .portOf("chat-tls")
+        .ifPresent(actual -> out.println("Listening on port " + actual + " (TLS)"));
     return process.awaitEnd();
   }
 
-  private ChatServer open(NodeProcess process, ChatSettings settings) {
-    var log =
-        new ChatLog(spec.commandLine().getOut()::println, spec.commandLine().getErr()::println);
-    try {
-      return ChatServer.start(process.node(), settings, log);
-    } catch (RuntimeException failure) {
-      process.close();
-      throw failure;
-    }
-  }
-
   private ChatSettings chatSettings() {
-    ChatSettings settings = config.chat();
+    ChatSettings settings = options.config().chat();
     if (port != null) {
       settings = settings.withPort(port);
     }
@@ -95,13 +75,7 @@ final class ChatCommand implements Callable<Integer> {
   /** Returns the settings of the node. Options take precedence over the configuration file. */
   private NodeSettings nodeSettings(ChatSettings chat) {
     NodeSettings settings =
-        config.settings().withName(name == null ? DefaultNodeName.of("chat", chat.port()) : name);
-    if (nodePort != null) {
-      settings = settings.withPort(nodePort);
-    }
-    if (!seeds.isEmpty()) {
-      settings = settings.withSeeds(seeds);
-    }
-    return tls.applyTo(settings);
+        options.settings(name == null ? DefaultNodeName.of("chat", chat.port()) : name);
+    return nodePort == null ? settings : settings.withPort(nodePort);
   }
 }

@@ -1,13 +1,14 @@
 package io.cusinart.cli;
 
 import ch.qos.logback.classic.LoggerContext;
+import com.typesafe.config.Config;
 import io.cusinart.chat.ChatSettings;
 import io.cusinart.core.configuration.SettingsFile;
+import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.kvs.KvsSettings;
-import io.cusinart.state.replica.StateSettings;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,20 @@ final class ConfigOption {
           "A TOML file with settings, such as cluster.toml; other options take precedence.")
   private @Nullable Path file;
 
+  private @Nullable ClusterToml parsed;
+  private @Nullable Config values;
+
+  /** Reads the file only once, because it may be a pipe or change meanwhile. */
+  private ClusterToml read(Path path) {
+    if (parsed == null) {
+      parsed = SettingsFile.read(path);
+    }
+    return parsed;
+  }
+
   /** Returns the settings of a node in this process, and applies those of its log. */
   NodeSettings settings() {
-    NodeSettings settings =
-        file == null ? NodeSettings.defaults() : SettingsFile.read(file).settings();
+    NodeSettings settings = file == null ? NodeSettings.defaults() : read(file).settings();
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
       StandardLogging.apply(log(), logback);
     }
@@ -39,36 +50,51 @@ final class ConfigOption {
   private LogSettings log() {
     return file == null
         ? LogSettings.from(ReferenceConf.load("cusinart"))
-        : SettingsFile.read(file).of(LogSettings::from);
+        : read(file).of(LogSettings::from);
   }
 
-  /** Returns the settings of that node's replicated state. */
-  StateSettings state() {
-    return file == null
-        ? StateSettings.defaults()
-        : SettingsFile.read(file).of(StateSettings::from);
+  /** Returns all settings of that node, for its plugins. */
+  Config values() {
+    if (values == null) {
+      values = file == null ? ReferenceConf.load("cusinart") : read(file).of(all -> all);
+    }
+    return values;
+  }
+
+  /** Validates the settings of a plugin, and reports an error with its line in the file. */
+  void check(NodePlugin plugin) {
+    if (file == null) {
+      plugin.checkSettings(values());
+    } else {
+      boolean _ =
+          read(file)
+              .of(all -> {
+                plugin.checkSettings(all);
+                return true;
+              });
+    }
   }
 
   /** Returns the settings of that node's self-healing. */
   HealingConfig healing() {
     return file == null
         ? HealingConfig.from(ReferenceConf.load("cusinart"))
-        : SettingsFile.read(file).of(HealingConfig::from);
+        : read(file).of(HealingConfig::from);
   }
 
   /** Returns the settings of nodes in other processes, which lack this JVM's system properties. */
   NodeSettings settingsOfChildren() {
-    return (file == null ? ClusterToml.parse("defaults", "") : SettingsFile.read(file)).alone();
+    return (file == null ? ClusterToml.parse("defaults", "") : read(file)).alone();
   }
 
   /** Returns the settings of a chat server on that node. */
   ChatSettings chat() {
-    return file == null ? ChatSettings.defaults() : SettingsFile.read(file).of(ChatSettings::from);
+    return file == null ? ChatSettings.defaults() : read(file).of(ChatSettings::from);
   }
 
   /** Returns the settings of a key-value store on that node. */
   KvsSettings kvs() {
-    return file == null ? KvsSettings.defaults() : SettingsFile.read(file).of(KvsSettings::from);
+    return file == null ? KvsSettings.defaults() : read(file).of(KvsSettings::from);
   }
 
   /** Returns the settings to start nodes in other processes with; empty without a file. */
@@ -76,9 +102,8 @@ final class ConfigOption {
     if (file == null) {
       return Optional.empty();
     }
-    ClusterToml toml = SettingsFile.read(file);
+    ClusterToml toml = read(file);
     Optional<SharedConfig> shared = Optional.of(SharedConfig.of(file, toml));
-    StateSettings _ = toml.of(StateSettings::from);
     LogSettings _ = toml.of(LogSettings::from);
     return shared;
   }

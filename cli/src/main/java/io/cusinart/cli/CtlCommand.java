@@ -1,6 +1,8 @@
 package io.cusinart.cli;
 
+import io.cusinart.core.console.CommandTokenizer;
 import io.cusinart.core.console.ConfigurationView;
+import io.cusinart.core.console.ConsoleClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -49,7 +51,7 @@ final class CtlCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     try (ConsoleRouter client = console.router(err)) {
       if (!command.isEmpty()) {
-        return show(client.ask(withOptions(command)), out, err);
+        return run(client, CommandTokenizer.join(withOptions(command)), out, err);
       }
       if (Terminals.interactive()) {
         new InteractiveConsole(client, this::withOptions).run();
@@ -68,7 +70,7 @@ final class CtlCommand implements Callable<Integer> {
     try {
       var in = new BufferedReader(TextInput.reader(System.in, Terminals.charset()));
       for (String line; (line = in.readLine()) != null && !isEnd(line); ) {
-        status = Math.max(status, show(client.ask(withOptions(line)), out, err));
+        status = Math.max(status, run(client, withOptions(line), out, err));
       }
     } catch (IOException unreadable) {
       throw new UncheckedIOException("stdin cannot be read", unreadable);
@@ -95,32 +97,30 @@ final class CtlCommand implements Callable<Integer> {
     return line + (allNodes ? " --all-nodes" : "") + (yes ? " --yes" : "");
   }
 
-  /** Prints a reply, to stderr unless the command was carried out, and returns the exit status. */
-  private static int show(ConfigurationView view, PrintWriter out, PrintWriter err) {
+  /**
+   * Prints the reply, to stderr unless the command was carried out, and returns the exit status.
+   */
+  private static int run(ConsoleRouter client, String line, PrintWriter out, PrintWriter err) {
+    ConfigurationView view = client.ask(line);
     switch (view.kind()) {
       case DONE -> view.lines().forEach(out::println);
       case REFUSED -> view.lines().forEach(err::println);
-      case ASKS -> view.lines().forEach(line -> err.println(line + " (confirm with --yes)"));
+      case ASKS -> view.lines().forEach(each -> err.println(each + " (confirm with --yes)"));
     }
     out.flush();
     err.flush();
-    return statusOf(view);
+    return statusOf(line, view);
   }
 
   /**
-   * Returns the exit status for a reply. If a command for several nodes fails, some of them may
-   * have made the change.
+   * Returns the exit status for a command and its reply. A node refuses an invalid change in one
+   * line, before it forwards it. If several nodes have replied, some may have made the change.
    */
-  static int statusOf(ConfigurationView view) {
+  static int statusOf(String line, ConfigurationView view) {
     if (view.kind() == ConfigurationView.Kind.DONE) {
       return ExitStatus.DONE;
     }
-    boolean maybeChanged =
-        view.lines().stream()
-            .anyMatch(line ->
-                line.matches(
-                    "\\S+: (\\S+ is now|did not reply at \\S+, its value may have been changed)"
-                        + " .*"));
-    return maybeChanged ? ExitStatus.MAYBE_CHANGED : ExitStatus.FAILED;
+    boolean forwarded = view.lines().size() > 1 && ConsoleClient.changesAllNodes(line);
+    return forwarded ? ExitStatus.MAYBE_CHANGED : ExitStatus.FAILED;
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.NodeHandover;
@@ -161,7 +162,7 @@ final class DrainCommand implements Callable<Integer> {
           endpoint.askAt(
               target.node().address(),
               client -> client.query(NodeHandover.SERVICE, "progress", "{}", REPLY_TIMEOUT));
-      return ShardList.parse(reply).asText();
+      return ShardList.parse(reply, JsonNode.class).asText();
     } catch (RuntimeFailure.Unavailable _) {
       return ""; // The node has stopped, or its release has no handover.
     } catch (RuntimeFailure.Invalid cancelled) {

@@ -1,15 +1,12 @@
 package io.cusinart.cli;
 
-import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.joining.FormerMemberSeeds;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.kvs.KvsServer;
+import io.cusinart.kvs.KvsPlugin;
 import io.cusinart.kvs.KvsSettings;
-import io.cusinart.testkit.process.ParentWatch;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,7 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs a node with a key-value store in this process until SIGTERM. */
+/** A preset of {@code node} with the service {@code kvs}. Runs until SIGTERM. */
 @Command(
     name = "kvs-server",
     mixinStandardHelpOptions = true,
@@ -56,13 +53,6 @@ final class KvsServerCommand implements Callable<Integer> {
   private @Nullable Integer nodePort;
 
   @Option(
-      names = "--seed",
-      paramLabel = "HOST:PORT",
-      description =
-          "Node port of another server; may be repeated. Without it, a new cluster is formed.")
-  private List<String> seeds = new ArrayList<>();
-
-  @Option(
       names = "--data",
       paramLabel = "DIR",
       description =
@@ -75,21 +65,13 @@ final class KvsServerCommand implements Callable<Integer> {
       description = "Keeps the data in memory only: it is lost when most servers are.")
   private boolean memory;
 
-  @Option(
-      names = "--http-port",
-      paramLabel = "PORT",
-      description = "Port for /live, /ready and /metrics. Default: the configured one, or none.")
-  private @Nullable Integer httpPort;
-
-  @Mixin private ConfigOption config = new ConfigOption();
-
-  @Mixin private TlsOption tls = new TlsOption();
+  @Mixin private NodeOptions options = new NodeOptions();
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
-    ParentWatch.exitWithParent();
+    options.load();
     if (memory && data != null) {
       throw new ParameterException(
           spec.commandLine(),
@@ -104,10 +86,11 @@ final class KvsServerCommand implements Callable<Integer> {
         && Files.notExists(Path.of(directory))) {
       reportOtherDirectories();
     }
-    NodeProcess process = NodeProcess.start(node, config.state(), spec.commandLine());
-    KvsServer server = open(process, settings);
-    process.closeOnExit(server::close);
-    println(String.format(Locale.ROOT, "Listening on port %d", server.address().getPort()));
+    var store = new KvsPlugin(settings);
+    NodeProcess process =
+        options.start(
+            node, Optional.of(new NodeProcess.OwnPlugin(store, store::close)), spec.commandLine());
+    process.portOf("kvs").ifPresent(port -> println("Listening on port " + port));
     return process.awaitEnd();
   }
 
@@ -121,21 +104,12 @@ final class KvsServerCommand implements Callable<Integer> {
     }
   }
 
-  private static KvsServer open(NodeProcess process, KvsSettings settings) {
-    try {
-      return KvsServer.start(process.node().services(), settings);
-    } catch (RuntimeException failure) {
-      process.close();
-      throw failure;
-    }
-  }
-
   private void println(String line) {
     spec.commandLine().getOut().println(line);
   }
 
   private KvsSettings kvsSettings() {
-    KvsSettings settings = config.kvs();
+    KvsSettings settings = options.config().kvs();
     return respPort == null ? settings : settings.withPort(respPort);
   }
 
@@ -143,32 +117,9 @@ final class KvsServerCommand implements Callable<Integer> {
   private NodeSettings nodeSettings(KvsSettings kvs) {
     int port = kvs.access().port();
     String node = name == null ? DefaultNodeName.of("kvs", port) : name;
-    NodeSettings settings = config.settings().withName(node);
+    NodeSettings settings = options.settings(node);
     settings = settings.withPort(nodePort == null ? nodePort(settings.port(), port) : nodePort);
-    if (httpPort != null) {
-      settings = settings.withHttpPort(httpPort);
-    }
-    if (!seeds.isEmpty()) {
-      settings = settings.withSeeds(seeds);
-    }
-    return tls.applyTo(asLastSeedIfKnown(settings.withData(directory(settings, node))));
-  }
-
-  /**
-   * Makes a former member its own last seed, so that a majority can start again while its seeds
-   * stay down. It asks the members that it remembers before it forms a cluster.
-   */
-  private static NodeSettings asLastSeedIfKnown(NodeSettings settings) {
-    String directory = settings.kernel().data().directory();
-    if (settings.seeds().isEmpty()
-        || settings.port() == 0
-        || directory.isBlank()
-        || !Files.exists(Path.of(directory, "members"))) {
-      return settings;
-    }
-    String own = new HostPort(settings.host(), settings.port()).toString();
-    return settings.withSeeds(
-        Stream.concat(settings.seeds().stream(), Stream.of(own)).distinct().toList());
+    return FormerMemberSeeds.addTo(settings.withData(directory(settings, node)));
   }
 
   private static int nodePort(int configured, int port) {

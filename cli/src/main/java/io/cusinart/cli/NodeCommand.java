@@ -1,13 +1,8 @@
 package io.cusinart.cli;
 
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.healing.NodeProvisioner;
-import io.cusinart.healing.SelfHealingCluster;
-import io.cusinart.testkit.process.ParentWatch;
+import io.cusinart.healing.HealingPlugin;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -39,16 +34,6 @@ final class NodeCommand implements Callable<Integer> {
   private @Nullable Integer port;
 
   @Option(
-      names = "--seed",
-      paramLabel = "HOST:PORT",
-      description =
-          "Address of a member to join; may be repeated. Without it, a new cluster is formed.")
-  private List<String> seeds = new ArrayList<>();
-
-  @Option(names = "--role", description = "A label that tasks can select; may be repeated.")
-  private List<String> roles = new ArrayList<>();
-
-  @Option(
       names = "--data",
       paramLabel = "DIR",
       description =
@@ -57,39 +42,28 @@ final class NodeCommand implements Callable<Integer> {
   private @Nullable Path data;
 
   @Option(
-      names = "--http-port",
-      paramLabel = "PORT",
-      description =
-          "Port for probes (GET /live, /ready) and /metrics on the loopback interface; 0 picks a free one.")
-  private @Nullable Integer httpPort;
-
-  @Option(
       names = "--supervisor",
       hidden = true,
       description = "The --dir of the `up` that has started this node.")
   private @Nullable Path supervisor;
 
-  @Mixin private ConfigOption config = new ConfigOption();
-
-  @Mixin private TlsOption tls = new TlsOption();
-
-  @Mixin private LibOption lib = new LibOption();
+  @Mixin private NodeOptions options = new NodeOptions();
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
-    ParentWatch.exitWithParent();
-    lib.load();
+    options.load();
     NodeSettings settings = settings();
-    HealingConfig healing = config.healing();
-    Optional<NodeProvisioner> provisioner = healing.openProvisioner(supervisor);
-    NodeProcess process = NodeProcess.start(settings, config.state(), spec.commandLine());
-    provisioner
-        .filter(_ -> settings.worker())
-        .ifPresent(each ->
-            process.closeOnExit(
-                SelfHealingCluster.start(process.node(), each, healing.healing())::close));
+    Optional<NodeProcess.OwnPlugin> healing =
+        options
+            .config()
+            .healing()
+            .openProvisioner(supervisor)
+            .filter(_ -> settings.worker())
+            .map(HealingPlugin::new)
+            .map(plugin -> new NodeProcess.OwnPlugin(plugin, plugin::close));
+    NodeProcess process = options.start(settings, healing, spec.commandLine());
     process
         .node()
         .probes()
@@ -105,24 +79,11 @@ final class NodeCommand implements Callable<Integer> {
     return process.awaitEnd();
   }
 
-  /** Returns the settings of the node. Options take precedence over the configuration file. */
   private NodeSettings settings() {
-    NodeSettings settings = config.settings().withName(name);
+    NodeSettings settings = options.settings(name);
     if (port != null) {
       settings = settings.withPort(port);
     }
-    if (!seeds.isEmpty()) {
-      settings = settings.withSeeds(seeds);
-    }
-    if (!roles.isEmpty()) {
-      settings = settings.withLabels(new HashSet<>(roles));
-    }
-    if (data != null) {
-      settings = settings.withData(data.toString());
-    }
-    if (httpPort != null) {
-      settings = settings.withHttpPort(httpPort);
-    }
-    return tls.applyTo(settings);
+    return data == null ? settings : settings.withData(data.toString());
   }
 }

@@ -2,23 +2,23 @@ package io.cusinart.cli;
 
 import ch.qos.logback.classic.LoggerContext;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.state.StateManager;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
+import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
+import io.cusinart.core.services.PluginOptions;
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.state.ReplicatedState;
+import io.cusinart.state.StatePlugin;
 import io.cusinart.state.operator.StateCommands;
-import io.cusinart.state.replica.StateSettings;
 import java.io.PrintWriter;
+import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.Locale;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /**
- * A process that runs one node with its replicated state. On SIGTERM it closes the services on the
- * node in reverse order of their start, and then the node.
+ * A process that runs one node with its services. On SIGTERM it closes the command's own plugin and
+ * then the node, whose other services stay available until its tasks have ended.
  */
 final class NodeProcess {
 
@@ -40,96 +40,99 @@ final class NodeProcess {
   /** Time that the services of a node that has ended get to close. */
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
+  /** A plugin that a command has created, and the action that closes it. */
+  record OwnPlugin(NodePlugin plugin, Runnable close) {}
+
   private final CompletableFuture<Void> servicesStarted;
   private final Cusinart node;
   private final CommandLine commandLine;
-  private final Deque<Runnable> closeActions = new ArrayDeque<>();
+  private final Optional<String> ownService;
 
   private NodeProcess(
-      Cusinart node, CommandLine commandLine, CompletableFuture<Void> servicesStarted) {
+      Cusinart node,
+      CommandLine commandLine,
+      CompletableFuture<Void> servicesStarted,
+      Optional<String> ownService) {
     this.servicesStarted = servicesStarted;
     this.node = node;
     this.commandLine = commandLine;
+    this.ownService = ownService;
   }
 
-  /** Starts the node. Blocks until it is a member. */
-  static NodeProcess start(NodeSettings settings, StateSettings state, CommandLine commandLine) {
+  /** Starts the node. Blocks until it is a member and its plugins have started. */
+  static NodeProcess start(
+      NodeSettings settings,
+      PluginOptions enabled,
+      Optional<OwnPlugin> own,
+      CommandLine commandLine) {
     KernelSettings kernel = settings.kernel();
-    // The node must not close itself on exit: the shutdown hook below first closes the services on
-    // it.
+    // The node must not close itself on exit: the shutdown hook first closes the command's plugin.
     var cluster = kernel.cluster().withLeaveOnExit(false);
     var servicesStarted = new CompletableFuture<Void>();
+    PluginOptions plugins = enabled.withPlugin(new ProcessSetup(own));
     Cusinart node =
         Cusinart.start(
             settings.withKernel(kernel.withCluster(cluster)),
-            Extensions.NONE.withReadyAfter(servicesStarted));
-    Thread.setDefaultUncaughtExceptionHandler(
-        new FatalErrorHandler(settings.name().value(), REMOVED_BY_CLUSTER));
-    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
-      node.configurators().register(new LoggingModule(logback));
-    }
-    var process = new NodeProcess(node, commandLine, servicesStarted);
-    process.closeOnExit(node::close);
-    process.startState(state);
-    Runtime.getRuntime().addShutdownHook(new Thread(process::close, "leave"));
-    process.startPlugins();
-    return process;
+            Extensions.NONE
+                .withReadyAfter(servicesStarted)
+                .withPlugins(own.map(each -> plugins.withPlugin(each.plugin())).orElse(plugins)));
+    return new NodeProcess(
+        node, commandLine, servicesStarted, own.flatMap(each -> each.plugin().name()));
   }
 
   /**
-   * Starts replicated state and handles the commands of {@code cusinart state}, except on a client.
+   * Connects the node to its process, and starts replicated state with the commands of {@code
+   * cusinart state}. It is the first plugin, so that a signal during a slow start is handled.
    */
-  private void startState(StateSettings settings) {
-    if (node.self().worker()) {
-      ReplicatedState state = ReplicatedState.start(node, settings);
-      closeOnExit(state::close);
-      closeOnExit(StateCommands.register(node.services().admin(), state)::close);
-    }
-  }
+  private record ProcessSetup(Optional<OwnPlugin> own) implements NodePlugin {
 
-  /**
-   * Starts the plugins that this thread's class loader finds, which includes the jars of {@code
-   * --lib}.
-   */
-  private void startPlugins() {
-    String plugin = NodePlugin.class.getName();
-    try {
-      for (NodePlugin each : ServiceLoader.load(NodePlugin.class)) {
-        plugin = each.getClass().getName();
-        each.start(node.services());
+    @Override
+    public int order() {
+      return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public void start(KernelServices services) {
+      Cusinart node = services.service(Cusinart.class);
+      Thread.setDefaultUncaughtExceptionHandler(
+          new FatalErrorHandler(node.self().id().value(), REMOVED_BY_CLUSTER));
+      if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
+        node.configurators().register(new LoggingModule(logback));
       }
-    } catch (ServiceConfigurationError failed) {
-      throw pluginFailure("a plugin cannot be loaded", failed);
-    } catch (RuntimeException | LinkageError failed) {
-      throw pluginFailure("the plugin %s cannot start".formatted(plugin), failed);
+      Runnable close =
+          () -> {
+            own.ifPresent(each -> each.close().run());
+            node.close();
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(close, "leave"));
+      if (node.self().worker()) {
+        new StatePlugin().start(services);
+        var _ =
+            StateCommands.register(
+                services.admin(), services.findService(StateManager.class).orElseThrow());
+      }
     }
-  }
-
-  private RuntimeFailure pluginFailure(String problem, Throwable cause) {
-    close();
-    var failure =
-        new RuntimeFailure.Invalid(
-            "%s (%s); correct it, or leave out its --lib".formatted(problem, cause));
-    failure.initCause(cause);
-    return failure;
   }
 
   Cusinart node() {
     return node;
   }
 
-  /**
-   * Registers an action for the end of the process. Actions run in reverse order of their
-   * registration.
-   */
-  synchronized void closeOnExit(Runnable close) {
-    closeActions.push(close);
+  /** Returns the port that a service has published. */
+  Optional<Integer> portOf(String service) {
+    return Optional.ofNullable(node.serviceAddresses().get(service))
+        .map(InetSocketAddress::getPort);
   }
 
-  synchronized void close() {
-    while (!closeActions.isEmpty()) {
-      closeActions.pop().run();
-    }
+  /** Prints the address of each service, except those that a preset prints in its own words. */
+  private void printServices(String name) {
+    node.serviceAddresses()
+        .forEach((service, address) -> {
+          if (ownService.filter(own -> service.matches(own + "(-tls)?")).isEmpty()) {
+            var endpoint = new HostPort(address.getHostString(), address.getPort());
+            commandLine.getOut().printf("node %s serves %s at %s%n", name, service, endpoint);
+          }
+        });
   }
 
   /**
@@ -139,6 +142,7 @@ final class NodeProcess {
   int awaitEnd() {
     servicesStarted.complete(null);
     String name = node.self().id().value();
+    printServices(name);
     node.onIncarnation(new Announcement(node, commandLine.getOut()));
     try {
       if (node.whenEnded().toCompletableFuture().join()) {

@@ -30,7 +30,7 @@ abstract sealed class ReplicaRepairCommand implements Callable<Integer> {
   record Fault(Report replica, JsonNode details) {
 
     String shardName() {
-      return replica.space() + " shard " + replica.number("shard");
+      return replica.space() + " shard " + replica.shard().shard();
     }
   }
 
@@ -147,7 +147,7 @@ abstract sealed class ReplicaRepairCommand implements Callable<Integer> {
     List<Report> replicas =
         ShardList.collect(endpoint, endpoint.ask(OperatorClient::status), err).reports().stream()
             .filter(each -> space == null || space.equals(each.space()))
-            .filter(each -> shard == null || shard == each.number("shard"))
+            .filter(each -> shard == null || shard == each.shard().shard())
             .toList();
     if (replicas.isEmpty()) {
       throw new RuntimeFailure.Invalid(
@@ -156,7 +156,7 @@ abstract sealed class ReplicaRepairCommand implements Callable<Integer> {
     Collection<Fault> faults =
         select(
             replicas.stream()
-                .filter(each -> !each.shard().path("healthy").asBoolean())
+                .filter(each -> !each.shard().healthy())
                 .flatMap(each -> faultsOf(each).stream())
                 .toList());
     faults.forEach(each -> print(each, out));
@@ -166,8 +166,9 @@ abstract sealed class ReplicaRepairCommand implements Callable<Integer> {
   private List<Fault> faultsOf(Report replica) {
     var faults = new ArrayList<Fault>();
     try {
-      for (JsonNode each : ShardList.parse(send(replica, "faults", "{}")).path("faults")) {
-        if (each.path("shard").asLong() == replica.number("shard")
+      for (JsonNode each :
+          ShardList.parse(send(replica, "faults", "{}"), JsonNode.class).path("faults")) {
+        if (each.path("shard").asLong() == replica.shard().shard()
             && each.path("action").asText().equals(spec.name())) {
           faults.add(new Fault(replica, each));
         }

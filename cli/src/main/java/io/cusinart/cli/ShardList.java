@@ -1,15 +1,15 @@
 package io.cusinart.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
+import io.cusinart.sharding.replication.ShardStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
+import java.util.stream.Stream;
 
 /**
  * The shards of a cluster, merged from the reports of its nodes. Of each shard, the report of the
@@ -44,23 +45,18 @@ final class ShardList {
   private record ShardId(String space, String store, int shard) {}
 
   /** One shard as a node has described it, with the address and service of that node. */
-  record Report(String node, String address, String service, JsonNode shard) {
+  record Report(String node, String address, String service, ShardStatus shard) {
 
     boolean isOfLeader() {
-      return shard.path("leader").asText().equals(node);
-    }
-
-    long number(String path) {
-      return shard.at("/" + path).asLong();
+      return shard.leader().equals(node);
     }
 
     String space() {
-      return shard.path("space").asText();
+      return shard.space();
     }
 
-    /** Returns the name of the node's store; empty if its release reports none. */
     String store() {
-      return shard.path("store").asText();
+      return shard.store();
     }
   }
 
@@ -85,23 +81,29 @@ final class ShardList {
   }
 
   private ShardList ask(NodeInfo node, OperatorClient client) {
-    for (JsonNode service : parse(client.services())) {
-      if (SERVICE.matcher(service.asText()).matches()) {
-        JsonNode reply = parse(client.query(service.asText(), "list", "{}", TIMEOUT));
-        for (JsonNode each : reply.path("shards")) {
-          if (each instanceof ObjectNode shard) {
-            shard.put("store", reply.path("store").asText());
-          }
-          add(new Report(node.id().value(), node.address(), service.asText(), each));
-        }
+    for (String service : servicesOf(client)) {
+      String reply = client.query(service, "list", "{}", TIMEOUT);
+      for (ShardStatus each : parse(reply, ShardStatus.Listing.class).shards()) {
+        add(new Report(node.id().value(), node.address(), service, each));
       }
     }
     return this;
   }
 
-  static JsonNode parse(String reply) {
+  /** Returns the services under which a node reports its shards. Blocks. */
+  static List<String> servicesOf(OperatorClient client) {
+    return Stream.of(parse(client.services(), String[].class))
+        .filter(SERVICE.asMatchPredicate())
+        .toList();
+  }
+
+  /** Reads a node's reply, without the fields that only later versions know. */
+  static <T> T parse(String reply, Class<T> type) {
     try {
-      return JsonMapper.builder().build().readTree(reply);
+      return JsonMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .build()
+          .readValue(reply, type);
     } catch (JsonProcessingException invalid) {
       throw new RuntimeFailure.Invalid(
           "the node has replied with invalid JSON (%s); use the `cusinart` of its version"
@@ -133,19 +135,19 @@ final class ShardList {
                 .thenComparingInt(ShardId::shard));
     for (Report each : reports) {
       String store = split.contains(each.space()) ? each.store() : "";
-      var id = new ShardId(each.space(), store, each.shard.path("shard").asInt());
+      var id = new ShardId(each.space(), store, each.shard.shard());
       byShard.computeIfAbsent(id, _ -> new ArrayList<>()).add(each);
     }
     return byShard.values();
   }
 
   /** Returns the shards by the name of their space, as SPACE/STORE if it has several stores. */
-  Map<String, List<JsonNode>> byStore() {
+  Map<String, List<ShardStatus>> byStore() {
     Set<String> split = splitSpaces();
-    var stores = new TreeMap<String, List<JsonNode>>();
-    for (JsonNode each : all()) {
-      String space = each.path("space").asText();
-      String name = split.contains(space) ? space + "/" + each.path("store").asText() : space;
+    var stores = new TreeMap<String, List<ShardStatus>>();
+    for (ShardStatus each : all()) {
+      String space = each.space();
+      String name = split.contains(space) ? space + "/" + each.store() : space;
       stores.computeIfAbsent(name, _ -> new ArrayList<>()).add(each);
     }
     return stores;
@@ -159,8 +161,8 @@ final class ShardList {
             .map(Report::space)
             .collect(Collectors.toSet());
     return all().stream()
-        .filter(each -> each.path("replicas").findValuesAsText("node").contains(node))
-        .map(each -> each.path("space").asText())
+        .filter(each -> each.replicas().stream().anyMatch(replica -> replica.node().equals(node)))
+        .map(each -> each.space())
         .filter(each -> !opened.contains(each))
         .findFirst();
   }
@@ -176,22 +178,20 @@ final class ShardList {
   }
 
   /** Returns the shards in the order of their spaces and numbers. */
-  Collection<JsonNode> all() {
+  Collection<ShardStatus> all() {
     Comparator<Report> order =
-        Comparator.comparingLong((Report each) -> each.number("term"))
+        Comparator.comparingLong((Report each) -> each.shard.term())
             .thenComparing(Report::isOfLeader);
     return reportsByShard().stream().map(each -> Collections.max(each, order).shard).toList();
   }
 
   /** Returns the most up-to-date replica of each shard that has no majority. */
   List<Report> survivors() {
-    Comparator<Report> order =
-        Comparator.comparingLong((Report each) -> each.number("last/term"))
-            .thenComparingLong(each -> each.number("last/index"));
+    Comparator<Report> order = Comparator.comparing(each -> each.shard.last());
     return reportsByShard().stream()
         .filter(each -> each.stream().noneMatch(Report::isOfLeader))
         .map(each -> Collections.max(each, order))
-        .filter(each -> each.shard.path("lost").asBoolean())
+        .filter(each -> each.shard.lost())
         .toList();
   }
 
@@ -201,7 +201,7 @@ final class ShardList {
     byStore()
         .forEach((space, shards) -> {
           lines.add(summarize(space, shards));
-          groupBy("note", shards).entrySet().stream()
+          groupBy(ShardStatus::note, shards).entrySet().stream()
               .limit(MAX_SUMMARY_NOTES)
               .forEach(each ->
                   lines.add("  shard %s: %s".formatted(numbersOf(each.getValue()), each.getKey())));
@@ -209,14 +209,12 @@ final class ShardList {
     return lines;
   }
 
-  private static String summarize(String space, List<JsonNode> shards) {
-    List<JsonNode> replicas =
-        shards.stream()
-            .flatMap(each -> StreamSupport.stream(each.path("replicas").spliterator(), false))
-            .toList();
-    Map<String, List<JsonNode>> led = groupBy("leader", shards);
+  private static String summarize(String space, List<ShardStatus> shards) {
+    List<ShardStatus.Replica> replicas =
+        shards.stream().flatMap(each -> each.replicas().stream()).toList();
+    Map<String, List<ShardStatus>> led = groupBy(ShardStatus::leader, shards);
     var nodes = new StringJoiner(", ");
-    groupBy("node", replicas)
+    groupBy(ShardStatus.Replica::node, replicas)
         .forEach((node, held) ->
             nodes.add(
                 node
@@ -224,8 +222,8 @@ final class ShardList {
                     + led.getOrDefault(node, List.of()).size()
                     + " of its "
                     + held.size()));
-    long complete = shards.stream().filter(each -> each.path("note").asText().isEmpty()).count();
-    long lag = replicas.stream().mapToLong(each -> each.path("lag").asLong()).reduce(0, Math::max);
+    long complete = shards.stream().filter(ShardStatus::healthy).count();
+    long lag = replicas.stream().mapToLong(ShardStatus.Replica::lag).reduce(0, Math::max);
     return String.format(
         Locale.ROOT,
         "shards of %s: %d of %d complete, largest lag %d; %s",
@@ -236,23 +234,22 @@ final class ShardList {
         nodes);
   }
 
-  private static String numbersOf(List<JsonNode> shards) {
+  private static String numbersOf(List<ShardStatus> shards) {
     return shards.stream()
-        .map(each -> each.path("shard").asText())
+        .map(each -> Integer.toString(each.shard()))
         .collect(Collectors.joining(", "));
   }
 
   /** Groups objects by a field, without those in which it is empty. */
-  private static Map<String, List<JsonNode>> groupBy(String field, Collection<JsonNode> objects) {
+  private static <T> Map<String, List<T>> groupBy(
+      Function<T, String> field, Collection<T> objects) {
     return objects.stream()
-        .filter(each -> !each.path(field).asText().isEmpty())
-        .collect(
-            Collectors.groupingBy(
-                each -> each.path(field).asText(), TreeMap::new, Collectors.toList()));
+        .filter(each -> !field.apply(each).isEmpty())
+        .collect(Collectors.groupingBy(field, TreeMap::new, Collectors.toList()));
   }
 
   /** Returns the shards as a JSON array. */
   String toJson() {
-    return JsonMapper.builder().build().createArrayNode().addAll(all()).toString();
+    return JsonMapper.builder().build().valueToTree(all()).toString();
   }
 }

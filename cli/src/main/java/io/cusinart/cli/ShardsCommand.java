@@ -1,7 +1,7 @@
 package io.cusinart.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.sharding.replication.ShardStatus;
 import java.io.PrintWriter;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
@@ -52,28 +52,28 @@ final class ShardsCommand implements Callable<Integer> {
     return ExitStatus.DONE;
   }
 
-  private static void print(String space, JsonNode each, PrintWriter out) {
+  private static void print(String space, ShardStatus each, PrintWriter out) {
     var replicas = new StringJoiner(", ");
-    each.path("replicas").forEach(replica -> replicas.add(describe(replica)));
-    String leader = each.path("leader").asText();
-    String note = each.path("note").asText();
+    each.replicas().forEach(replica -> replicas.add(describe(replica)));
+    String leader = each.leader();
+    String note = each.note();
     out.printf(
         ROW,
         space,
-        each.path("shard").asText(),
+        each.shard(),
         leader.isEmpty() ? "(none)" : leader,
         replicas + (note.isEmpty() ? "" : "; " + note));
   }
 
-  static String describe(JsonNode replica) {
+  static String describe(ShardStatus.Replica replica) {
     var details = new StringJoiner(", ", " (", ")").setEmptyValue("");
-    String state = replica.path("state").asText();
+    String state = replica.state();
     if (!state.equals("leader") && !state.equals("follower")) {
       details.add(state);
     }
-    if (replica.path("lag").asLong() > 0) {
-      details.add(replica.path("lag").asText() + " entries behind");
+    if (replica.lag() > 0) {
+      details.add(replica.lag() + " entries behind");
     }
-    return replica.path("node").asText() + details;
+    return replica.node() + details;
   }
 }

@@ -1,8 +1,8 @@
 package io.cusinart.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.sharding.replication.ShardStatus;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -79,31 +79,31 @@ final class ShardsRecoverCommand implements Callable<Integer> {
     return shards;
   }
 
-  private boolean isSelected(JsonNode each) {
-    return (space == null || space.equals(each.path("space").asText()))
-        && (shard == null || shard == each.path("shard").asInt());
+  private boolean isSelected(ShardStatus each) {
+    return (space == null || space.equals(each.space()))
+        && (shard == null || shard == each.shard());
   }
 
   static String describeLoss(ShardList.Report survivor) {
     var members = new StringJoiner(", ");
-    survivor.shard().path("replicas").forEach(each -> members.add(ShardsCommand.describe(each)));
-    long entries = survivor.number("last/index");
+    survivor.shard().replicas().forEach(each -> members.add(ShardsCommand.describe(each)));
+    long entries = survivor.shard().last().index();
     String loss =
         entries == 0
             ? "no replica is left, so it begins EMPTY"
             : "goes on from entry %s of %s; later writes, if any, are lost even if they were acknowledged"
                 .formatted(entries, survivor.node());
     return "%s shard %s, on %s: %s"
-        .formatted(survivor.space(), survivor.number("shard"), members, loss);
+        .formatted(survivor.space(), survivor.shard().shard(), members, loss);
   }
 
   private void recover(ShardList.Report survivor, PrintWriter out) {
-    String request = "{\"shard\":" + survivor.number("shard") + "}";
+    String request = "{\"shard\":" + survivor.shard().shard() + "}";
     endpoint.askAt(
         survivor.address(),
         client -> client.change(survivor.service(), "recover", request, TIMEOUT));
     out.printf(
         "%s shard %s is led by %s, and is copied to the others%n",
-        survivor.space(), survivor.number("shard"), survivor.node());
+        survivor.space(), survivor.shard().shard(), survivor.node());
   }
 }

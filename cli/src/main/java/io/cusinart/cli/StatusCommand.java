@@ -54,7 +54,7 @@ final class StatusCommand implements Callable<Integer> {
   /** Collects the shards from all workers if the asked node has any; else no other is contacted. */
   private ShardList shardsOf(OperatorClient client, Status status) {
     try {
-      return client.services().contains("\"shards")
+      return !ShardList.servicesOf(client).isEmpty()
           ? ShardList.collect(endpoint, status, spec.commandLine().getErr())
           : new ShardList();
     } catch (RuntimeFailure _) {

@@ -2,7 +2,6 @@ package io.cusinart.cli;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -18,6 +17,7 @@ import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.operator.OperatorReply.Explained;
 import io.cusinart.core.operator.OperatorReply.Status;
 import io.cusinart.core.operator.OperatorReply.Tasks;
+import io.cusinart.sharding.replication.ShardStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;
@@ -80,9 +80,9 @@ final class StatusJson {
     return JSON.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsString(fields);
   }
 
-  static String of(Status status, Collection<JsonNode> shards) throws JsonProcessingException {
+  static String of(Status status, Collection<ShardStatus> shards) throws JsonProcessingException {
     ObjectNode fields = JSON.valueToTree(status);
-    fields.putArray("shards").addAll(shards);
+    fields.set("shards", JSON.valueToTree(shards));
     return JSON.writeValueAsString(fields);
   }
 }

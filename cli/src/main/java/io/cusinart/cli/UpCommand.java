@@ -5,9 +5,11 @@ import io.cusinart.cli.up.HangDetector;
 import io.cusinart.cli.up.IntroductionProbe;
 import io.cusinart.cli.up.LocalClusterSettings;
 import io.cusinart.cli.up.LocalClusterSupervisor;
+import io.cusinart.cli.up.NodeCommandFactory;
 import io.cusinart.cli.up.NodeRoster;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.RelayedNodes;
+import io.cusinart.cli.up.ServicePorts;
 import io.cusinart.cli.up.StartRequests;
 import io.cusinart.cli.up.SupervisorConsole;
 import io.cusinart.cli.up.SupervisorProvisioner;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,6 +79,7 @@ final class UpCommand implements Callable<Integer> {
           "Nodes connect through relays, which `cusinart drill partition` can cut. Slower.")
   private boolean relays;
 
+  @Mixin private ServiceOption services = new ServiceOption();
   @Mixin private ConfigOption config = new ConfigOption();
 
   @Mixin private LibOption lib = new LibOption();
@@ -103,10 +107,15 @@ final class UpCommand implements Callable<Integer> {
   private NodeProcessCommands nodeCommands(int count) {
     // Validates the file once, before any node starts; each node would fail on it again and again.
     Optional<SharedConfig> shared = config.shared();
+    var _ = services.check(config);
     int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(count);
     NodeProcessCommands commands =
         new NodeProcessCommands(List.of("-Dcusinart.cluster.size=" + size))
             .plusArgs(lib.arguments())
+            .plusArgs(
+                services.enabled(config).stream()
+                    .flatMap(name -> Stream.of("--service", name))
+                    .toList())
             .plusArgs(List.of("--supervisor", directory.toAbsolutePath().toString()));
     if (http) {
       commands = commands.plusArgs(List.of("--http-port", "0"));
@@ -122,7 +131,14 @@ final class UpCommand implements Callable<Integer> {
 
   private int runNodes() throws InterruptedException {
     int count = new NodeRoster(directory).namesToStart(nodes).size();
-    NodeProcessCommands direct = nodeCommands(count);
+    lib.load();
+    NodeCommandFactory direct =
+        new ServicePorts(
+            nodeCommands(count),
+            directory,
+            services.enabled(config),
+            config.values(),
+            spec.commandLine().getOut()::println);
     HealingSettings healing = config.healing().healing();
     NodeSettings ofNodes =
         tls == null

@@ -52,6 +52,18 @@ final class ConfigOptionTest extends CommandFixture {
     assertThat(err).contains("none.toml: cannot be read: there is no such file");
   }
 
+  @Test
+  void upChecksServicesAndTheirSettingsWithoutStartingNodes() throws IOException {
+    Path data = directory.resolve("data");
+    assertThat(run("up", "--nodes", "2", "--dir", "" + data, "--service", "kv")).isEqualTo(2);
+    assertThat(err).contains("there is no service [kv]; choose from [chat, ").hasLineCount(1);
+
+    String file = file("node.services = ['kvs']\nkvs.shards = 0\n");
+    assertThat(run("up", "--nodes", "2", "--dir", "" + data, "--config", file)).isEqualTo(2);
+    assertThat(err).contains("cluster.toml:2: kvs.shards must be 1 to 1024 but is 0");
+    assertThat(data).doesNotExist();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

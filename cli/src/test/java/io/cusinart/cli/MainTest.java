@@ -131,12 +131,11 @@ final class MainTest extends CommandFixture {
     assertThat(RunCommand.statusOf("Completed")).isZero();
     assertThat(RunCommand.statusOf("Rejected")).isEqualTo(1);
     assertThat(RunCommand.statusOf("Unknown")).isEqualTo(3);
-    assertThat(CtlCommand.statusOf(refusal("a: no", "b: no"))).isEqualTo(1);
-    assertThat(CtlCommand.statusOf(refusal("a: no", "b: Health::Failures is now 7."))).isEqualTo(3);
-    assertThat(
-            CtlCommand.statusOf(
-                refusal("a: did not reply at h:1, its value may have been changed (late)")))
-        .isEqualTo(3);
+    String set = "set Health::Failures 7 --all-nodes";
+    assertThat(CtlCommand.statusOf(set, refusal("invalid"))).isEqualTo(1);
+    assertThat(CtlCommand.statusOf(set, refusal("a: no", "b: in any words"))).isEqualTo(3);
+    assertThat(CtlCommand.statusOf("get Health::Failures --all-nodes", refusal("a: no", "b: 7")))
+        .isEqualTo(1);
   }
 
   private static ConfigurationView refusal(String... lines) {

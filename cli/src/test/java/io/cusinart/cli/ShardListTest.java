@@ -2,38 +2,48 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cusinart.sharding.raft.LogPosition;
+import io.cusinart.sharding.replication.ShardStatus;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ShardListTest {
 
   private final ShardList list = new ShardList();
 
-  private static ObjectNode report(int shard, String leader, long term, String note) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("space", "kvs")
-        .put("shard", shard)
-        .put("leader", leader)
-        .put("term", term)
-        .put("note", note);
+  private static ShardStatus report(int shard, String leader, long term, String note) {
+    return new ShardStatus(
+        "kvs", shard, leader, term, List.of(), false, LogPosition.ZERO, note, "");
   }
 
-  private static ObjectNode lost(int shard, long lastTerm, long lastIndex) {
-    ObjectNode report = report(shard, "", 9, "").put("lost", true);
-    report.putObject("last").put("term", lastTerm).put("index", lastIndex);
-    report.putArray("replicas").addObject().put("node", "c").put("state", "away");
-    return report;
+  private static ShardStatus ofStore(String leader, long term, String store) {
+    return new ShardStatus("kvs", 0, leader, term, List.of(), false, LogPosition.ZERO, "", store);
   }
 
-  private void add(String node, ObjectNode shard) {
+  private static ShardStatus lost(int shard, long lastTerm, long lastIndex) {
+    var replicas = List.of(new ShardStatus.Replica("c", "away", -1));
+    return new ShardStatus(
+        "kvs", shard, "", 9, replicas, true, new LogPosition(lastTerm, lastIndex), "", "");
+  }
+
+  private void add(String node, ShardStatus shard) {
     list.add(new ShardList.Report(node, "", "shards", shard));
   }
 
   private String notes() {
-    return String.join(" ", list.all().stream().map(each -> each.path("note").asText()).toList());
+    return String.join(" ", list.all().stream().map(ShardStatus::note).toList());
+  }
+
+  @Test
+  void replyOfAnEarlierOrLaterReleaseIsRead() {
+    String reply =
+        """
+        {"shards":[{"space":"kvs","shard":0,"leader":"a","term":1,"replicas":[],"lost":false,
+        "last":{"term":0,"index":0},"note":"","healthy":true,"later":1}]}
+        """;
+
+    assertThat(ShardList.parse(reply, ShardStatus.Listing.class).shards())
+        .containsExactly(report(0, "a", 1, ""));
   }
 
   @Test
@@ -86,11 +96,11 @@ final class ShardListTest {
 
   @Test
   void differentStoresOfOneSpaceAreShownSeparately() {
-    add("a", report(0, "a", 1, "").put("store", "aa"));
+    add("a", ofStore("a", 1, "aa"));
     add("old", report(0, "a", 1, ""));
     assertThat(list.byStore()).containsOnlyKeys("kvs");
 
-    add("b", report(0, "b", 2, "").put("store", "bb"));
+    add("b", ofStore("b", 2, "bb"));
     assertThat(list.summary())
         .anyMatch(each -> each.startsWith("shards of kvs/aa: 1 of 1"))
         .anyMatch(each -> each.startsWith("shards of kvs/bb: 1 of 1"));
@@ -107,11 +117,12 @@ final class ShardListTest {
 
   @Test
   void summaryNamesLeadersLagAndMoves() {
-    ObjectNode moving = report(0, "a", 1, "is copied to b");
-    ArrayNode replicas = moving.putArray("replicas");
-    replicas.addObject().put("node", "a");
-    replicas.addObject().put("node", "b").put("lag", 7);
-    add("a", moving);
+    var replicas =
+        List.of(
+            new ShardStatus.Replica("a", "leader", 0), new ShardStatus.Replica("b", "joining", 7));
+    add(
+        "a",
+        new ShardStatus("kvs", 0, "a", 1, replicas, false, LogPosition.ZERO, "is copied to b", ""));
 
     assertThat(list.summary())
         .containsExactly(

@@ -136,6 +136,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void onLine(SupervisedNode node, JavaProcess process, String line) {
     node.log().add(line);
     node.probesIn(line).ifPresent(probes -> loop.run(() -> onProbes(node, process, probes)));
+    node.serviceIn(line).ifPresent(service -> loop.run(() -> onService(node, process, service)));
     node.endpointIn(line).ifPresent(endpoint -> loop.run(() -> onUp(node, process, endpoint)));
     if (node.isRemovedLine(line)) {
       loop.run(() -> onRemoved(node, process));
@@ -149,6 +150,16 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     if (node.runs(process)) {
       node.setProbes(probes);
       emit(new SupervisorEvent.NodeServesHttp(node.name(), probes, System.nanoTime()));
+    }
+  }
+
+  private void onService(
+      SupervisedNode node, JavaProcess process, Map.Entry<String, String> service) {
+    if (node.runs(process)) {
+      node.setService(service.getKey(), service.getValue());
+      emit(
+          new SupervisorEvent.NodeServes(
+              node.name(), service.getKey(), service.getValue(), System.nanoTime()));
     }
   }
 

@@ -1,9 +1,13 @@
 package io.cusinart.cli.up;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param consoleSocket path of the console's socket, which exists while the node is up; null if it
  *     has none
  * @param restarts how often the node was restarted
+ * @param services {@code HOST:PORT} of each service that accepts clients, by its name
  */
 public record NodeStatus(
     String name,
@@ -23,7 +28,8 @@ public record NodeStatus(
     Map<String, String> endpoints,
     State state,
     @Nullable String consoleSocket,
-    int restarts) {
+    int restarts,
+    @JsonSetter(nulls = Nulls.AS_EMPTY) Map<String, String> services) {
 
   /** Key of the endpoint for other nodes, tasks and tools. */
   static final String NODE = "node";
@@ -34,10 +40,22 @@ public record NodeStatus(
   /** Copies the endpoints, one of which must be {@code node}. */
   public NodeStatus {
     endpoints = Map.copyOf(endpoints);
+    services = Collections.unmodifiableMap(new TreeMap<>(services));
     if (!endpoints.containsKey(NODE)) {
       throw new IllegalArgumentException(
           "the endpoints of %s must include node but are %s".formatted(name, endpoints));
     }
+  }
+
+  /** Creates the status of a node without services. */
+  public NodeStatus(
+      String name,
+      @Nullable Long pid,
+      Map<String, String> endpoints,
+      State state,
+      @Nullable String consoleSocket,
+      int restarts) {
+    this(name, pid, endpoints, state, consoleSocket, restarts, Map.of());
   }
 
   /** Returns {@code HOST:PORT} of the node for other nodes and commands. */

@@ -22,6 +22,8 @@ final class SupervisedNode {
   private final NodeLog log;
   private final Pattern upLine;
   private final Pattern probesLine;
+  private final Pattern serviceLine;
+  private final Map<String, String> services = new HashMap<>();
 
   private NodeStatus.State state = NodeStatus.State.STARTING;
   private @Nullable JavaProcess process;
@@ -41,6 +43,8 @@ final class SupervisedNode {
     this.upLine =
         Pattern.compile(
             "node " + Pattern.quote(spec.name()) + " is up at (\\S+:\\d{1,5}), cluster of \\d+");
+    this.serviceLine =
+        Pattern.compile("node " + Pattern.quote(spec.name()) + " serves (\\S+) at (\\S+:\\d{1,5})");
     this.probesLine =
         Pattern.compile(
             "node " + Pattern.quote(spec.name()) + " answers probes at http://(\\S+:\\d{1,5})/");
@@ -75,6 +79,19 @@ final class SupervisedNode {
   Optional<String> probesIn(String line) {
     Matcher matcher = probesLine.matcher(line);
     return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
+  }
+
+  /** Returns the name and the address of a service if this line of the output announces one. */
+  Optional<Map.Entry<String, String>> serviceIn(String line) {
+    Matcher matcher = serviceLine.matcher(line);
+    return matcher.matches()
+        ? Optional.of(Map.entry(matcher.group(1), matcher.group(2)))
+        : Optional.empty();
+  }
+
+  /** Sets the address of a service, which stays listed while the node restarts. */
+  void setService(String service, String address) {
+    services.put(service, address);
   }
 
   void setProbes(String newProbes) {
@@ -201,6 +218,6 @@ final class SupervisedNode {
     if (probes != null) {
       endpoints.put(NodeStatus.HTTP, probes);
     }
-    return new NodeStatus(name(), pid, endpoints, state(), console, restarts);
+    return new NodeStatus(name(), pid, endpoints, state(), console, restarts, services);
   }
 }

@@ -117,4 +117,13 @@ public sealed interface SupervisorEvent {
       return Optional.of("%s serves metrics at http://%s/metrics".formatted(node, endpoint));
     }
   }
+
+  /** A service of the node accepts clients at {@code HOST:PORT}. */
+  record NodeServes(String node, String service, String endpoint, long atNanos)
+      implements SupervisorEvent {
+    @Override
+    public Optional<String> line() {
+      return Optional.of("%s serves %s at %s".formatted(node, service, endpoint));
+    }
+  }
 }
