@@ -1,5 +1,10 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.sharding.internal.client.ShardRouter;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.PartitionTable;
+import io.cusinart.sharding.internal.replica.LocalReplicas;
+import io.cusinart.sharding.internal.replica.ReplicaStatus;
 import io.cusinart.sharding.raft.RaftMember;
 import java.time.Duration;
 import java.util.Map;

@@ -2,7 +2,12 @@ package io.cusinart.sharding.replication;
 
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.Storage;
-import io.cusinart.sharding.replication.MemberCondition.Content;
+import io.cusinart.sharding.internal.client.ShardRouter;
+import io.cusinart.sharding.internal.directory.MemberCondition.Content;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.ShardTable;
+import io.cusinart.sharding.internal.directory.StoreCensus;
+import io.cusinart.sharding.internal.directory.TableAgreement;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -56,7 +61,7 @@ final class EmptyStore {
   /**
    * Deletes the logs of a closed store. Blocks. The table goes last, so that a crash leaves no
    * replica to a node that could adopt another store. Snapshots stay, since some may hold the data
-   * of an earlier store, see {@link SnapshotOwner}.
+   * of an earlier store, see {@code SnapshotOwner}.
    */
   static void deleteLogs(Storage storage) {
     storage.logs().stream()

@@ -8,6 +8,7 @@ import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.internal.directory.ShardTable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;

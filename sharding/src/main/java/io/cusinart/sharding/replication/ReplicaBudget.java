@@ -1,5 +1,7 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.sharding.internal.directory.MemberCondition;
+import io.cusinart.sharding.internal.directory.PartitionTable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
+import io.cusinart.sharding.internal.replica.CommandId;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

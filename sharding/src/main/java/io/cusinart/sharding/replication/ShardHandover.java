@@ -2,6 +2,10 @@ package io.cusinart.sharding.replication;
 
 import io.cusinart.core.services.Handover;
 import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.internal.directory.MemberCondition;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.ShardTable;
+import io.cusinart.sharding.internal.directory.TableAgreement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,14 @@ package io.cusinart.sharding.replication;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.MemberReport.Availability;
+import io.cusinart.sharding.internal.directory.PartitionTable;
+import io.cusinart.sharding.internal.replica.LocalReplicas;
+import io.cusinart.sharding.internal.replica.ReplicaContext;
+import io.cusinart.sharding.internal.replica.ReplicaFault;
+import io.cusinart.sharding.internal.replica.ReplicaStatus;
 import io.cusinart.sharding.raft.RaftMember;
-import io.cusinart.sharding.replication.MemberReport.Availability;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -10,7 +10,22 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardSettings;
-import io.cusinart.sharding.replication.MemberReport.Availability;
+import io.cusinart.sharding.internal.client.ShardClient;
+import io.cusinart.sharding.internal.client.ShardRouter;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.MemberRegistry;
+import io.cusinart.sharding.internal.directory.MemberReport.Availability;
+import io.cusinart.sharding.internal.directory.PartitionTable;
+import io.cusinart.sharding.internal.directory.ShardTable;
+import io.cusinart.sharding.internal.directory.StoreCensus;
+import io.cusinart.sharding.internal.directory.TableAgreement;
+import io.cusinart.sharding.internal.directory.VersionGate;
+import io.cusinart.sharding.internal.protocol.ShardRequest;
+import io.cusinart.sharding.internal.replica.LocalReplicas;
+import io.cusinart.sharding.internal.replica.ReplicaContext;
+import io.cusinart.sharding.internal.replica.ReplicaHost;
+import io.cusinart.sharding.internal.replica.ReplicaMessage;
+import io.cusinart.sharding.internal.storage.ReplicaDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -104,7 +119,8 @@ final class ShardNode {
             this::onChange);
     this.agreement = new TableAgreement(node, settings.space(), disk.logs());
     store.ifPresent(agreement::adopt);
-    this.versions = new VersionGate(context, version);
+    this.versions =
+        new VersionGate(name, disk.logs(), node.scheduler(), settings.timeout(), version);
     this.registry = new MemberRegistry(disk, versions, node.scheduler().currentTimeMillis());
     this.directory = new MemberDirectory(node, name, agreement, registry, this::onChange);
     this.assignment = new ShardAssignment(directory, settings);
@@ -245,7 +261,7 @@ final class ShardNode {
     }
     directory.setAvailability(availability());
     directory.setCondition(
-        MemberCondition.measure(
+        LocalCondition.measure(
             handover.isRemoving(), node.maxHeapBytes(), context.disk(), directory, replicas));
     versions.update(directory.self(), registry.table(), directory.members());
     directory.exchange(view);

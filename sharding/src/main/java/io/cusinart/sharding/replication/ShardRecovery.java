@@ -1,6 +1,15 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.TableAgreement;
+import io.cusinart.sharding.internal.replica.CommandId;
+import io.cusinart.sharding.internal.replica.LocalReplicas;
+import io.cusinart.sharding.internal.replica.ReplicaConflict;
+import io.cusinart.sharding.internal.replica.ReplicaContext;
+import io.cusinart.sharding.internal.replica.ReplicaFault;
+import io.cusinart.sharding.internal.replica.ReplicaMessage;
+import io.cusinart.sharding.internal.replica.ShardReplica;
 import io.cusinart.sharding.raft.RaftMember;
 import java.time.Duration;
 import java.util.Collection;

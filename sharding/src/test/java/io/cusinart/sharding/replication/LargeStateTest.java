@@ -3,6 +3,7 @@ package io.cusinart.sharding.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.internal.replica.CompactionPolicy;
 import io.cusinart.sharding.raft.LogEntry;
 import java.time.Duration;
 import java.util.ArrayList;

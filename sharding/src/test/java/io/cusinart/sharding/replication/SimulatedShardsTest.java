@@ -8,6 +8,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.internal.protocol.SizeLimits;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
 import java.util.Set;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.Storage;
+import io.cusinart.sharding.internal.storage.SnapshotStore;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -20,12 +20,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** One shard on a simulated cluster, whose state is the text of its commands. Not thread-safe. */
-final class TranscriptCluster {
+public final class TranscriptCluster {
 
   /** Commands from this size on are padding, of which only the length is kept. */
   private static final int PADDING_BYTES = 100;
 
-  final SimulatedCluster cluster;
+  public final SimulatedCluster cluster;
 
   /** Decides by node and command whether {@code apply} throws, after it has changed the state. */
   BiPredicate<Integer, String> fails = (_, _) -> false;
@@ -40,7 +40,7 @@ final class TranscriptCluster {
   private final Map<Integer, RaftShards> shards = new HashMap<>();
   private final Map<Integer, Transcript> machines = new HashMap<>();
 
-  TranscriptCluster(int nodes, long seed, int snapshotBytes) {
+  public TranscriptCluster(int nodes, long seed, int snapshotBytes) {
     this.cluster = new SimulatedCluster(nodes, seed);
     this.settings =
         ShardSettings.DEFAULT.withSpace(new HashSpace(1, 3)).withSnapshotBytes(snapshotBytes);
@@ -48,7 +48,7 @@ final class TranscriptCluster {
     advance(10);
   }
 
-  void open(int node) {
+  public void open(int node) {
     Supplier<ReplicatedStateMachine> factory =
         () -> {
           var machine = new Transcript(node);
@@ -58,7 +58,7 @@ final class TranscriptCluster {
     shards.put(node, RaftShards.open(node(node).services(), "s", settings, factory, version));
   }
 
-  SimulatedNode node(int node) {
+  public SimulatedNode node(int node) {
     return cluster.node(node);
   }
 
@@ -66,12 +66,12 @@ final class TranscriptCluster {
     return requireNonNull(shards.get(node));
   }
 
-  void kill(int... nodes) {
+  public void kill(int... nodes) {
     IntStream.of(nodes).forEach(each -> node(each).kill());
   }
 
   /** Starts nodes that were killed, and gives them time to settle. */
-  void start(int... nodes) {
+  public void start(int... nodes) {
     for (int each : nodes) {
       node(each).start();
       open(each);
@@ -79,21 +79,21 @@ final class TranscriptCluster {
     advance(10);
   }
 
-  void add() {
+  public void add() {
     cluster.addWorker();
     open(cluster.nodes().size());
     advance(10);
   }
 
-  void advance(int seconds) {
+  public void advance(int seconds) {
     cluster.advance(Duration.ofSeconds(seconds));
   }
 
-  int leaderSeenBy(int node) {
+  public int leaderSeenBy(int node) {
     return Integer.parseInt(on(node).ownerOf("").orElseThrow().value().substring("node-".length()));
   }
 
-  void write(int node, String text) {
+  public void write(int node, String text) {
     cluster.await(on(node).execute(0, Registers.bytes(text)));
   }
 
@@ -105,22 +105,22 @@ final class TranscriptCluster {
     }
   }
 
-  String read(int node) {
+  public String read(int node) {
     return Registers.text(cluster.await(on(node).query(0, new byte[0])));
   }
 
-  long readTime(int node) {
+  public long readTime(int node) {
     return Long.parseLong(Registers.text(cluster.await(on(node).query(0, new byte[1]))));
   }
 
   /** Returns the state of a node's own replica, once it has learned of all commits. */
-  String stateOf(int node) {
+  public String stateOf(int node) {
     advance(1);
     return requireNonNull(machines.get(node)).text;
   }
 
   /** Sends an operator's command about the shard. */
-  String command(int node, String verb) {
+  public String command(int node, String verb) {
     return cluster.await(node(node).command("shards", verb, "{\"shard\":0}"));
   }
 

@@ -1,0 +1,42 @@
+package io.cusinart.sharding.internal.directory;
+
+import java.util.List;
+
+/**
+ * The capacity of a member and the state of its replicas, as it reports them. Immutable.
+ *
+ * @param removing whether the node is being removed permanently, rather than stopped
+ * @param heapBytes its maximum heap; half of it without a disk, since snapshots take the rest
+ * @param shardBytes the approximate size of its replica of each shard
+ * @param damaged shards of which it has lost entries by which it still votes
+ */
+public record MemberCondition(
+    boolean removing,
+    Content content,
+    long heapBytes,
+    long freeDiskBytes,
+    List<Long> shardBytes,
+    List<Integer> damaged) {
+
+  /** The content of some replicas. That of several together is the greatest. */
+  public enum Content {
+    /** All entries are applied, and the state is empty. */
+    EMPTY,
+    /** No data is known, but some entries are not applied or some replicas do not run. */
+    UNKNOWN,
+    DATA;
+
+    public Content max(Content other) {
+      return compareTo(other) >= 0 ? this : other;
+    }
+  }
+
+  /** Returns the condition of a member that has not opened its replicas yet. */
+  static MemberCondition starting(long heapBytes) {
+    return new MemberCondition(false, Content.UNKNOWN, heapBytes, 0, List.of(), List.of());
+  }
+
+  public long bytesOf(int shard) {
+    return shard < shardBytes.size() ? shardBytes.get(shard) : 0;
+  }
+}

@@ -1,0 +1,134 @@
+package io.cusinart.sharding.internal.directory;
+
+import io.cusinart.core.services.PeerId;
+import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.internal.directory.MemberCondition.Content;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The stores of one service that the workers of a cluster hold. A store is a set of shards that
+ * began with one {@link ShardTable}; there are several only if nodes founded them apart from each
+ * other. Pure.
+ *
+ * @param states the latest state of each worker, including this one
+ */
+public record StoreCensus(Map<PeerId, TableState> states) {
+
+  /** Returns the stores in an order on which all nodes agree. */
+  private List<ShardTable> stores() {
+    return states.values().stream()
+        .filter(TableState::agreed)
+        .flatMap(each -> Stream.ofNullable(each.accepted()))
+        .distinct()
+        .sorted(Comparator.comparing(StoreCensus::nameOf))
+        .toList();
+  }
+
+  /** Returns the name by which operators tell a store from others. */
+  public static String nameOf(ShardTable store) {
+    long hash =
+        store.members().stream()
+            .mapToLong(ShardTable.Member::id)
+            .reduce(store.number(), (sum, id) -> HashSpace.mix(sum ^ id));
+    return HexFormat.of().toHexDigits((int) hash);
+  }
+
+  private Stream<Map.Entry<PeerId, TableState>> holdersOf(ShardTable store) {
+    return states.entrySet().stream()
+        .filter(each -> each.getValue().agreed() && store.equals(each.getValue().accepted()));
+  }
+
+  /** Returns the content of a store, which is empty only if all its nodes have said so. */
+  public Content contentOf(ShardTable store) {
+    return holdersOf(store)
+        .map(each -> contentOf(each.getValue()))
+        .reduce(Content.EMPTY, Content::max);
+  }
+
+  private Content contentOf(TableState state) {
+    MemberReport report = state.reportOrNone();
+    MemberCondition condition = report.condition();
+    if (condition == null) {
+      return Content.DATA;
+    }
+    boolean complete =
+        report.table().rows().stream()
+            .flatMap(row -> row.members().voters().stream())
+            .distinct()
+            .allMatch(each -> hasReported(each, report));
+    return condition.content().max(complete ? Content.EMPTY : Content.UNKNOWN);
+  }
+
+  /** Returns whether a member's node is present, with that disk or as another member. */
+  private boolean hasReported(long member, MemberReport report) {
+    return states.entrySet().stream()
+        .anyMatch(each ->
+            each.getValue().member() == member
+                || report
+                    .names()
+                    .contains(new ShardTable.Member(member, each.getKey().id().value())));
+  }
+
+  /**
+   * Returns the store that takes precedence over one without known data: one that may have data, or
+   * the first of two empty ones.
+   */
+  public Optional<ShardTable> findSuperior(ShardTable own) {
+    return stores().stream()
+        .filter(each -> !each.equals(own) && each.shards() == own.shards())
+        .filter(each -> contentOf(each) != Content.EMPTY || nameOf(each).compareTo(nameOf(own)) < 0)
+        .max(Comparator.comparing(this::contentOf))
+        .filter(_ -> contentOf(own) != Content.DATA);
+  }
+
+  /** Describes the largest and the smallest store for operators; empty unless there are several. */
+  public Optional<String> describeConflict() {
+    List<ShardTable> stores =
+        stores().stream()
+            .sorted(
+                Comparator.<ShardTable, Content>comparing(this::contentOf)
+                    .thenComparingLong(this::bytesOf))
+            .toList();
+    if (stores.size() < 2) {
+      return Optional.empty();
+    }
+    ShardTable smallest = stores.getFirst();
+    String advice =
+        contentOf(smallest) == Content.EMPTY && smallest.shards() == stores.getLast().shards()
+            ? "An empty store gives way in a few seconds"
+            : "To keep the first, back up the second and restart %s with an empty data directory"
+                .formatted(nodesOf(smallest));
+    return Optional.of(
+        "%s has other shards than %s. %s"
+            .formatted(describe(stores.getLast()), describe(smallest), advice));
+  }
+
+  private String describe(ShardTable store) {
+    long bytes = bytesOf(store);
+    String without = contentOf(store) == Content.EMPTY ? "empty" : "size unknown";
+    return "store %s on %s (%s)"
+        .formatted(
+            nameOf(store), nodesOf(store), bytes > 0 ? "about " + bytes + " bytes" : without);
+  }
+
+  private List<String> nodesOf(ShardTable store) {
+    return holdersOf(store).map(each -> each.getKey().id().value()).distinct().sorted().toList();
+  }
+
+  private long bytesOf(ShardTable store) {
+    List<MemberCondition> conditions =
+        holdersOf(store)
+            .flatMap(each -> Stream.ofNullable(each.getValue().reportOrNone().condition()))
+            .toList();
+    return IntStream.range(0, store.shards())
+        .mapToLong(shard ->
+            conditions.stream().mapToLong(each -> each.bytesOf(shard)).reduce(0, Math::max))
+        .sum();
+  }
+}

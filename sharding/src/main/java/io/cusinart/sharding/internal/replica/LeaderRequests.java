@@ -1,0 +1,178 @@
+package io.cusinart.sharding.internal.replica;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.sharding.internal.protocol.ShardReply;
+import io.cusinart.sharding.internal.protocol.SizeLimits;
+import io.cusinart.sharding.internal.storage.CommandBatch;
+import io.cusinart.sharding.internal.storage.CommandBatch.Command;
+import io.cusinart.sharding.raft.RaftMember;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The commands and queries that a replica serves while it leads. Those of one batch of tasks share
+ * an append and a round of heartbeats. Not thread-safe.
+ */
+final class LeaderRequests {
+
+  private static final int MAX_QUERIES = 50_000;
+
+  /** Time for which commands are held back while another member takes over (thesis 3.10). */
+  private static final long TRANSFER_MILLIS = 500;
+
+  /** Time after an election or a failed transfer before the next transfer that can wait. */
+  private static final long MIN_LEADERSHIP_MILLIS = 2_000;
+
+  /** Intervals at which the time is logged without a command, if there are queries and if not. */
+  private static final long QUERIED_TIME_MILLIS = 5_000;
+
+  private static final long IDLE_TIME_MILLIS = 60_000;
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record WaitingQuery(byte[] data, CompletableFuture<ShardReply> reply) {}
+
+  private final RaftMember raft;
+  private final SessionStateMachine machine;
+  private final GroupClock clock;
+  private final ProposalQueue proposals;
+
+  /** Queries in the order of their arrival; the last {@link #newQueries} wait for no round yet. */
+  private final Queue<WaitingQuery> queries = new ArrayDeque<>();
+
+  private int newQueries;
+  private boolean leads;
+  private long successor = RaftMember.NOBODY;
+  private long heldUntilMillis;
+  private long loggedMillis;
+  private long queriedMillis;
+
+  LeaderRequests(RaftMember raft, SessionStateMachine machine, GroupClock clock, boolean batching) {
+    this.raft = raft;
+    this.machine = machine;
+    this.clock = clock;
+    this.proposals = new ProposalQueue(batching);
+  }
+
+  /** Returns true from the moment at which an entry of this leader's term is applied. */
+  boolean leads() {
+    return leads;
+  }
+
+  void onLeadershipGained() {
+    clock.start(machine.timeMillis());
+    heldUntilMillis = clock.nowMillis();
+    loggedMillis = machine.timeMillis();
+    leads = true;
+  }
+
+  void onLeadershipLost(long leader) {
+    leads = false;
+    proposals.fail(leader);
+    for (WaitingQuery each; (each = queries.poll()) != null; ) {
+      each.reply.complete(new ShardReply.NotLeader(leader));
+    }
+    newQueries = 0;
+  }
+
+  void addCommand(Command command, CompletableFuture<ShardReply> reply) {
+    if (command.data().length > SizeLimits.MAX_REQUEST_BYTES) {
+      reply.completeExceptionally(SizeLimits.requestTooLarge(command.data()));
+    } else {
+      proposals.add(machine.prepare(command), reply);
+    }
+  }
+
+  void addDueCommand() {
+    if (leads) {
+      machine
+          .dueCommand(clock.nowMillis())
+          .ifPresent(due ->
+              addCommand(
+                  new Command(CommandBatch.NO_SESSION, 0, 0, due), new CompletableFuture<>()));
+    }
+  }
+
+  void addQuery(byte[] query, CompletableFuture<ShardReply> reply) {
+    if (queries.size() >= MAX_QUERIES) {
+      reply.complete(ShardReply.Busy.INSTANCE);
+    } else {
+      queries.add(new WaitingQuery(query, reply));
+      newQueries++;
+    }
+  }
+
+  /**
+   * Holds commands back until another member has all entries, and lets it take over.
+   *
+   * @param urgent whether this node cannot go on leading
+   */
+  void transferTo(long member, boolean urgent) {
+    if (leads && clock.nowMillis() >= heldUntilMillis + (urgent ? 0 : MIN_LEADERSHIP_MILLIS)) {
+      successor = member;
+      heldUntilMillis = clock.nowMillis() + TRANSFER_MILLIS;
+    }
+  }
+
+  /** Passes the queries that have arrived to the Raft member, and the commands if they may go. */
+  void flush(boolean mayPropose) {
+    if (!leads) {
+      return;
+    }
+    if (newQueries > 0) {
+      startRead();
+    }
+    long now = clock.nowMillis();
+    if (now >= heldUntilMillis) {
+      while (mayPropose && proposals.isReady()) {
+        var _ = raft.propose(proposals.takeEntries(raft.lastIndex() + 1, now));
+        loggedMillis = now;
+      }
+      logTimeIfDue(now);
+    } else if (raft.transferLeadership(successor)) {
+      successor = RaftMember.NOBODY;
+    }
+  }
+
+  /** Logs a batch without commands, since only logged time survives a restart of all replicas. */
+  private void logTimeIfDue(long now) {
+    if (now - loggedMillis
+        >= (queriedMillis > loggedMillis ? QUERIED_TIME_MILLIS : IDLE_TIME_MILLIS)) {
+      loggedMillis = now;
+      var _ = raft.propose(new CommandBatch(now, List.of()).encode());
+    }
+  }
+
+  /** Answers the new queries as of now: a majority will have heard this time by then. */
+  private void startRead() {
+    long timeMillis = clock.nowMillis();
+    queriedMillis = timeMillis;
+    int count = newQueries;
+    newQueries = 0;
+    raft.read(index -> {
+      for (int i = 0; i < count && leads && index != RaftMember.REFUSED; i++) {
+        answer(queries.remove(), timeMillis);
+      }
+    });
+  }
+
+  private void answer(WaitingQuery query, long timeMillis) {
+    var _ =
+        machine
+            .query(query.data, timeMillis)
+            .whenComplete((data, failed) -> {
+              if (data != null) {
+                SizeLimits.complete(query.reply, new ShardReply.Result(data));
+              } else {
+                query.reply.completeExceptionally(
+                    new RuntimeFailure.Invalid(
+                        "the state machine cannot answer the query: " + failed));
+              }
+            });
+  }
+
+  void onApplied(long index, List<ShardReply> replies) {
+    proposals.complete(index, replies);
+  }
+}

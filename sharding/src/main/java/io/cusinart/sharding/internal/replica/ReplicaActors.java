@@ -1,0 +1,152 @@
+package io.cusinart.sharding.internal.replica;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.node.ActorAccess;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.settings.ProgramClassLoader;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The actor system in which all replicas of a node run. Thread-safe.
+ *
+ * <p>It is separate from the node's own, because replicas outlast a removal from the cluster. Its
+ * dispatcher and its timer use platform threads, so that busy tasks, which may occupy all carriers
+ * of virtual threads, cannot delay heartbeats. It starts with the first replica and ends with the
+ * node.
+ */
+final class ReplicaActors implements ReplicaHost {
+
+  private static final Duration TICK = Duration.ofMillis(90);
+  private static final Duration SPAWN_TIMEOUT = Duration.ofMinutes(1);
+  private static final long STOP_TIMEOUT_SECONDS = 1;
+
+  /** The protocol of the parent of all replicas. */
+  private sealed interface Command {}
+
+  private record Spawn(
+      String name, Consumer<ReplicaMessage> replica, ActorRef<ActorRef<ReplicaMessage>> replyTo)
+      implements Command {}
+
+  private record TickAll() implements Command {}
+
+  private final ClassLoader loader = ProgramClassLoader.ofCaller();
+  private final AtomicLong spawned = new AtomicLong();
+  private @Nullable ActorSystem<Command> system;
+  private boolean ended;
+
+  private ReplicaActors() {}
+
+  /** Returns the instance that all services of a node share. */
+  static ReplicaActors of(KernelServices node, ActorAccess access) {
+    synchronized (ReplicaActors.class) {
+      return node.findService(ReplicaActors.class)
+          .orElseGet(() -> {
+            var actors = new ReplicaActors();
+            var _ = node.provide(ReplicaActors.class, actors);
+            var _ = access.whenEnded().thenRun(actors::terminate);
+            return actors;
+          });
+    }
+  }
+
+  /** Spawns the replicas, and ticks them together so that their heartbeats share writes. */
+  private static final class Parent extends AbstractMatchingBehavior<Command> {
+
+    Parent(ActorContext<Command> context) {
+      super(context);
+      scheduleTick();
+    }
+
+    private void scheduleTick() {
+      var _ = getContext().scheduleOnce(TICK, getContext().getSelf(), new TickAll());
+    }
+
+    @Override
+    public Behavior<Command> onMessage(Command command) {
+      switch (command) {
+        case Spawn(String name, var replica, var replyTo) ->
+            replyTo.tell(
+                getContext()
+                    .spawn(
+                        ReplicaActor.create(replica),
+                        name,
+                        DispatcherSelector.fromConfig("replica-dispatcher")));
+        case TickAll _ -> {
+          scheduleTick();
+          for (ActorRef<Void> child : getContext().getChildren()) {
+            child.<ReplicaMessage>unsafeUpcast().tell(ReplicaMessage.Signal.TICK);
+          }
+        }
+      }
+      return this;
+    }
+  }
+
+  private synchronized ActorSystem<Command> system() {
+    if (ended) {
+      throw new RuntimeFailure.Unavailable("the node has ended", Duration.ZERO);
+    }
+    if (system == null) {
+      ClassLoader own = ReplicaActors.class.getClassLoader();
+      Config config =
+          ConfigFactory.parseResources(own, "cusinart-replicas.conf")
+              .withFallback(ConfigFactory.defaultReference(loader))
+              .resolve();
+      system =
+          ActorSystem.create(
+              Behaviors.<Command>setup(context -> new Parent(context)),
+              "cusinart-replicas",
+              BootstrapSetup.create(config).withClassloader(loader));
+    }
+    return system;
+  }
+
+  @Override
+  public Consumer<ReplicaMessage> spawn(String name, Consumer<ReplicaMessage> replica) {
+    ActorSystem<Command> actors = system();
+    String unique = name + "-" + spawned.incrementAndGet();
+    ActorRef<ReplicaMessage> actor =
+        AskPattern.<Command, ActorRef<ReplicaMessage>>ask(
+                actors,
+                replyTo -> new Spawn(unique, replica, replyTo),
+                SPAWN_TIMEOUT,
+                actors.scheduler())
+            .toCompletableFuture()
+            .join();
+    return actor::tell;
+  }
+
+  @Override
+  public boolean sendsTicks() {
+    return true;
+  }
+
+  private synchronized void terminate() {
+    ended = true;
+    if (system != null) {
+      system.terminate();
+      var _ =
+          system
+              .getWhenTerminated()
+              .thenApply(_ -> true)
+              .toCompletableFuture()
+              .completeOnTimeout(false, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+              .join();
+    }
+  }
+}

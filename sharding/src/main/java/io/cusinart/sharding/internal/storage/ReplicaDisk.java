@@ -1,0 +1,143 @@
+package io.cusinart.sharding.internal.storage;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.AppendLog;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.services.Storage;
+import io.cusinart.sharding.raft.RaftSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The storages of a node's replicas, and their condition. Snapshots have a storage of their own, so
+ * that they do not delay the logs. Thread-safe.
+ */
+public final class ReplicaDisk {
+
+  private static final long SLOW_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(RaftSettings.DEFAULT.electionMillis());
+
+  /** An empty log, through which all logs of its storage are synced. */
+  private static final String BARRIER = "barrier";
+
+  /** A file that is written once, so that a copy of it can be told from the original. */
+  private static final String ORIGIN = "origin";
+
+  private final Storage logs;
+  private final Storage snapshots;
+  private final AppendLog logsBarrier;
+  private final AppendLog snapshotsBarrier;
+  private final Scheduler scheduler;
+  private volatile Optional<RuntimeFailure> failure = Optional.empty();
+  private volatile boolean written;
+  private volatile boolean probing;
+  private volatile long probeNanos;
+
+  /** Opens the storages of a service, or keeps all in memory if the node has none. Blocks. */
+  public ReplicaDisk(KernelServices node, String name) {
+    this.logs = node.storage(name).orElseGet(VolatileStorage::new);
+    this.snapshots = node.storage(name + "-snapshots").orElseGet(VolatileStorage::new);
+    this.logsBarrier = logs.log(BARRIER);
+    this.snapshotsBarrier = snapshots.log(BARRIER);
+    this.scheduler = node.scheduler();
+  }
+
+  public Storage logs() {
+    return logs;
+  }
+
+  public Storage snapshots() {
+    return snapshots;
+  }
+
+  public boolean isVolatile() {
+    return logs instanceof VolatileStorage;
+  }
+
+  /** Returns the directory of the logs; empty in memory and in a simulation. */
+  public Optional<Path> directory() {
+    return directoryOf(logs);
+  }
+
+  static Optional<Path> directoryOf(Storage storage) {
+    try {
+      return Optional.of(storage.directory());
+    } catch (UnsupportedOperationException _) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns a text that differs for a copy of the directory; empty if there is none. Blocks. */
+  public String origin() {
+    Optional<Path> file = directory().map(each -> each.resolve(ORIGIN));
+    if (file.isEmpty()) {
+      return "";
+    }
+    try {
+      if (!Files.exists(file.get())) {
+        logs.replace(ORIGIN, new byte[0]);
+      }
+      return Files.getAttribute(file.get(), "unix:ino")
+          + " "
+          + Files.getAttribute(file.get(), "creationTime");
+    } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
+      return ""; // Counts as a copy if the origin was known before.
+    }
+  }
+
+  /** Notes that a replica has written something. */
+  public void onWritten() {
+    if (!written) {
+      written = true;
+    }
+  }
+
+  public void onFailure(RuntimeFailure reason) {
+    failure = Optional.of(reason);
+  }
+
+  /** Returns why nothing can be written now. */
+  public Optional<RuntimeFailure> failure() {
+    return failure;
+  }
+
+  /** Returns whether the disk takes longer than an election. */
+  public boolean isSlow() {
+    return probing && scheduler.nanoTime() - probeNanos > SLOW_NANOS;
+  }
+
+  /**
+   * Probes a disk that is in use or has failed. Returns whether it was written since the last
+   * probe.
+   */
+  public boolean probe() {
+    boolean used = written;
+    if (probing || (!used && failure.isEmpty())) {
+      return false;
+    }
+    written = false;
+    probeNanos = scheduler.nanoTime();
+    probing = true;
+    sync(result -> {
+      failure = result;
+      probing = false;
+    });
+    return used;
+  }
+
+  /** Reports when all writes so far are durable in both storages, or why they are not. */
+  public void sync(Consumer<Optional<RuntimeFailure>> then) {
+    snapshotsBarrier.sync(first -> logsBarrier.sync(second -> then.accept(second.or(() -> first))));
+  }
+
+  public void close() {
+    logsBarrier.close();
+    snapshotsBarrier.close();
+  }
+}

@@ -1,0 +1,74 @@
+package io.cusinart.sharding.replication;
+
+import io.cusinart.sharding.internal.directory.MemberCondition;
+import io.cusinart.sharding.internal.directory.MemberCondition.Content;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.PartitionTable;
+import io.cusinart.sharding.internal.replica.LocalReplicas;
+import io.cusinart.sharding.internal.replica.ReplicaStatus;
+import io.cusinart.sharding.internal.replica.ShardReplica;
+import io.cusinart.sharding.internal.storage.ReplicaDisk;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Measures the condition that this node reports to the other members. Stateless. */
+final class LocalCondition {
+
+  /** Sizes are rounded to so many bits, so that not every write causes a report. */
+  private static final int SIGNIFICANT_BITS = 6;
+
+  private LocalCondition() {}
+
+  /** Returns the condition of this node. */
+  static MemberCondition measure(
+      boolean removing,
+      long heapBytes,
+      ReplicaDisk disk,
+      MemberDirectory directory,
+      LocalReplicas replicas) {
+    boolean sound = disk.failure().isEmpty() && replicas.failure().isEmpty();
+    Content content = sound ? Content.EMPTY : Content.UNKNOWN;
+    var sizes = new ArrayList<Long>();
+    var damaged = new ArrayList<Integer>();
+    List<PartitionTable.Row> rows = directory.table().rows();
+    for (int shard = 0; shard < rows.size(); shard++) {
+      ShardReplica replica = replicas.get(shard);
+      sizes.add(replica == null ? 0 : round(replica.stateBytes()));
+      if (replica != null || rows.get(shard).includes(directory.self())) {
+        content = content.max(contentOf(replica));
+      }
+      if (replicas.statusOf(shard).behindTombstone()) {
+        damaged.add(shard);
+      }
+    }
+    long free = disk.directory().map(each -> each.toFile().getUsableSpace()).orElse(Long.MAX_VALUE);
+    return new MemberCondition(
+        removing,
+        content,
+        disk.isVolatile() ? heapBytes / 2 : heapBytes,
+        round(free),
+        sizes,
+        damaged);
+  }
+
+  private static Content contentOf(@Nullable ShardReplica replica) {
+    if (replica == null) {
+      return Content.UNKNOWN;
+    }
+    ReplicaStatus status = replica.status();
+    boolean applied =
+        replica.failure().isEmpty()
+            && !status.behindTombstone()
+            && status.commitIndex() == status.last().index();
+    if (replica.stateBytes() > (applied ? 0 : 1)) { // Unapplied commands count as one byte.
+      return Content.DATA;
+    }
+    return applied ? Content.EMPTY : Content.UNKNOWN;
+  }
+
+  private static long round(long bytes) {
+    int dropped = Math.max(0, Long.SIZE - Long.numberOfLeadingZeros(bytes) - SIGNIFICANT_BITS);
+    return bytes >> dropped << dropped;
+  }
+}
