@@ -1,6 +1,7 @@
 package io.cusinart.cli;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
+import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.samples.primes.CountPrimes;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;

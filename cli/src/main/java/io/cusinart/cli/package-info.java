@@ -1,4 +1,4 @@
-/** The {@code cusinart} command, with one class for each subcommand. */
+/** The {@code cusinart} command. Its subcommands are in the packages below. */
 @NullMarked
 package io.cusinart.cli;
 

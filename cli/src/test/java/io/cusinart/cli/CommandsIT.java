@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.cli.up.LocalClusterSettings;
 import io.cusinart.cli.up.LocalClusterSupervisor;
+import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.cli.up.SupervisorEvent;
 import io.cusinart.core.configuration.SettingsFile;
 import io.cusinart.testkit.process.JavaCommand;

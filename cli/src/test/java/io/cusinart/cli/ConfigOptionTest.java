@@ -2,7 +2,9 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
+import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.core.configuration.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.up.LocalClusterSettings;
 import io.cusinart.cli.up.LocalClusterSupervisor;
+import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.SupervisorEvent;
 import java.nio.file.Path;

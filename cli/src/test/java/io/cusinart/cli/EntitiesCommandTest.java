@@ -2,6 +2,7 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.entity.Entities;

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigException;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.admin.RunCommand;
+import io.cusinart.cli.console.CtlCommand;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
+import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.core.console.ConfigurationView;
 import java.io.PrintWriter;
 import java.io.StringWriter;

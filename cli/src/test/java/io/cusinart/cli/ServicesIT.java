@@ -16,6 +16,7 @@ import io.cusinart.api.TaskHandle;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.ORSet;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.cli.admin.ShardList;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.HostPort;

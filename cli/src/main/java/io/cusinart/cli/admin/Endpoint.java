@@ -1,0 +1,123 @@
+package io.cusinart.cli.admin;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.up.ClusterFile;
+import io.cusinart.cli.up.NodeStatus;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * Selects the node that a command talks to: {@code --at HOST:PORT}, or a node started by {@code
+ * up}.
+ */
+final class Endpoint {
+
+  /**
+   * Maximum number of nodes to try, since the command waits 5 s for each one that does not reply.
+   */
+  private static final int MAX_CANDIDATES = 3;
+
+  @Option(names = "--at", paramLabel = "HOST:PORT", description = "Address of the node to ask.")
+  private @Nullable String at;
+
+  @Option(
+      names = "--dir",
+      defaultValue = "cusinart-data",
+      description =
+          "The --dir of `up`, whose nodes are asked without --at; default: ${DEFAULT-VALUE}.")
+  private Path directory = Path.of("cusinart-data");
+
+  @Mixin private TlsOption tls = new TlsOption();
+
+  /** Selects the node at this address, like {@code --at}. */
+  void setAddress(String hostPort) {
+    at = hostPort;
+  }
+
+  /**
+   * Sends one request to the node of {@code --at}, or else to the first node of {@code up} that
+   * replies. Only the search for a node is retried; the request itself is sent once.
+   *
+   * @throws RuntimeFailure.Unavailable if no node replies
+   */
+  <R> R ask(Function<OperatorClient, R> request) {
+    try (OperatorClient client = openClient()) {
+      return request.apply(client);
+    }
+  }
+
+  /**
+   * Creates a client of the selected node, for several requests. The last candidate is not checked
+   * first, so it may turn out to be unreachable.
+   */
+  OperatorClient openClient() {
+    List<String> candidates = candidates();
+    for (String candidate : candidates.subList(0, candidates.size() - 1)) {
+      OperatorClient client = client(candidate);
+      if (isReachable(client)) {
+        return client;
+      }
+      client.close();
+    }
+    return client(candidates.getLast());
+  }
+
+  private List<String> candidates() {
+    return at == null ? upNodes() : List.of(at);
+  }
+
+  /** Sends one request to the node at this address. */
+  <R> R askAt(String hostPort, Function<OperatorClient, R> request) {
+    try (OperatorClient client = client(hostPort)) {
+      return request.apply(client);
+    }
+  }
+
+  /** Tests if a node replies at this address. */
+  boolean isReachable(String hostPort) {
+    return askAt(hostPort, Endpoint::isReachable);
+  }
+
+  private OperatorClient client(String hostPort) {
+    return OperatorClient.of(hostPort, tls.applyTo(NodeSettings.defaults()));
+  }
+
+  private static boolean isReachable(OperatorClient client) {
+    try {
+      client.introduction();
+      return true;
+    } catch (RuntimeFailure.Unavailable | RuntimeFailure.Invalid _) {
+      return false;
+    }
+  }
+
+  private List<String> upNodes() {
+    ClusterFile file = ClusterFile.read(directory);
+    if (ProcessHandle.of(file.pid()).isEmpty()) {
+      throw new RuntimeFailure.Unavailable(
+          "%s was left by an `up` that was killed (pid %d); start it again, or pass --at HOST:PORT"
+              .formatted(directory.resolve(ClusterFile.NAME), file.pid()),
+          Duration.ofSeconds(1));
+    }
+    List<String> up =
+        file.nodes().stream()
+            .filter(node -> node.state() == NodeStatus.State.UP)
+            .map(NodeStatus::nodeEndpoint)
+            .limit(MAX_CANDIDATES)
+            .toList();
+    if (up.isEmpty()) {
+      throw new RuntimeFailure.Unavailable(
+          "no node of %s is up yet; try again in a few seconds".formatted(directory),
+          Duration.ofSeconds(2));
+    }
+    return up;
+  }
+}

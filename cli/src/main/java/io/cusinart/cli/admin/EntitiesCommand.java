@@ -1,0 +1,133 @@
+package io.cusinart.cli.admin;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.sharding.BackupFile;
+import io.cusinart.sharding.entity.EntityAdmin;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Inspects, backs up and restores stored entities. */
+@Command(
+    name = "entities",
+    mixinStandardHelpOptions = true,
+    description = "Inspects, backs up and restores the stored entities of a running cluster.",
+    footer = {
+      "",
+      "  count           prints the number of entities of each type",
+      "  list TYPE       prints the ids",
+      "  show TYPE ID    prints the stored state as JSON",
+      "  delete TYPE ID  deletes the entity",
+      "  backup FILE     writes a copy of all entities",
+      "  restore FILE    sets all entities of such a copy; others are unchanged",
+      "",
+      "FILE may be - for stdout or stdin."
+    })
+public final class EntitiesCommand implements Callable<Integer> {
+
+  private static final int PAGE_SIZE = 1_000;
+
+  /** The actions, with the number of their arguments. */
+  private enum Action {
+    COUNT(0),
+    LIST(1),
+    SHOW(2),
+    DELETE(2),
+    BACKUP(1),
+    RESTORE(1);
+
+    private final int arity;
+
+    Action(int arity) {
+      this.arity = arity;
+    }
+  }
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "ACTION",
+      description = "See below; default: count.")
+  private Action action = Action.COUNT;
+
+  @Parameters(index = "1..*", arity = "0..*", paramLabel = "ARGUMENT", description = "See below.")
+  private List<String> arguments = new ArrayList<>();
+
+  @Mixin private Endpoint endpoint = new Endpoint();
+
+  @Spec private CommandSpec spec;
+
+  @Spec
+  void acceptLowerCaseActions(CommandSpec own) {
+    own.parser().caseInsensitiveEnumValuesAllowed(true);
+  }
+
+  @Override
+  public Integer call() {
+    if (arguments.size() != action.arity) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "wrong number of arguments for " + action.name().toLowerCase(Locale.ROOT));
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    try (OperatorClient client = endpoint.openClient()) {
+      run(EntityAdmin.of(client), out);
+    }
+    out.flush();
+    return ExitStatus.DONE;
+  }
+
+  private void run(EntityAdmin entities, PrintWriter out) {
+    switch (action) {
+      case COUNT -> {
+        out.printf("%-24s %s%n", "TYPE", "ENTITIES");
+        entities.count().forEach((type, count) -> out.printf("%-24s %s%n", type, count));
+      }
+      case LIST -> list(entities, arguments.getFirst(), out);
+      case SHOW ->
+          out.println(
+              entities.show(arguments.getFirst(), arguments.getLast()).orElseThrow(this::notFound));
+      case DELETE -> {
+        if (!entities.delete(arguments.getFirst(), arguments.getLast())) {
+          throw notFound();
+        }
+        out.println("deleted");
+      }
+      case BACKUP -> {
+        Path file = Path.of(arguments.getFirst());
+        boolean quiet = BackupFile.isStandardOutput(file);
+        long count = entities.backup(file);
+        if (!quiet) {
+          out.println("entities written to " + file + ": " + count);
+        }
+      }
+      case RESTORE ->
+          out.println("entities restored: " + entities.restore(Path.of(arguments.getFirst())));
+    }
+  }
+
+  private static void list(EntityAdmin entities, String type, PrintWriter out) {
+    for (List<String> page = entities.list(type, null, PAGE_SIZE);
+        !page.isEmpty() && !out.checkError();
+        page = entities.list(type, page.getLast(), PAGE_SIZE)) {
+      page.forEach(out::println);
+    }
+  }
+
+  private RuntimeFailure notFound() {
+    return new RuntimeFailure.Invalid(
+        "[%s] does not exist; see `cusinart entities list %s`"
+            .formatted(String.join("/", arguments), arguments.getFirst()));
+  }
+}

@@ -1,0 +1,122 @@
+package io.cusinart.cli.admin;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.OperatorReply.NodeLine;
+import io.cusinart.core.operator.OperatorReply.Status;
+import io.cusinart.core.services.HealthIssue;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows the nodes of the cluster with their health and load, as one node sees them. */
+@Command(
+    name = "status",
+    mixinStandardHelpOptions = true,
+    description = "Shows the nodes of the cluster with their health and load.")
+public final class StatusCommand implements Callable<Integer> {
+
+  private static final String ROW = "%-16s %-22s %-10s %5s %11s %7s %8s %10s  %s%n";
+
+  @Mixin private Endpoint endpoint = new Endpoint();
+
+  @Option(names = "--json", description = "Prints JSON.")
+  private boolean json;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws JsonProcessingException {
+    PrintWriter out = spec.commandLine().getOut();
+    try (OperatorClient client = endpoint.openClient()) {
+      Status status = client.status();
+      if (json) {
+        out.println(StatusJson.of(status, shardsOf(client, status).all()));
+      } else {
+        print(status, out);
+        shardsOf(client, status).summary().forEach(out::println);
+      }
+    }
+    return 0;
+  }
+
+  /** Collects the shards from all workers if the asked node has any; else no other is contacted. */
+  private ShardList shardsOf(OperatorClient client, Status status) {
+    try {
+      return !ShardList.servicesOf(client).isEmpty()
+          ? ShardList.collect(endpoint, status, spec.commandLine().getErr())
+          : new ShardList();
+    } catch (RuntimeFailure _) {
+      // A node that is not a member tells its status but refuses other requests.
+      return new ShardList();
+    }
+  }
+
+  public static void print(Status status, PrintWriter out) {
+    out.printf("cluster %s, seen from %s: %s%n", status.cluster(), status.self(), workers(status));
+    out.printf(ROW, "NODE", "ADDRESS", "STATE", "CPU", "HEAP", "QUEUED", "RUNNING", "DONE", "");
+    status.nodes().forEach(line -> print(line, status.leader(), out));
+    if (status.nodes().isEmpty()) {
+      out.printf(
+          "%s is still starting and not a member yet; try again in a few seconds%n", status.self());
+    }
+    status.nodes().forEach(line -> line.reasons().forEach(each -> print(line, each, out)));
+    out.flush();
+  }
+
+  private static void print(NodeLine line, HealthIssue reason, PrintWriter out) {
+    out.printf(
+        "%s %s: %s: %s%n",
+        line.node().id(),
+        reason.blocking() ? "is not ready" : "warns",
+        reason.check(),
+        reason.text());
+  }
+
+  private static void print(NodeLine line, String leader, PrintWriter out) {
+    @Nullable LoadReport load = line.load();
+    String notes =
+        (line.node().worker() ? "" : "client ")
+            + (line.node().address().equals(leader) ? "leads membership " : "")
+            + (load == null || load.stuck() == 0
+                ? ""
+                : String.format(Locale.ROOT, "stuck bodies: %d ", load.stuck()))
+            + String.join(" ", line.node().labels().stream().sorted().toList());
+    out.printf(
+        ROW,
+        line.node().id(),
+        line.node().address(),
+        line.node().state().toString().toLowerCase(Locale.ROOT),
+        load == null || load.cpuLoad() < 0 ? "-" : Math.round(load.cpuLoad() * 100) + "%",
+        load == null ? "-" : heap(load),
+        load == null ? "-" : load.queued(),
+        load == null ? "-" : load.running(),
+        load == null ? "-" : load.completed(),
+        notes.strip());
+  }
+
+  /** Returns the number of workers that are up, of those that are known or configured. */
+  private static String workers(Status status) {
+    List<NodeInfo> workers =
+        status.nodes().stream().map(NodeLine::node).filter(NodeInfo::worker).toList();
+    long up = workers.stream().filter(each -> each.state() == NodeState.UP).count();
+    long known = workers.stream().map(NodeInfo::id).distinct().count();
+    return up + " of " + Math.max(known, status.expectedWorkers()) + " workers";
+  }
+
+  private static String heap(LoadReport load) {
+    return String.format(
+        Locale.ROOT, "%d/%d MB", load.heapUsedBytes() >> 20, load.heapMaxBytes() >> 20);
+  }
+}

@@ -1,0 +1,81 @@
+package io.cusinart.cli.console;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.up.ClusterFile;
+import io.cusinart.cli.up.NodeStatus;
+import io.cusinart.cli.up.SupervisorConsole;
+import io.cusinart.core.console.ConsoleClient;
+import io.cusinart.core.console.ConsoleSocket;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Selects a node's console: that of a data directory, or of a node started by {@code up}. */
+final class ConsoleOption {
+
+  @Option(
+      names = "--dir",
+      defaultValue = "cusinart-data",
+      description = "The --dir of `up`, or the --data of one node; default: ${DEFAULT-VALUE}.")
+  private Path directory = Path.of("cusinart-data");
+
+  @Option(names = "--node", paramLabel = "NAME", description = "Name of a node started by `up`.")
+  private @Nullable String node;
+
+  /**
+   * Creates a client of the selected console. If {@code up} runs several nodes and none is named,
+   * this is the first that is up, and its name is printed on {@code err}.
+   *
+   * @throws RuntimeFailure.Unavailable if no such node is up
+   * @throws RuntimeFailure.Invalid if no node has the given name
+   */
+  private ConsoleClient client(PrintWriter err) {
+    if (node == null && isDataDirectory()) {
+      return new ConsoleClient(directory);
+    }
+    List<NodeStatus> known = ClusterFile.read(directory).nodes();
+    NodeStatus chosen = choose(known);
+    if (node == null && known.size() > 1) {
+      err.printf("cusinart ctl: connected to %s; --node NAME selects another%n", chosen.name());
+    }
+    Path socket = Path.of(Objects.requireNonNull(chosen.consoleSocket()));
+    return new ConsoleClient(Objects.requireNonNull(socket.getParent()));
+  }
+
+  /** Returns the selected node's console together with that of {@code up}, if one runs there. */
+  ConsoleRouter router(PrintWriter err) {
+    Optional<ConsoleClient> supervisor =
+        Files.exists(directory.resolve(SupervisorConsole.SOCKET))
+            ? Optional.of(new ConsoleClient(directory, SupervisorConsole.SOCKET))
+            : Optional.empty();
+    return new ConsoleRouter(supervisor, () -> client(err));
+  }
+
+  private boolean isDataDirectory() {
+    return Files.exists(directory.resolve(ConsoleSocket.NAME), LinkOption.NOFOLLOW_LINKS);
+  }
+
+  private NodeStatus choose(List<NodeStatus> known) {
+    if (node != null && known.stream().noneMatch(each -> each.name().equals(node))) {
+      throw new RuntimeFailure.Invalid(
+          "there is no node [%s] in %s; there are %s"
+              .formatted(node, directory, known.stream().map(NodeStatus::name).toList()));
+    }
+    return known.stream()
+        .filter(each -> node == null || each.name().equals(node))
+        .filter(each -> each.state() == NodeStatus.State.UP && each.consoleSocket() != null)
+        .findFirst()
+        .orElseThrow(() ->
+            new RuntimeFailure.Unavailable(
+                "%s is not up; `cusinart status --dir %s` shows the nodes, try again in a few seconds"
+                    .formatted(node == null ? "no node of " + directory : node, directory),
+                Duration.ofSeconds(2)));
+  }
+}

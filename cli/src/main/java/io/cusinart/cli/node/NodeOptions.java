@@ -1,0 +1,83 @@
+package io.cusinart.cli.node;
+
+import io.cusinart.cli.options.ConfigOption;
+import io.cusinart.cli.options.LibOption;
+import io.cusinart.cli.options.ServiceOption;
+import io.cusinart.cli.options.TlsOption;
+import io.cusinart.core.joining.FormerMemberSeeds;
+import io.cusinart.core.services.PluginOptions;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.testkit.process.ParentWatch;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code node} and its presets {@code kvs-server} and {@code chat} share. */
+final class NodeOptions {
+
+  @Option(
+      names = "--seed",
+      paramLabel = "HOST:PORT",
+      description =
+          "Node port of a member to join; may be repeated. Without it, a new cluster is formed.")
+  private List<String> seeds = new ArrayList<>();
+
+  @Option(names = "--role", description = "A label that tasks can select; may be repeated.")
+  private List<String> roles = new ArrayList<>();
+
+  @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      description =
+          "Port for probes (GET /live, /ready) and /metrics; 0 picks a free one. Default: the"
+              + " configured port, or none.")
+  private @Nullable Integer httpPort;
+
+  @Mixin private ServiceOption services = new ServiceOption();
+  @Mixin private ConfigOption config = new ConfigOption();
+  @Mixin private TlsOption tls = new TlsOption();
+  @Mixin private LibOption lib = new LibOption();
+
+  /** Prepares this process to run a node. Must be called first, since jars may add settings. */
+  void load() {
+    ParentWatch.exitWithParent();
+    lib.load();
+  }
+
+  ConfigOption config() {
+    return config;
+  }
+
+  /** Returns the settings of the node. Options take precedence over the configuration file. */
+  NodeSettings settings(String name) {
+    NodeSettings settings = config.settings().withName(name);
+    if (!seeds.isEmpty()) {
+      settings = settings.withSeeds(seeds);
+    }
+    if (!roles.isEmpty()) {
+      settings = settings.withLabels(new HashSet<>(roles));
+    }
+    if (httpPort != null) {
+      settings = settings.withHttpPort(httpPort);
+    }
+    return tls.applyTo(settings);
+  }
+
+  /**
+   * Starts the node with the enabled services. Blocks until all have started.
+   *
+   * @param own a plugin of the command, which is closed before the node when the process ends
+   */
+  NodeProcess start(
+      NodeSettings settings, Optional<NodeProcess.OwnPlugin> own, CommandLine commandLine) {
+    PluginOptions plugins = services.check(config);
+    boolean keepsQuorum = settings.worker() && !services.enabled(config).isEmpty();
+    return NodeProcess.start(
+        keepsQuorum ? FormerMemberSeeds.addTo(settings) : settings, plugins, own, commandLine);
+  }
+}

@@ -1,0 +1,202 @@
+package io.cusinart.cli.node;
+
+import ch.qos.logback.classic.LoggerContext;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.state.StateManager;
+import io.cusinart.cli.logging.LoggingModule;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.node.Extensions;
+import io.cusinart.core.node.IncarnationListener;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.NodePlugin;
+import io.cusinart.core.services.PluginOptions;
+import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.settings.KernelSettings;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.state.StatePlugin;
+import io.cusinart.state.operator.StateCommands;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
+
+/**
+ * A process that runs one node with its services. On SIGTERM it closes the command's own plugin and
+ * then the node, whose other services stay available until its tasks have ended.
+ */
+final class NodeProcess {
+
+  /**
+   * Exit status of a node that has failed or was removed from the cluster; tells a supervisor that
+   * a restart is useful.
+   */
+  private static final int REMOVED_BY_CLUSTER = 70;
+
+  /** Time that the services of a node that has ended get to close. */
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
+
+  /** A plugin that a command has created, and the action that closes it. */
+  record OwnPlugin(NodePlugin plugin, Runnable close) {}
+
+  private final CompletableFuture<Void> servicesStarted;
+  private final Cusinart node;
+  private final CommandLine commandLine;
+  private final Optional<String> ownService;
+
+  private NodeProcess(
+      Cusinart node,
+      CommandLine commandLine,
+      CompletableFuture<Void> servicesStarted,
+      Optional<String> ownService) {
+    this.servicesStarted = servicesStarted;
+    this.node = node;
+    this.commandLine = commandLine;
+    this.ownService = ownService;
+  }
+
+  /** Starts the node. Blocks until it is a member and its plugins have started. */
+  static NodeProcess start(
+      NodeSettings settings,
+      PluginOptions enabled,
+      Optional<OwnPlugin> own,
+      CommandLine commandLine) {
+    KernelSettings kernel = settings.kernel();
+    // The node must not close itself on exit: the shutdown hook first closes the command's plugin.
+    var cluster = kernel.cluster().withLeaveOnExit(false);
+    var servicesStarted = new CompletableFuture<Void>();
+    PluginOptions plugins = enabled.withPlugin(new ProcessSetup(own));
+    Cusinart node =
+        Cusinart.start(
+            settings.withKernel(kernel.withCluster(cluster)),
+            Extensions.NONE
+                .withReadyAfter(servicesStarted)
+                .withPlugins(own.map(each -> plugins.withPlugin(each.plugin())).orElse(plugins)));
+    return new NodeProcess(
+        node, commandLine, servicesStarted, own.flatMap(each -> each.plugin().name()));
+  }
+
+  /**
+   * Connects the node to its process, and starts replicated state with the commands of {@code
+   * cusinart state}. It is the first plugin, so that a signal during a slow start is handled.
+   */
+  private record ProcessSetup(Optional<OwnPlugin> own) implements NodePlugin {
+
+    @Override
+    public int order() {
+      return Integer.MIN_VALUE;
+    }
+
+    @Override
+    public void start(KernelServices services) {
+      Cusinart node = services.service(Cusinart.class);
+      Thread.setDefaultUncaughtExceptionHandler(
+          new FatalErrorHandler(node.self().id().value(), REMOVED_BY_CLUSTER));
+      if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
+        node.configurators().register(new LoggingModule(logback));
+      }
+      Runnable close =
+          () -> {
+            own.ifPresent(each -> each.close().run());
+            node.close();
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(close, "leave"));
+      if (node.self().worker()) {
+        new StatePlugin().start(services);
+        var _ =
+            StateCommands.register(
+                services.admin(), services.findService(StateManager.class).orElseThrow());
+      }
+    }
+  }
+
+  Cusinart node() {
+    return node;
+  }
+
+  /** Returns the port that a service has published. */
+  Optional<Integer> portOf(String service) {
+    return Optional.ofNullable(node.serviceAddresses().get(service))
+        .map(InetSocketAddress::getPort);
+  }
+
+  /** Prints the address of each service, except those that a preset prints in its own words. */
+  private void printServices(String name) {
+    node.serviceAddresses()
+        .forEach((service, address) -> {
+          if (ownService.filter(own -> service.matches(own + "(-tls)?")).isEmpty()) {
+            var endpoint = new HostPort(address.getHostString(), address.getPort());
+            commandLine.getOut().printf("node %s serves %s at %s%n", name, service, endpoint);
+          }
+        });
+  }
+
+  /**
+   * Prints the node's address each time it becomes a member, waits for the node to end, and returns
+   * the exit status.
+   */
+  int awaitEnd() {
+    servicesStarted.complete(null);
+    String name = node.self().id().value();
+    printServices(name);
+    node.onIncarnation(new Announcement(node, commandLine.getOut()));
+    try {
+      if (node.whenEnded().toCompletableFuture().join()) {
+        if (node.drained()) {
+          commandLine.getOut().println(drainedLine(name));
+        }
+        return 0;
+      }
+    } catch (CompletionException broken) {
+      commandLine.getErr().printf("node %s failed: %s%n", name, broken.getCause());
+    }
+    commandLine
+        .getErr()
+        .printf(
+            "node %s has failed or was removed by the cluster and does not rejoin; see its log for the reason,"
+                + " and restart it to rejoin%n",
+            name);
+    CompletableFuture.delayedExecutor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(() -> Runtime.getRuntime().halt(REMOVED_BY_CLUSTER));
+    return REMOVED_BY_CLUSTER;
+  }
+
+  /**
+   * Returns the line that a node prints when it was drained, which tells a supervisor not to
+   * restart it.
+   */
+  static String drainedLine(String name) {
+    return "node %s was drained and has left".formatted(name);
+  }
+
+  /**
+   * Prints a line each time the node joins or leaves the cluster. Supervisors parse these lines.
+   */
+  private record Announcement(Cusinart node, PrintWriter out) implements IncarnationListener {
+    @Override
+    public void began(NodeInfo self) {
+      out.printf(
+          Locale.ROOT,
+          "node %s is up at %s, cluster of %d%n",
+          self.id(),
+          self.address(),
+          members(node));
+    }
+
+    @Override
+    public void ended(NodeInfo self) {
+      if (!node.closed()) {
+        out.printf("node %s was removed by the cluster and asks to rejoin it%n", self.id());
+      }
+    }
+
+    private static long members(Cusinart node) {
+      return node.nodes().nodes().stream().filter(NodeInfo::worker).count();
+    }
+  }
+}

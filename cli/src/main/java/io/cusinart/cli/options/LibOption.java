@@ -1,0 +1,69 @@
+package io.cusinart.cli.options;
+
+import io.cusinart.api.RuntimeFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The option {@code --lib JAR}: jars with a user's own computations, for nodes to run. */
+public final class LibOption {
+
+  @Option(
+      names = "--lib",
+      paramLabel = "JAR",
+      description = "A jar with your own computations; may be repeated.")
+  private List<Path> jars = new ArrayList<>();
+
+  /** Returns these options as arguments for nodes that a command starts. */
+  public List<String> arguments() {
+    return jars.stream()
+        .peek(LibOption::requireJar)
+        .flatMap(jar -> Stream.of("--lib", jar.toAbsolutePath().toString()))
+        .toList();
+  }
+
+  /**
+   * Adds the jars to the class path of all nodes that this thread starts from now on. The jars stay
+   * open until the process ends.
+   *
+   * @throws RuntimeFailure.Invalid if a file is not a jar
+   */
+  public void load() {
+    if (!jars.isEmpty()) {
+      jars.forEach(LibOption::requireJar);
+      URL[] urls = jars.stream().map(LibOption::url).toArray(URL[]::new);
+      Thread thread = Thread.currentThread();
+      thread.setContextClassLoader(new URLClassLoader("lib", urls, thread.getContextClassLoader()));
+    }
+  }
+
+  private static void requireJar(Path jar) {
+    String why = Files.isRegularFile(jar) ? "" : "there is no such file";
+    try {
+      if (why.isEmpty()) {
+        new JarFile(jar.toFile()).close();
+      }
+    } catch (IOException broken) {
+      why = String.valueOf(broken.getMessage());
+    }
+    if (!why.isEmpty()) {
+      throw new RuntimeFailure.Invalid("--lib must be a jar but %s is not: %s".formatted(jar, why));
+    }
+  }
+
+  private static URL url(Path jar) {
+    try {
+      return jar.toUri().toURL();
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.cusinart.cli.up;
+
+import io.cusinart.cli.Main;
+import io.cusinart.cli.options.SharedConfig;
+import io.cusinart.testkit.process.JavaCommand;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Creates the command line of each node of a local cluster, which is {@code cusinart node} in its
+ * own JVM. Thread-safe.
+ *
+ * <p>The first seed forms the cluster if no other seed lets it join. At its first start it asks the
+ * others for one second. After a restart it asks for longer, because the others may be up but slow,
+ * and it must not form a second cluster.
+ */
+public final class NodeProcessCommands implements NodeCommandFactory {
+
+  private static final List<String> JVM_ARGS =
+      List.of(
+          "-XX:+UseSerialGC",
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
+          // Delays the C2 compiler until the start is over; the launcher uses the same values.
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTReplayTraining",
+          "-XX:Tier4InvocationThreshold=30000",
+          "-XX:Tier4MinInvocationThreshold=8000",
+          "-XX:Tier4CompileThreshold=80000",
+          "-XX:Tier4BackEdgeThreshold=400000",
+          // Keeps machine code for one CPU model out of AOT caches; see the launcher.
+          "-XX:-AOTAdapterCaching");
+
+  private static final Duration RESTART_FORM_AFTER = Duration.ofSeconds(10);
+
+  private final List<String> moreJvmArgs;
+  private final List<String> moreArgs;
+  private final Duration restartFormAfter;
+  private final Set<String> startedBefore = ConcurrentHashMap.newKeySet();
+
+  /** Creates commands with these JVM arguments in addition to the default ones. */
+  public NodeProcessCommands(List<String> moreJvmArgs) {
+    this(moreJvmArgs, List.of(), RESTART_FORM_AFTER);
+  }
+
+  private NodeProcessCommands(
+      List<String> moreJvmArgs, List<String> moreArgs, Duration restartFormAfter) {
+    this.moreJvmArgs = List.copyOf(moreJvmArgs);
+    this.moreArgs = List.copyOf(moreArgs);
+    this.restartFormAfter = restartFormAfter;
+  }
+
+  /**
+   * Returns commands that use this settings file. If it sets a longer {@code form-after}, that also
+   * applies to restarts.
+   */
+  public NodeProcessCommands withConfig(SharedConfig config) {
+    boolean longer = config.formAfter().compareTo(restartFormAfter) > 0;
+    return new NodeProcessCommands(
+            moreJvmArgs, moreArgs, longer ? config.formAfter() : restartFormAfter)
+        .plusArgs(config.arguments());
+  }
+
+  /**
+   * Returns commands with TLS. Each node's certificate is in a subdirectory named after the node.
+   */
+  public NodeProcessCommands withTls(Path directory) {
+    return plusArgs(List.of("--tls", directory.toAbsolutePath().toString()));
+  }
+
+  /** Returns commands with further arguments for {@code cusinart node}. */
+  public NodeProcessCommands plusArgs(List<String> more) {
+    return new NodeProcessCommands(
+        moreJvmArgs, Stream.concat(moreArgs.stream(), more.stream()).toList(), restartFormAfter);
+  }
+
+  @Override
+  public JavaCommand command(NodeSpec spec) {
+    var args = new ArrayList<>(List.of("node", "--name", spec.name()));
+    args.addAll(List.of("--port", Integer.toString(spec.port())));
+    args.addAll(List.of("--data", spec.directory().toAbsolutePath().toString()));
+    spec.seeds().forEach(seed -> args.addAll(List.of("--seed", seed)));
+    args.addAll(moreArgs);
+    boolean restart = !startedBefore.add(spec.name());
+    return JavaCommand.of(Main.class)
+        .plusJvmArgs(JVM_ARGS)
+        .withAotCache()
+        .plusJvmArgs(
+            restart
+                ? List.of(
+                    String.format(
+                        Locale.ROOT,
+                        "-Dcusinart.cluster.form-after=%dms",
+                        restartFormAfter.toMillis()))
+                : List.of())
+        .plusJvmArgs(moreJvmArgs)
+        .withArgs(args);
+  }
+}

@@ -1,0 +1,180 @@
+package io.cusinart.cli.up;
+
+import io.cusinart.cli.options.ConfigOption;
+import io.cusinart.cli.options.LibOption;
+import io.cusinart.cli.options.ServiceOption;
+import io.cusinart.cli.options.SharedConfig;
+import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.console.ConsoleServer;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.healing.plan.HealingSettings;
+import io.cusinart.testkit.process.ShutdownGuard;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Runs a cluster of node processes on this machine and restarts those that end or hang. */
+@Command(
+    name = "up",
+    mixinStandardHelpOptions = true,
+    description = "Runs a supervised cluster on this machine. Ctrl-C stops it cleanly.")
+public final class UpCommand implements Callable<Integer> {
+
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+
+  @Option(
+      names = "--nodes",
+      description = "Number of nodes, 1 to 100. A cluster that has grown keeps its size.")
+  private int nodes;
+
+  @Option(
+      names = "--again",
+      paramLabel = "NODE",
+      description =
+          "Restarts a node that was drained or given up, through the `up` that runs with this"
+              + " --dir.")
+  private @Nullable String again;
+
+  @Option(
+      names = "--dir",
+      defaultValue = "cusinart-data",
+      description = "Directory for cluster.json, logs and data; default: ${DEFAULT-VALUE}.")
+  private Path directory = Path.of("cusinart-data");
+
+  @Option(
+      names = "--tls",
+      paramLabel = "DIR",
+      description =
+          "The directory of `cusinart ca`, with a certificate for each of node-1, node-2, ….")
+  private @Nullable Path tls;
+
+  @Option(
+      names = "--http",
+      description =
+          "Each node serves probes and /metrics at a free port, which is listed in cluster.json.")
+  private boolean http;
+
+  @Option(
+      names = "--relays",
+      description =
+          "Nodes connect through relays, which `cusinart drill partition` can cut. Slower.")
+  private boolean relays;
+
+  @Mixin private ServiceOption services = new ServiceOption();
+  @Mixin private ConfigOption config = new ConfigOption();
+
+  @Mixin private LibOption lib = new LibOption();
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (again != null) {
+      return startAgain(again);
+    }
+    if (nodes == 0) {
+      throw new ParameterException(
+          spec.commandLine(), "Missing required option: '--nodes=<nodes>'");
+    }
+    return runNodes();
+  }
+
+  private int startAgain(String node) {
+    NodeStatus status = StartRequests.startAgain(directory, node, START_TIMEOUT);
+    spec.commandLine().getOut().printf("%s is up at %s%n", node, status.nodeEndpoint());
+    return ExitStatus.DONE;
+  }
+
+  private NodeProcessCommands nodeCommands(int count) {
+    // Validates the file once, before any node starts; each node would fail on it again and again.
+    Optional<SharedConfig> shared = config.shared();
+    var _ = services.check(config);
+    int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(count);
+    NodeProcessCommands commands =
+        new NodeProcessCommands(List.of("-Dcusinart.cluster.size=" + size))
+            .plusArgs(lib.arguments())
+            .plusArgs(
+                services.enabled(config).stream()
+                    .flatMap(name -> Stream.of("--service", name))
+                    .toList())
+            .plusArgs(List.of("--supervisor", directory.toAbsolutePath().toString()));
+    if (http) {
+      commands = commands.plusArgs(List.of("--http-port", "0"));
+    }
+    if (shared.isPresent()) {
+      commands = commands.withConfig(shared.get());
+    }
+    if (tls != null) {
+      commands = commands.withTls(tls);
+    }
+    return commands;
+  }
+
+  private int runNodes() throws InterruptedException {
+    int count = new NodeRoster(directory).namesToStart(nodes).size();
+    lib.load();
+    NodeCommandFactory direct =
+        new ServicePorts(
+            nodeCommands(count),
+            directory,
+            services.enabled(config),
+            config.values(),
+            spec.commandLine().getOut()::println);
+    HealingSettings healing = config.healing().healing();
+    NodeSettings ofNodes =
+        tls == null
+            ? config.settingsOfChildren()
+            : config.settingsOfChildren().withTls(tls.toString());
+    try (var relayed = new RelayedNodes(direct);
+        var supervisor =
+            LocalClusterSupervisor.start(
+                LocalClusterSettings.of(nodes, directory, relays ? relayed : direct)
+                    .withOut(spec.commandLine().getOut()::println))) {
+      if (count > nodes) {
+        supervisor.printLine(
+            String.format(
+                Locale.ROOT,
+                "starting all %d nodes of the cluster in %s; `cusinart ctl --dir %s set Cluster::Nodes %d` shrinks it",
+                count,
+                directory,
+                directory,
+                nodes));
+      }
+      HangDetector.start(supervisor, healing, new IntroductionProbe(ofNodes, directory));
+      var faults = new FaultInjector(supervisor, Optional.of(relayed).filter(_ -> relays));
+      serve(
+          supervisor,
+          new SupervisorConsole(new SupervisorProvisioner(supervisor, ofNodes.kernel()), faults));
+    }
+    return ExitStatus.DONE;
+  }
+
+  private void serve(LocalClusterSupervisor supervisor, SupervisorConsole console)
+      throws InterruptedException {
+    ConsoleServer server = console.listenIn(directory);
+    ShutdownGuard guard = ShutdownGuard.run("console shutdown", server::close);
+    try (server) {
+      supervisor.awaitAllUp(START_TIMEOUT);
+      int count = supervisor.nodes().size();
+      supervisor.printLine(
+          count == 1
+              ? "1 node is up; `cusinart status --dir %s` shows it".formatted(directory)
+              : count
+                  + " nodes are up; `cusinart status --dir %s` shows them".formatted(directory));
+      supervisor.awaitClosed();
+    } finally {
+      guard.remove();
+    }
+  }
+}
