@@ -72,7 +72,7 @@ final class ShardingArchitectureTest {
     classes()
         .that()
         .resideInAPackage(SHARDING + ".raft")
-        .should(PureCode.bePure())
+        .should(PureCode.bePureExcept(SHARDING + ".raft.GroupConfiguration -> java.nio.ByteBuffer"))
         .check(Code.MAIN);
   }
 

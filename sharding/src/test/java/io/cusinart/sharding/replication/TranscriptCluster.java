@@ -20,12 +20,12 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** One shard on a simulated cluster, whose state is the text of its commands. Not thread-safe. */
-public final class TranscriptCluster {
+final class TranscriptCluster {
 
   /** Commands from this size on are padding, of which only the length is kept. */
   private static final int PADDING_BYTES = 100;
 
-  public final SimulatedCluster cluster;
+  final SimulatedCluster cluster;
 
   /** Decides by node and command whether {@code apply} throws, after it has changed the state. */
   BiPredicate<Integer, String> fails = (_, _) -> false;
@@ -40,7 +40,7 @@ public final class TranscriptCluster {
   private final Map<Integer, RaftShards> shards = new HashMap<>();
   private final Map<Integer, Transcript> machines = new HashMap<>();
 
-  public TranscriptCluster(int nodes, long seed, int snapshotBytes) {
+  TranscriptCluster(int nodes, long seed, int snapshotBytes) {
     this.cluster = new SimulatedCluster(nodes, seed);
     this.settings =
         ShardSettings.DEFAULT.withSpace(new HashSpace(1, 3)).withSnapshotBytes(snapshotBytes);
@@ -48,7 +48,7 @@ public final class TranscriptCluster {
     advance(10);
   }
 
-  public void open(int node) {
+  void open(int node) {
     Supplier<ReplicatedStateMachine> factory =
         () -> {
           var machine = new Transcript(node);
@@ -58,7 +58,7 @@ public final class TranscriptCluster {
     shards.put(node, RaftShards.open(node(node).services(), "s", settings, factory, version));
   }
 
-  public SimulatedNode node(int node) {
+  SimulatedNode node(int node) {
     return cluster.node(node);
   }
 
@@ -66,12 +66,12 @@ public final class TranscriptCluster {
     return requireNonNull(shards.get(node));
   }
 
-  public void kill(int... nodes) {
+  void kill(int... nodes) {
     IntStream.of(nodes).forEach(each -> node(each).kill());
   }
 
   /** Starts nodes that were killed, and gives them time to settle. */
-  public void start(int... nodes) {
+  void start(int... nodes) {
     for (int each : nodes) {
       node(each).start();
       open(each);
@@ -79,21 +79,21 @@ public final class TranscriptCluster {
     advance(10);
   }
 
-  public void add() {
+  void add() {
     cluster.addWorker();
     open(cluster.nodes().size());
     advance(10);
   }
 
-  public void advance(int seconds) {
+  void advance(int seconds) {
     cluster.advance(Duration.ofSeconds(seconds));
   }
 
-  public int leaderSeenBy(int node) {
+  int leaderSeenBy(int node) {
     return Integer.parseInt(on(node).ownerOf("").orElseThrow().value().substring("node-".length()));
   }
 
-  public void write(int node, String text) {
+  void write(int node, String text) {
     cluster.await(on(node).execute(0, Registers.bytes(text)));
   }
 
@@ -105,22 +105,22 @@ public final class TranscriptCluster {
     }
   }
 
-  public String read(int node) {
+  String read(int node) {
     return Registers.text(cluster.await(on(node).query(0, new byte[0])));
   }
 
-  public long readTime(int node) {
+  long readTime(int node) {
     return Long.parseLong(Registers.text(cluster.await(on(node).query(0, new byte[1]))));
   }
 
   /** Returns the state of a node's own replica, once it has learned of all commits. */
-  public String stateOf(int node) {
+  String stateOf(int node) {
     advance(1);
     return requireNonNull(machines.get(node)).text;
   }
 
   /** Sends an operator's command about the shard. */
-  public String command(int node, String verb) {
+  String command(int node, String verb) {
     return cluster.await(node(node).command("shards", verb, "{\"shard\":0}"));
   }
 

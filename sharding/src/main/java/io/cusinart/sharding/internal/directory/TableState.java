@@ -23,7 +23,7 @@ public record TableState(
     this(member, accepted, agreed, null);
   }
 
-  TableState withReport(MemberReport newReport) {
+  public TableState withReport(MemberReport newReport) {
     return new TableState(member, accepted, agreed, newReport);
   }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * The time of a group: it goes on from that of the latest command when a leader begins, and stands
  * still while there is none. So it never depends on the clocks of two nodes. Not thread-safe.
  */
-final class GroupClock {
+public final class GroupClock {
 
   private final Scheduler scheduler;
   private long startNanos;

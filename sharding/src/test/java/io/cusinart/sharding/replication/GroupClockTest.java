@@ -1,8 +1,7 @@
-package io.cusinart.sharding.internal.replica;
+package io.cusinart.sharding.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.sharding.replication.TranscriptCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,9 +1,9 @@
-package io.cusinart.sharding.internal.directory;
+package io.cusinart.sharding.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.sharding.replication.TranscriptCluster;
+import io.cusinart.sharding.internal.directory.Epochs;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
