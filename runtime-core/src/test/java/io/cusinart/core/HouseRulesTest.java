@@ -78,8 +78,8 @@ final class HouseRulesTest {
           "CommunicationChannel.awaitSent",
           "ConnectionRegistry.close",
           // The thread that writes the logs of a service, while there is nothing to write.
-          "LogWriter.awaitWork",
-          "LogWriter.close",
+          "GroupCommitLoop.awaitWork",
+          "GroupCommitLoop.close",
           "ServerBinding.bind",
           "HealthServer.bind",
           "StreamManager.close",

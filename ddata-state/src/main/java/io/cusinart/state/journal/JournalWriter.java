@@ -1,6 +1,7 @@
 package io.cusinart.state.journal;
 
 import io.cusinart.core.storage.DiskFullException;
+import io.cusinart.core.storage.GroupCommitLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,35 +11,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes values to a journal on its own thread with group commit: values that arrive while the disk
- * is busy are written together. Thread-safe; only closing blocks.
+ * Writes values to a journal in a {@link GroupCommitLoop}. Thread-safe; only closing blocks.
  *
  * <p>Only the latest value of each name is kept for writing, as it includes the earlier ones. The
  * queue is therefore limited by the number of names, but the number of callbacks must be limited by
  * the callers. If the disk is full, the callers receive an error, and the writer tries again with
- * the next value. After a failed write or fsync, nothing more is stored: a repeated fsync would
- * report success even if the bytes were lost (Rebello et al., "Can Applications Recover from fsync
- * Failures?", ATC 2020).
+ * the next value.
  */
-final class JournalWriter<T> implements AutoCloseable {
+final class JournalWriter<T> implements GroupCommitLoop.Writer, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(JournalWriter.class);
-
-  /**
-   * After this time without a value, an empty frame is written to seal the last one: if the disk
-   * later damages the last frame, the damage cannot be mistaken for the effect of a crash.
-   */
-  private static final long SEALING_SECONDS = 60;
-
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final String CLOSED = "the node is shutting down";
 
@@ -61,11 +48,13 @@ final class JournalWriter<T> implements AutoCloseable {
   private final Journal<T> journal;
   private final JournalMetrics metrics;
   private final Consumer<IOException> failed;
-  private final Thread thread;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+  private final GroupCommitLoop loop;
+
+  /** Guarded by the lock of the loop. */
   private Map<String, PendingValue<T>> waiting = new LinkedHashMap<>();
-  private Optional<String> refusal = Optional.empty();
+
+  /** The reason that callers get once the loop is closed. */
+  private volatile String refusal = CLOSED;
 
   /** The batch that is being written. Only for the writing thread. */
   private final Queue<PendingValue<T>> batch = new ArrayDeque<>();
@@ -77,7 +66,7 @@ final class JournalWriter<T> implements AutoCloseable {
     this.metrics = metrics;
     this.journal = journal;
     this.failed = failed;
-    this.thread = Thread.ofPlatform().name("cusinart-journal").daemon().unstarted(this::run);
+    this.loop = new GroupCommitLoop("cusinart-journal", this);
   }
 
   /**
@@ -93,19 +82,19 @@ final class JournalWriter<T> implements AutoCloseable {
       Journal<T> journal, Consumer<IOException> failed, JournalMetrics metrics) {
     metrics.recordSize(journal.sizeBytes());
     var writer = new JournalWriter<>(journal, failed, metrics);
-    writer.thread.start();
+    writer.loop.start();
     return writer;
   }
 
   /** Stores a value without confirmation. */
   void store(String name, T value) {
-    lock.lock();
+    boolean open = loop.lock();
     try {
-      if (refusal.isEmpty()) {
+      if (open) {
         pendingValue(name, value);
       }
     } finally {
-      lock.unlock();
+      loop.unlock();
     }
   }
 
@@ -116,83 +105,51 @@ final class JournalWriter<T> implements AutoCloseable {
    *     called on any thread
    */
   void store(String name, T value, Consumer<Optional<String>> callback) {
-    Optional<String> refused;
-    lock.lock();
+    boolean open = loop.lock();
     try {
-      refused = refusal;
-      if (refused.isEmpty()) {
+      if (open) {
         pendingValue(name, value).callbacks.add(callback);
         return;
       }
     } finally {
-      lock.unlock();
+      loop.unlock();
     }
-    callback.accept(refused);
+    callback.accept(Optional.of(refusal));
   }
 
   private PendingValue<T> pendingValue(String name, T value) {
     PendingValue<T> pending = waiting.computeIfAbsent(name, _ -> new PendingValue<>(name, value));
     pending.value = value;
-    changed.signal();
     return pending;
   }
 
-  private void run() {
-    try {
-      while (awaitBatch()) {
-        writeBatch();
-      }
-      seal();
-    } catch (IOException broken) {
-      fail(broken);
-    } catch (RuntimeException | Error broken) {
-      fail(new IOException(broken));
-      if (broken instanceof OutOfMemoryError fatal) {
-        throw fatal; // The process must exit rather than run on without storing anything.
-      }
-    } finally {
-      journal.close();
-    }
+  @Override
+  public boolean hasArrivals() {
+    return !waiting.isEmpty();
   }
 
-  /**
-   * Waits for values, or for the time to seal the last frame. Returns false when the writer is
-   * closed.
-   */
-  private boolean awaitBatch() {
-    lock.lock();
-    try {
-      long left = TimeUnit.SECONDS.toNanos(SEALING_SECONDS);
-      while (waiting.isEmpty() && refusal.isEmpty() && left > 0) {
-        if (sealed) {
-          changed.await();
-        } else {
-          left = changed.awaitNanos(left);
-        }
-      }
-      batch.addAll(waiting.values());
-      waiting = new LinkedHashMap<>();
-      return !batch.isEmpty() || refusal.isEmpty();
-    } catch (InterruptedException _) {
-      refusal = Optional.of(CLOSED);
-      return false;
-    } finally {
-      lock.unlock();
-    }
+  @Override
+  public void takeArrivals() {
+    batch.addAll(waiting.values());
+    waiting = new LinkedHashMap<>();
   }
 
-  private void seal() throws IOException {
-    if (!sealed) {
-      write(new FrameBuilder<>(), List.of());
+  @Override
+  public Optional<Duration> idleTimeout() {
+    return sealed ? Optional.empty() : Optional.of(GroupCommitLoop.SEALING_DELAY);
+  }
+
+  @Override
+  public void write(boolean seal) throws IOException {
+    writeBatch();
+    if (seal && !sealed) {
+      writeFrame(new FrameBuilder<>(), List.of());
       sealed = !full;
     }
   }
 
-  /** Writes the batch in as many frames as it takes; seals the last frame if the batch is empty. */
+  /** Writes the batch in as many frames as it takes. */
   private void writeBatch() throws IOException {
-    if (batch.isEmpty()) {
-      seal();
-    }
     while (!batch.isEmpty()) {
       var frame = new FrameBuilder<T>();
       var taken = new ArrayList<PendingValue<T>>();
@@ -205,7 +162,7 @@ final class JournalWriter<T> implements AutoCloseable {
       if (frame.isEmpty()) {
         completeAll(taken, Optional.empty());
       } else {
-        write(frame, taken);
+        writeFrame(frame, taken);
         sealed = false;
       }
     }
@@ -222,7 +179,7 @@ final class JournalWriter<T> implements AutoCloseable {
     }
   }
 
-  private void write(FrameBuilder<T> frame, List<PendingValue<T>> taken) throws IOException {
+  private void writeFrame(FrameBuilder<T> frame, List<PendingValue<T>> taken) throws IOException {
     try {
       long startNanos = System.nanoTime();
       journal.write(frame);
@@ -249,38 +206,31 @@ final class JournalWriter<T> implements AutoCloseable {
     taken.forEach(each -> each.complete(why));
   }
 
-  private void fail(IOException broken) {
-    Optional<String> why = Optional.of("the disk failed: " + journal.reasonOf(broken));
-    lock.lock();
-    try {
-      refusal = why;
-      batch.addAll(waiting.values());
-      waiting.clear();
-    } finally {
-      lock.unlock();
-    }
-    batch.forEach(each -> each.complete(why));
+  @Override
+  public void onFailure(Throwable cause) {
+    IOException broken = cause instanceof IOException ofDisk ? ofDisk : new IOException(cause);
+    refusal = "the disk failed: " + journal.reasonOf(broken);
+    loop.stop();
+    finishRound();
     failed.accept(broken);
+  }
+
+  /** Refuses the values that a failure has left unwritten. */
+  @Override
+  public void finishRound() {
+    for (PendingValue<T> next; (next = batch.poll()) != null; ) {
+      next.complete(Optional.of(refusal));
+    }
+  }
+
+  @Override
+  public void release() {
+    journal.close();
   }
 
   /** Writes the pending values, rejects new ones and releases the disk. Blocks for at most 10 s. */
   @Override
   public void close() {
-    lock.lock();
-    try {
-      refusal = refusal.or(() -> Optional.of(CLOSED));
-      changed.signal();
-    } finally {
-      lock.unlock();
-    }
-    try {
-      if (!thread.join(CLOSE_TIMEOUT)) {
-        LOG.warn(
-            "The disk has not responded for [{}]; the node stops without waiting for it",
-            CLOSE_TIMEOUT);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 }

@@ -11,23 +11,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the operations on all logs of a service on its own thread with group commit: operations
- * that arrive while the disk is busy are written together. Thread-safe; only closing blocks.
+ * Writes the operations on all logs of a service in a {@link GroupCommitLoop}. Thread-safe; only
+ * closing blocks.
  *
  * <p>Operations are written in the order in which they arrive. If the disk is full, they wait until
- * there is space. After a failed write or fsync, nothing more is written: a repeated fsync would
- * report success even if the bytes were lost (Rebello et al., "Can Applications Recover from fsync
- * Failures?", ATC 2020).
+ * there is space.
  */
-final class LogWriter implements AutoCloseable {
+final class LogWriter implements GroupCommitLoop.Writer, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
 
@@ -37,19 +33,11 @@ final class LogWriter implements AutoCloseable {
   /** Maximum length of the entries that wait for the disk. */
   static final long MAX_WAITING_BYTES = 64L * 1_024 * 1_024;
 
-  /**
-   * After this time without an operation, an empty frame is written to seal the last one: if the
-   * disk later damages the last frame, the damage cannot be mistaken for the effect of a crash.
-   */
-  private static final Duration SEALING_DELAY = Duration.ofSeconds(60);
-
   /** Pause between the frames that free disk space while no operation arrives. */
   private static final Duration CLEANING_DELAY = Duration.ofMillis(10);
 
   /** Interval at which a full disk is tried again without a new operation. */
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
-
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   /** The part of the memory of a log that is needed only until its operations are durable. */
   interface Buffer {
@@ -64,17 +52,15 @@ final class LogWriter implements AutoCloseable {
 
   private final LogJournal journal;
   private final String service;
-  private final Thread thread;
+  private final GroupCommitLoop loop;
   private final Metrics.Timer syncTimes;
   private final Registration sizeGauge;
   private volatile long journalBytes;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+  // Guarded by the lock of the loop.
   private List<Operation> arrived = new ArrayList<>();
   private List<SyncRequest> requested = new ArrayList<>();
   private long submitted;
   private long waitingBytes;
-  private boolean closed;
 
   /**
    * The operations that are not durable yet. Only for the writing thread, like all fields below.
@@ -115,13 +101,12 @@ final class LogWriter implements AutoCloseable {
             "service",
             service);
     this.service = service;
-    this.thread =
-        Thread.ofPlatform().name("cusinart-logs-" + service).daemon().unstarted(this::run);
+    this.loop = new GroupCommitLoop("cusinart-logs-" + service, this);
   }
 
   /** Starts the thread. */
   void start() {
-    thread.start();
+    loop.start();
   }
 
   /**
@@ -131,7 +116,7 @@ final class LogWriter implements AutoCloseable {
    */
   long submit(Buffer buffer, LogRecord record) {
     int bytes = record.bytes().length;
-    lock.lock();
+    boolean open = loop.lock();
     try {
       if (record.kind() == LogRecord.Kind.ENTRY && waitingBytes + bytes > MAX_WAITING_BYTES) {
         throw new RuntimeFailure.Unavailable(
@@ -140,27 +125,25 @@ final class LogWriter implements AutoCloseable {
             RETRY_INTERVAL);
       }
       waitingBytes += bytes;
-      if (!closed) {
+      if (open) {
         arrived.add(new Operation(buffer, record));
-        changed.signal();
       }
       return ++submitted;
     } finally {
-      lock.unlock();
+      loop.unlock();
     }
   }
 
   /** Calls {@code then} as {@link io.cusinart.core.services.AppendLog#sync} says. */
   void sync(Consumer<Optional<RuntimeFailure>> then) {
-    lock.lock();
+    boolean open = loop.lock();
     try {
-      if (!closed) {
+      if (open) {
         requested.add(new SyncRequest(submitted, then));
-        changed.signal();
         return;
       }
     } finally {
-      lock.unlock();
+      loop.unlock();
     }
     then.accept(
         Optional.of(
@@ -168,61 +151,34 @@ final class LogWriter implements AutoCloseable {
                 "the node is shutting down; operations that were not confirmed may be lost")));
   }
 
-  private void run() {
-    try {
-      while (writeNext()) {
-        // Continues with what has arrived in the meantime.
-      }
-    } finally {
-      sizeGauge.close();
-      journal.close();
-    }
-  }
-
-  /**
-   * Waits for operations and writes them. Returns false when the writer is closed. Only for its
-   * thread, and for tests that have not started it.
-   */
+  /** Runs one round, for tests that have not started the thread. Returns false after the last. */
   boolean writeNext() {
-    boolean open = awaitWork();
-    if (failure == null) {
-      writeBatch(!open || (batch.isEmpty() && syncs.isEmpty()));
-    } else {
-      batch.clear();
-    }
-    completeSyncs(Long.MAX_VALUE, Optional.ofNullable(failure));
-    return open;
+    return loop.runRound();
   }
 
-  /**
-   * Takes what has arrived, after waiting for it, for the time to seal the last frame, or for the
-   * time to try a full disk again. Returns false when the writer is closed.
-   */
-  private boolean awaitWork() {
-    lock.lock();
-    try {
-      Duration idle = cleaning ? CLEANING_DELAY : SEALING_DELAY;
-      long left = (full ? RETRY_INTERVAL : idle).toNanos();
-      while (arrived.isEmpty() && requested.isEmpty() && !closed && left > 0) {
-        if (sealed && !full && !cleaning) {
-          changed.await();
-        } else {
-          left = changed.awaitNanos(left);
-        }
-      }
-    } catch (InterruptedException _) {
-      closed = true;
-    } finally {
-      batch.addAll(arrived);
-      syncs.addAll(requested);
-      arrived = new ArrayList<>();
-      requested = new ArrayList<>();
-      lock.unlock();
-    }
-    return !closed;
+  @Override
+  public boolean hasArrivals() {
+    return !arrived.isEmpty() || !requested.isEmpty();
   }
 
-  private void writeBatch(boolean seal) {
+  @Override
+  public void takeArrivals() {
+    batch.addAll(arrived);
+    syncs.addAll(requested);
+    arrived = new ArrayList<>();
+    requested = new ArrayList<>();
+  }
+
+  @Override
+  public Optional<Duration> idleTimeout() {
+    if (full || cleaning) {
+      return Optional.of(full ? RETRY_INTERVAL : CLEANING_DELAY);
+    }
+    return sealed ? Optional.empty() : Optional.of(GroupCommitLoop.SEALING_DELAY);
+  }
+
+  @Override
+  public void write(boolean seal) throws IOException {
     try {
       while (!batch.isEmpty()) {
         writeFrame();
@@ -239,12 +195,21 @@ final class LogWriter implements AutoCloseable {
       cleaning = journal.needsCleaning();
     } catch (DiskFullException refused) {
       reportFull(refused.reason());
-    } catch (IOException broken) {
-      fail(journal.reasonOf(broken), broken);
-    } catch (RuntimeException | Error broken) {
-      fail(broken.toString(), broken);
-      reportIfFatal(broken);
     }
+  }
+
+  @Override
+  public void finishRound() {
+    if (failure != null) {
+      batch.clear();
+    }
+    completeSyncs(Long.MAX_VALUE, Optional.ofNullable(failure));
+  }
+
+  @Override
+  public void release() {
+    sizeGauge.close();
+    journal.close();
   }
 
   /** Writes as many operations as fit into a frame, and removes them from the batch. */
@@ -265,11 +230,11 @@ final class LogWriter implements AutoCloseable {
     writeMeasured(records);
     records.forEach(_ -> batch.remove());
     durable += records.size();
-    lock.lock();
+    boolean _ = loop.lock();
     try {
       waitingBytes -= entries;
     } finally {
-      lock.unlock();
+      loop.unlock();
     }
     buffers.forEach(each -> each.release(durable));
   }
@@ -299,7 +264,10 @@ final class LogWriter implements AutoCloseable {
         Long.MAX_VALUE, Optional.of(new RuntimeFailure.Unavailable(problem, RETRY_INTERVAL)));
   }
 
-  private void fail(String reason, Throwable broken) {
+  @Override
+  public void onFailure(Throwable broken) {
+    String reason =
+        broken instanceof IOException ofDisk ? journal.reasonOf(ofDisk) : broken.toString();
     LOG.error(
         "The logs of [{}] are no longer stored: {}; then restart this node",
         service,
@@ -309,15 +277,7 @@ final class LogWriter implements AutoCloseable {
         "the logs of %s are no longer stored: %s; then restart this node"
             .formatted(service, reason);
     failure = new RuntimeFailure.Indeterminate(problem);
-    cleaning = false;
     batch.clear();
-  }
-
-  /** Lets the process react to an exhausted heap, while this thread still answers its requests. */
-  private void reportIfFatal(Throwable thrown) {
-    if (thrown instanceof OutOfMemoryError) {
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
-    }
   }
 
   /** Completes the requests that wait for no later operation than this one. */
@@ -328,7 +288,7 @@ final class LogWriter implements AutoCloseable {
         next.then().accept(result);
       } catch (RuntimeException | Error wrong) {
         LOG.error("A callback of the logs of [{}] failed", service, wrong);
-        reportIfFatal(wrong);
+        loop.reportIfFatal(wrong);
       }
     }
   }
@@ -341,21 +301,6 @@ final class LogWriter implements AutoCloseable {
   /** Writes the pending operations, ignores later ones and releases the disk. Blocks for 10 s. */
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      changed.signal();
-    } finally {
-      lock.unlock();
-    }
-    try {
-      if (!thread.join(CLOSE_TIMEOUT)) {
-        LOG.warn(
-            "The disk has not responded for [{}]; the node stops without waiting for it",
-            CLOSE_TIMEOUT);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 }
