@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,12 +39,7 @@ public record ChatReport(ChatPlan plan, Results<ChatRow, ChatSystem> figures, Li
         .flatMap(List::stream)
         .forEach(line -> lines.add("* " + line));
     lines.addAll(List.of("", "## Figures", "", "Median of the rounds (least–greatest).", ""));
-    for (List<String> row : grid()) {
-      lines.add(row.stream().map(String::strip).collect(Collectors.joining(" | ", "| ", " |")));
-      if (lines.getLast().startsWith("|  | unit")) {
-        lines.add("|---|---|" + "---:|".repeat(plan.systems().size()));
-      }
-    }
+    lines.addAll(Table.markdown(grid(), 2));
     lines.addAll(List.of("", "## Targets", ""));
     targets().forEach(line -> lines.add("* " + line));
     lines.addAll(List.of("", "## What the rows mean", ""));

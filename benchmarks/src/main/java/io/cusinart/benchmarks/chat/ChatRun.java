@@ -1,10 +1,10 @@
 package io.cusinart.benchmarks.chat;
 
+import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.measure.Results;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,11 +56,11 @@ public final class ChatRun {
     loads.add(String.format(Locale.ROOT, "%s: %.1f", title, load));
     progress.accept(
         String.format(Locale.ROOT, "%6.1f s  %s", (System.nanoTime() - startedNanos) / 1e9, title));
-    try (ProcessGroup group = ProcessGroup.open()) {
+    try (var jvms = new BenchJvms("chat")) {
       List<Integer> ports = FreePorts.pick(system.servers() * 2);
-      List<JavaProcess> servers = startServers(group, system, ports);
+      List<JavaProcess> servers = startServers(jvms, system, ports);
       JavaProcess driver =
-          group.start(
+          jvms.start(
               JavaCommand.of(ChatDriverMain.class)
                   .plusJvmArgs(plan.driverJvmArgs())
                   .withArgs(
@@ -87,11 +87,10 @@ public final class ChatRun {
   }
 
   /** Starts the servers. The first half of the ports is for clients, the other half for nodes. */
-  private List<JavaProcess> startServers(
-      ProcessGroup group, ChatSystem system, List<Integer> ports) {
+  private List<JavaProcess> startServers(BenchJvms jvms, ChatSystem system, List<Integer> ports) {
     var servers = new ArrayList<JavaProcess>();
     for (int i = 0; i < system.servers(); i++) {
-      JavaProcess server = group.start(command(system, i, ports));
+      JavaProcess server = jvms.start(command(system, i, ports));
       // The first server must be up before the others start, because it forms the cluster.
       server.awaitLine(ChatServerMain.UP::equals, ChatServerMain.UP, START_TIMEOUT);
       servers.add(server);

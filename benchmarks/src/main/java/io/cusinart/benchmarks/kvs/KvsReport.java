@@ -1,6 +1,7 @@
 package io.cusinart.benchmarks.kvs;
 
 import io.cusinart.benchmarks.measure.Medians;
+import io.cusinart.benchmarks.measure.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,17 +35,18 @@ public final class KvsReport {
 
   /** Returns a table in Markdown, with the ratios to the systems that promise the same. */
   public synchronized List<String> lines() {
-    var lines = new ArrayList<String>();
-    lines.add("| | " + String.join(" | ", systems) + " | durable : etcd | memory : hazelcast |");
-    lines.add("|---|" + "--:|".repeat(systems.size() + 2));
-    rows.forEach((row, figures) -> lines.add("| " + row + " | " + cells(figures) + " |"));
-    return lines;
+    var head = new ArrayList<>(List.of(""));
+    head.addAll(systems);
+    head.addAll(List.of("durable : etcd", "memory : hazelcast"));
+    var grid = new ArrayList<List<String>>(List.of(head));
+    rows.forEach((row, figures) -> grid.add(cells(row, figures)));
+    return Table.markdown(grid, 1);
   }
 
-  private String cells(Map<String, List<Double>> figures) {
+  private List<String> cells(String row, Map<String, List<Double>> figures) {
     ToDoubleFunction<String> median =
         system -> Medians.of(figures.getOrDefault(system, List.of())).orElse(Double.NaN);
-    var cells = new ArrayList<String>();
+    var cells = new ArrayList<>(List.of(row));
     systems.forEach(
         each -> cells.add(String.format(Locale.ROOT, "%,.0f", median.applyAsDouble(each))));
     cells.add(
@@ -55,6 +57,6 @@ public final class KvsReport {
             Locale.ROOT,
             "%.2f",
             median.applyAsDouble("memory") / median.applyAsDouble("hazelcast")));
-    return String.join(" | ", cells).replace("NaN", "–");
+    return cells.stream().map(cell -> cell.replace("NaN", "–")).toList();
   }
 }

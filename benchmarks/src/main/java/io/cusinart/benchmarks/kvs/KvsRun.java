@@ -5,18 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.benchmarks.harness.KvsLoad;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.harness.MemberAddress;
+import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.peers.BenchmarkedSystem;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -52,19 +51,18 @@ public final class KvsRun implements AutoCloseable {
   private final KvsReport report;
   private final Path directory;
   private final List<Integer> ports = FreePorts.pick(6);
-  private final ProcessGroup jvms = ProcessGroup.open();
+  private final BenchJvms jvms;
   private final List<Process> programs = new CopyOnWriteArrayList<>();
   private final Thread onExit = new Thread(() -> programs.forEach(Process::destroyForcibly));
 
   /** Prepares the measurement of one of {@link #SYSTEMS}. */
-  public KvsRun(String system, Plan plan, KvsReport report) throws IOException {
+  public KvsRun(String system, Plan plan, KvsReport report) {
     this.system = system;
     this.plan = plan;
     this.report = report;
     // Not in the temporary directory, which may be in memory.
-    this.directory =
-        Files.createTempDirectory(
-            Files.createDirectories(plan.home().resolve("benchmarks/target")), "kvs-");
+    this.jvms = new BenchJvms("kvs", plan.home().resolve("benchmarks/target"));
+    this.directory = jvms.directory();
     Runtime.getRuntime().addShutdownHook(onExit);
   }
 
@@ -135,12 +133,7 @@ public final class KvsRun implements AutoCloseable {
       }
     });
     if (driver.awaitExit(TIMEOUT) != 0) {
-      throw new MeasurementFailure(
-          system
-              + " has failed:\n"
-              + jvms.processes().stream()
-                  .flatMap(each -> each.lines().stream())
-                  .collect(Collectors.joining("\n")));
+      throw new MeasurementFailure(system + " has failed:" + jvms.lastLines());
     }
   }
 
@@ -274,14 +267,9 @@ public final class KvsRun implements AutoCloseable {
 
   /** Ends all processes and deletes their data. */
   @Override
-  public void close() throws IOException {
-    jvms.close();
+  public void close() {
     programs.forEach(each -> each.destroyForcibly().onExit().join());
     Runtime.getRuntime().removeShutdownHook(onExit);
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
+    jvms.close();
   }
 }

@@ -118,6 +118,21 @@ public final class Table {
     return grid.stream().map(row -> line(row, widths)).toList();
   }
 
+  /**
+   * Formats a grid as Markdown. Its first row is the header.
+   *
+   * @param textColumns the number of columns before those with numbers, which are right-aligned
+   */
+  public static List<String> markdown(List<List<String>> grid, int textColumns) {
+    var lines = new ArrayList<String>();
+    for (List<String> row : grid) {
+      lines.add(row.stream().map(String::strip).collect(Collectors.joining(" | ", "| ", " |")));
+    }
+    lines.add(
+        1, "|" + "---|".repeat(textColumns) + "---:|".repeat(grid.getFirst().size() - textColumns));
+    return lines;
+  }
+
   private static String line(List<String> row, int[] widths) {
     var line = new StringBuilder();
     for (int column = 0; column < widths.length; column++) {

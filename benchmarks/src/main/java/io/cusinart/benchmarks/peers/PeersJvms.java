@@ -4,24 +4,20 @@ import io.cusinart.benchmarks.harness.DriverMessage;
 import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.benchmarks.harness.TaskKind;
+import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;
-import io.cusinart.testkit.process.ProcessGroup;
-import io.cusinart.testkit.process.ShutdownGuard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The processes of one system: its members and the driver. Single use; not thread-safe. Closing it
@@ -32,25 +28,14 @@ final class PeersJvms implements AutoCloseable {
   /** Timeout of a driver process, longer than all its own timeouts together. */
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
-  private static final int MAX_MEMBER_LINES = 15;
-
-  private final ProcessGroup group = ProcessGroup.open();
+  private final BenchJvms jvms = new BenchJvms("peers");
   private final List<JavaProcess> members = new ArrayList<>();
   private final PeersPlan plan;
   private final BenchmarkedSystem system;
-  private final Path directory;
-  private final ReentrantLock stopping = new ReentrantLock();
-  private final ShutdownGuard guard;
 
   PeersJvms(PeersPlan plan, BenchmarkedSystem system) {
     this.plan = plan;
     this.system = system;
-    try {
-      this.directory = Files.createTempDirectory("cusinart-peers");
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
-    }
-    this.guard = ShutdownGuard.run("directory of the peers", this::stopAll);
   }
 
   /**
@@ -77,7 +62,7 @@ final class PeersJvms implements AutoCloseable {
     try {
       measuring.awaitLine(new DriverMessage.Over().line()::equals, "its last message", timeout);
     } catch (ProcessFailure failed) {
-      throw new ProcessFailure(failed.getMessage() + lastLinesOfMembers(), failed);
+      throw new ProcessFailure(failed.getMessage() + jvms.lastLines(), failed);
     }
   }
 
@@ -152,8 +137,8 @@ final class PeersJvms implements AutoCloseable {
 
   private JavaProcess start(String name, boolean driver, Arguments arguments) {
     try {
-      Path own = Files.createDirectory(directory.resolve(name));
-      return group.start(
+      Path own = Files.createDirectory(jvms.directory().resolve(name));
+      return jvms.start(
           JavaCommand.of(PeerMain.class)
               .withName(system.title() + " " + name)
               .withClassPath(system.classPath(plan.home()))
@@ -166,51 +151,12 @@ final class PeersJvms implements AutoCloseable {
     }
   }
 
-  private String lastLinesOfMembers() {
-    return members.stream()
-        .map(member -> {
-          List<String> lines = member.lines();
-          return "\n%s, %s:\n  %s"
-              .formatted(
-                  member,
-                  member.alive() ? "alive" : "ended",
-                  String.join(
-                      "\n  ",
-                      lines.subList(Math.max(0, lines.size() - MAX_MEMBER_LINES), lines.size())));
-        })
-        .collect(Collectors.joining());
-  }
-
   private static String join(List<?> list) {
     return list.stream().map(Object::toString).collect(Collectors.joining(","));
   }
 
   @Override
   public void close() {
-    stopAll();
-    guard.remove();
-  }
-
-  /** Called by {@link #close} and by the shutdown hook, perhaps at the same time. */
-  private void stopAll() {
-    stopping.lock();
-    try {
-      group.close();
-      if (Files.exists(directory)) {
-        removeDirectory();
-      }
-    } finally {
-      stopping.unlock();
-    }
-  }
-
-  private void removeDirectory() {
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(each);
-      }
-    } catch (IOException broken) {
-      throw new UncheckedIOException(broken);
-    }
+    jvms.close();
   }
 }

@@ -15,13 +15,11 @@ public final class PeersReport {
 
   private PeersReport() {}
 
-  /** Formats the results for a terminal: the table, footnotes, and targets. */
+  /** Formats the results for a terminal: the table and its footnotes. */
   public static List<String> lines(PeersPlan plan, PeersResults results) {
     var table = new PeersTable(results.figures(), plan);
     var lines = new ArrayList<>(table.lines());
     lines.addAll(table.notes());
-    lines.add("");
-    lines.addAll(PerformanceTarget.lines(plan.suite(), results.figures()));
     return lines;
   }
 
@@ -51,8 +49,6 @@ public final class PeersReport {
       section(lines, "Measurements");
       bullets(lines, results.figures().notes());
     }
-    section(lines, "Targets");
-    bullets(lines, PerformanceTarget.lines(plan.suite(), results.figures()));
     section(lines, "What the rows mean");
     for (Metric metric : plan.metrics()) {
       lines.add("* **%s**: %s.".formatted(metric.title().strip(), metric.meaning()));
@@ -80,7 +76,7 @@ public final class PeersReport {
     lines.add("");
   }
 
-  /** Returns {@code {"made": […], "rows": {METRIC: {"unit": …, SYSTEM: {…}}}, "targets": […]}}. */
+  /** Returns {@code {"made": […], "rows": {METRIC: {"unit": …, SYSTEM: {…}}}}}. */
   public static String json(PeersPlan plan, List<String> environment, PeersResults results) {
     ObjectNode root = MAPPER.createObjectNode();
     environment.forEach(root.putArray("made")::add);
@@ -92,7 +88,6 @@ public final class PeersReport {
         row.set(system.name(), cell(metric, system, results));
       }
     }
-    PerformanceTarget.lines(plan.suite(), results.figures()).forEach(root.putArray("targets")::add);
     return root.toPrettyString();
   }
 

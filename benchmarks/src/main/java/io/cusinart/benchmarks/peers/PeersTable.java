@@ -79,13 +79,6 @@ final class PeersTable {
 
   /** Formats the table as Markdown. */
   List<String> markdown() {
-    var lines = new ArrayList<String>();
-    for (List<String> row : grid) {
-      lines.add(row.stream().map(String::strip).collect(Collectors.joining(" | ", "| ", " |")));
-      if (lines.size() == 1) {
-        lines.add("|---|---|" + "---:|".repeat(systems.size()));
-      }
-    }
-    return lines;
+    return Table.markdown(grid, 2);
   }
 }

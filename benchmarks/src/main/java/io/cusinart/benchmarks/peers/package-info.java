@@ -1,7 +1,6 @@
 /**
- * Compares this project with other systems: {@code PeersRun} runs the rounds, {@code
- * PerformanceTarget} evaluates the targets, and {@code PeersReport} formats the results. The
- * measurements themselves are in the {@code harness} package.
+ * Compares this project with other systems: {@code PeersRun} runs the rounds, and {@code
+ * PeersReport} formats the results. The measurements themselves are in the {@code harness} package.
  */
 @NullMarked
 package io.cusinart.benchmarks.peers;

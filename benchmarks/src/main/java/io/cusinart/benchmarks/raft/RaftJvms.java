@@ -4,16 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.harness.RaftPeerMain;
+import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,19 +32,18 @@ final class RaftJvms implements AutoCloseable {
   /** A line of one member, numbered from 1, without its first word. */
   record Numbers(int member, List<Double> values) {}
 
-  private final ProcessGroup group = ProcessGroup.open();
+  private final BenchJvms jvms;
   private final String ports =
       FreePorts.pick(MEMBERS + 1).stream().map(String::valueOf).collect(Collectors.joining(","));
   private final Map<Integer, JavaProcess> processes = new HashMap<>();
   private final BlockingQueue<Numbers> lines = new LinkedBlockingQueue<>(MAX_LINES);
-  private final Path directory;
   private final JavaCommand command;
   private final List<String> arguments;
 
   /** Starts the JVMs, with these arguments after their index, ports and directory. */
-  RaftJvms(JavaCommand command, Path parent, Object... arguments) throws IOException {
+  RaftJvms(JavaCommand command, Path parent, Object... arguments) {
     this.command = command;
-    this.directory = Files.createTempDirectory(parent, "bench-raft-");
+    this.jvms = new BenchJvms("raft", parent);
     this.arguments = Stream.of(arguments).map(String::valueOf).toList();
     IntStream.rangeClosed(1, MEMBERS).forEach(this::start);
   }
@@ -55,9 +51,12 @@ final class RaftJvms implements AutoCloseable {
   void start(int member) {
     var all =
         new ArrayList<>(
-            List.of(Integer.toString(member), ports, directory.resolve("m" + member).toString()));
+            List.of(
+                Integer.toString(member),
+                ports,
+                jvms.directory().resolve("m" + member).toString()));
     all.addAll(arguments);
-    JavaProcess process = group.start(command.withName("m" + member).withArgs(all));
+    JavaProcess process = jvms.start(command.withName("m" + member).withArgs(all));
     processes.put(member, process);
     process.onLine(line -> {
       if (line.startsWith(RaftPeerMain.FIGURES) || line.startsWith(ShardLoadMain.PROGRESS)) {
@@ -96,12 +95,7 @@ final class RaftJvms implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    group.close();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
+  public void close() {
+    jvms.close();
   }
 }

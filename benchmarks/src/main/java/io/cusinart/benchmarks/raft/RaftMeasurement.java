@@ -3,6 +3,7 @@ package io.cusinart.benchmarks.raft;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.harness.RaftPeerMain;
 import io.cusinart.benchmarks.measure.Medians;
+import io.cusinart.benchmarks.measure.Table;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.testkit.process.JavaCommand;
 import java.io.IOException;
@@ -55,23 +56,21 @@ public record RaftMeasurement(
       boolean own = turn % 4 < 2; // Every second round is the other way round.
       (own ? ours : theirs).add(measureGroup(own ? cusinart : ratis));
     }
-    var lines =
-        new ArrayList<>(
-            List.of(
-                "| one group | Cusinart | Ratis over %s | ratio |".formatted(ratisRpc),
-                "|---|---|---|---|"));
+    var grid = new ArrayList<List<String>>();
+    grid.add(List.of("one group", "Cusinart", "Ratis over " + ratisRpc, "ratio"));
     for (int row = 0; row < ROWS.size(); row++) {
-      lines.add(formatRow(row, ours, theirs));
+      grid.add(formatRow(row, ours, theirs));
     }
-    return lines;
+    return Table.markdown(grid, 1);
   }
 
-  private static String formatRow(int row, List<List<Double>> ours, List<List<Double>> theirs) {
+  private static List<String> formatRow(
+      int row, List<List<Double>> ours, List<List<Double>> theirs) {
     List<Double> own = ours.stream().map(each -> each.get(row)).toList();
     List<Double> other = theirs.stream().map(each -> each.get(row)).toList();
     double ratio = Medians.of(own).orElseThrow() / Medians.of(other).orElseThrow();
-    return String.format(
-        Locale.ROOT, "| %s | %s | %s | %.2f |", ROWS.get(row), spread(own), spread(other), ratio);
+    return List.of(
+        ROWS.get(row), spread(own), spread(other), String.format(Locale.ROOT, "%.2f", ratio));
   }
 
   private static String spread(List<Double> values) {
