@@ -19,6 +19,7 @@
     <module>bom</module>
     <module>runtime-api</module>
     <module>runtime-core</module>
+    <module>process-tools</module>
     <module>runtime-testkit</module>
     <module>ddata-state</module>
     <module>chat-server</module>
@@ -412,6 +413,32 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <!-- Selects the sources of the declared API for Javadoc. -->
+            <id>api-sources</id>
+            <phase>install</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="api.list" location="${project.basedir}/../api/types.txt"/>
+                <available property="api.listed" file="${api.list}"/>
+                <sync todir="${project.build.directory}/api-sources" includeEmptyDirs="false">
+                  <fileset dir="${project.build.sourceDirectory}" erroronmissingdir="false">
+                    <includesfile name="${api.list}" if="api.listed"/>
+                  </fileset>
+                </sync>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>3.12.0</version>
         <executions>
@@ -424,6 +451,7 @@
           </execution>
         </executions>
         <configuration>
+          <sourcepath>${project.build.directory}/api-sources</sourcepath>
           <!-- The compiler has checked the comments. -->
           <doclint>none</doclint>
           <quiet>true</quiet>

@@ -115,6 +115,7 @@
                     <include>io.cusinart:runtime-api</include>
                     <include>io.cusinart:runtime-core</include>
                     <include>io.cusinart:runtime-testkit</include>
+                    <include>io.cusinart:process-tools</include>
                     <include>io.cusinart:ddata-state</include>
                     <include>io.cusinart:chat-server</include>
                     <include>io.cusinart:sharding</include>

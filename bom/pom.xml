@@ -42,6 +42,11 @@
       </dependency>
       <dependency>
         <groupId>io.cusinart</groupId>
+        <artifactId>process-tools</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
         <artifactId>runtime-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -19,7 +19,12 @@
   <dependencies>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>process-tools</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>runtime-testkit</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>

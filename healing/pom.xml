@@ -90,6 +90,7 @@
                       <include>io.cusinart:runtime-api</include>
                       <include>io.cusinart:runtime-core</include>
                       <include>io.cusinart:runtime-testkit:*:*:test</include>
+                      <include>io.cusinart:process-tools:*:*:test</include>
                     </includes>
                 </bannedDependencies>
               </rules>

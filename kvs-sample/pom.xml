@@ -116,6 +116,7 @@
                       <include>io.cusinart:runtime-core</include>
                       <include>io.cusinart:sharding</include>
                       <include>io.cusinart:runtime-testkit:*:*:test</include>
+                      <include>io.cusinart:process-tools:*:*:test</include>
                     </includes>
                 </bannedDependencies>
               </rules>

@@ -23,6 +23,10 @@
       <artifactId>runtime-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>process-tools</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
@@ -77,13 +81,14 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>runtime-testkit sees runtime-core only.</message>
+                  <message>runtime-testkit sees runtime-core and process-tools only.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
                     <includes>
                       <include>io.cusinart:runtime-api</include>
                       <include>io.cusinart:runtime-core</include>
+                      <include>io.cusinart:process-tools</include>
                     </includes>
                 </bannedDependencies>
               </rules>

@@ -73,6 +73,7 @@
                       <include>io.cusinart:runtime-core</include>
                       <include>io.cusinart:ddata-state</include>
                       <include>io.cusinart:runtime-testkit:*:*:test</include>
+                      <include>io.cusinart:process-tools:*:*:test</include>
                     </includes>
                 </bannedDependencies>
               </rules>

@@ -73,6 +73,7 @@ final class LauncherTest {
         List.of(
             "bom",
             "runtime-api",
+            "process-tools",
             "runtime-testkit",
             "healing",
             "runtime-core",
