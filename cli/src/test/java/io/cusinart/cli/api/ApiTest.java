@@ -1,0 +1,144 @@
+package io.cusinart.cli.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.kvs.store.KeyScan;
+import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Fails the build on an incompatible change of the API that the directory {@code api} declares. */
+final class ApiTest {
+
+  private static final Path DIRECTORY = Path.of("..", "api");
+  private static final Path SIGNATURES = DIRECTORY.resolve("signatures.txt");
+  private static final String INDENT = "  ";
+
+  /** The messages of protocols, which may gain cases. Programs only use or read some of them. */
+  private static final Pattern PROTOCOLS =
+      Pattern.compile(".*\\.(Operation|OperatorReply)(\\$.*)?");
+
+  /** Returns the top-level types of the API, which are listed by their source files. */
+  private static List<Class<?>> declared() throws IOException {
+    return Files.readAllLines(DIRECTORY.resolve("types.txt")).stream()
+        .<Class<?>>map(file -> load(file.replace(".java", "").replace('/', '.')))
+        .toList();
+  }
+
+  private static Class<?> load(String name) {
+    try {
+      return Class.forName(name, false, ApiTest.class.getClassLoader());
+    } catch (ClassNotFoundException missing) {
+      throw new AssertionError(name + " was removed or has changed its package", missing);
+    }
+  }
+
+  private static Map<String, Set<String>> readSignatures() throws IOException {
+    var byType = new TreeMap<String, Set<String>>();
+    Set<String> lines = new TreeSet<>();
+    for (String line : Files.readAllLines(SIGNATURES)) {
+      if (line.startsWith(INDENT)) {
+        lines.add(line.strip());
+      } else {
+        lines = byType.computeIfAbsent(line, _ -> new TreeSet<>());
+      }
+    }
+    return byType;
+  }
+
+  private static String format(Map<String, Set<String>> signatures) {
+    var text = new StringBuilder();
+    signatures.forEach((type, lines) -> {
+      text.append(type).append('\n');
+      lines.forEach(line -> text.append(INDENT).append(line).append('\n'));
+    });
+    return text.toString();
+  }
+
+  @Test
+  void apiIsCompatibleWithItsRecordedSignatures() throws IOException {
+    var current = new TreeMap<String, Set<String>>();
+    declared().stream()
+        .flatMap(Signatures::withNested)
+        .forEach(type -> current.put(type.getName(), Signatures.of(type)));
+    Map<String, Set<String>> recorded = readSignatures();
+
+    var breaks = new ArrayList<String>();
+    recorded.forEach((type, lines) ->
+        Signatures.incompatibilities(lines, current.getOrDefault(type, Set.of())).stream()
+            .filter(change -> !(PROTOCOLS.matcher(type).matches() && change.startsWith("added")))
+            .forEach(change -> breaks.add(type + ": " + change)));
+    assertThat(breaks).as("incompatible changes of the API").isEmpty();
+
+    if (Boolean.getBoolean("api.write")) {
+      Files.writeString(SIGNATURES, format(current));
+    }
+    assertThat(readSignatures().equals(current))
+        .as("the API has compatible additions; -Dapi.write=true records them")
+        .isTrue();
+  }
+
+  @Test
+  void signaturesOfTheApiUseOnlyTypesOfTheApi() throws IOException {
+    List<Class<?>> declared = declared();
+
+    // Programs use only KeyScan.Page; the methods of KeyScan itself are for the store's own code.
+    assertThat(
+            declared.stream()
+                .flatMap(Signatures::withNested)
+                .filter(type -> type != KeyScan.class)
+                .flatMap(Signatures::usedBy)
+                .distinct())
+        .isSubsetOf(declared);
+    assertThat(declared).noneMatch(type -> type.getName().contains(".internal."));
+  }
+
+  @Test
+  void noReleasedPublicTypeIsRemovedOrMoved() throws IOException {
+    assertThat(Files.readAllLines(DIRECTORY.resolve("released-public-types.txt")))
+        .isNotEmpty()
+        .allMatch(name -> Modifier.isPublic(load(name).getModifiers()));
+  }
+
+  interface Before {
+    int size();
+
+    void clear();
+  }
+
+  interface WithDefault {
+    int size();
+
+    default void clear() {}
+
+    default boolean isEmpty() {
+      return size() == 0;
+    }
+  }
+
+  interface Changed {
+    long size();
+
+    void clear();
+
+    boolean isEmpty();
+  }
+
+  @Test
+  void changedOrNewAbstractMethodIsIncompatibleAndADefaultMethodIsNot() {
+    Set<String> before = Signatures.of(Before.class);
+
+    assertThat(Signatures.incompatibilities(before, Signatures.of(WithDefault.class))).isEmpty();
+    assertThat(Signatures.incompatibilities(before, Signatures.of(Changed.class)))
+        .contains("removed or changed: size(): int", "added: ! isEmpty(): boolean");
+  }
+}
