@@ -43,10 +43,14 @@ record AttemptContext(
         clock,
         cpuClock,
         HeapWatch.ofThisJvm(),
-        AttemptContext::noService);
+        withoutServices());
   }
 
-  static Object noService(Class<?> type) {
-    throw new RuntimeFailure.Invalid("this node has no services, and so no " + type.getName());
+  /** Returns the services of a context outside a node, as in tests. */
+  static Function<Class<?>, Object> withoutServices() {
+    String message = "this node has no services, and so no ";
+    return type -> {
+      throw new RuntimeFailure.Invalid(message + type.getName());
+    };
   }
 }

@@ -64,7 +64,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     /** Creates the context of a node without services. */
     public NodeContext(
         NodeId node, long incarnation, UserObjectCodec codec, Supplier<ExecutionEngine> engine) {
-      this(node, incarnation, codec, engine, AttemptContext::noService);
+      this(node, incarnation, codec, engine, AttemptContext.withoutServices());
     }
   }
 

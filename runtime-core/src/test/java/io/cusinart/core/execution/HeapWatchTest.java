@@ -44,7 +44,7 @@ final class HeapWatchTest {
             () -> 0,
             () -> -1,
             watch,
-            AttemptContext::noService);
+            AttemptContext.withoutServices());
     var attempt =
         new TaskAttempt(
             Orders.order(task).computing(new RunsBody()), replies::add, context, (_, _) -> {});
