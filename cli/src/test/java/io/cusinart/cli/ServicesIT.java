@@ -159,7 +159,9 @@ final class ServicesIT {
     try (var up = new UpProcess(directory, 1, "node.services = ['chat']", "--service", "kvs");
         Cusinart client = up.startClient()) {
       addresses = up.nodes().getFirst().services();
-      assertThat(addresses).containsOnlyKeys("kvs", "chat");
+      assertThat(addresses)
+          .containsOnlyKeys("kvs", "chat")
+          .allSatisfy((_, address) -> assertThat(address).startsWith("127.0.0.1:"));
       up.awaitLine("node-1 serves kvs at " + addresses.get("kvs"));
       update(client, 0);
       assertServes(up, client, 1);

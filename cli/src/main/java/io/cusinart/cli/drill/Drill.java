@@ -134,6 +134,9 @@ public final class Drill {
       injectAndAwaitRecovery(up);
     }
     await(load::allEnded, TASKS_TIMEOUT);
+    if (restored.isDone()) {
+      await(this::hasStartedServices, timeout);
+    }
     return new DrillReport(
         fault,
         victim,
@@ -141,6 +144,15 @@ public final class Drill {
         millisSince(faultNanos, load.lastMovedNanos()),
         millisSince(faultNanos, timeOf(restored)),
         load.countTasks());
+  }
+
+  /**
+   * Tests if {@code up} lists the victim as up. A node takes tasks before its services accept
+   * clients.
+   */
+  private boolean hasStartedServices() {
+    return ClusterFile.read(directory).nodes().stream()
+        .noneMatch(each -> each.name().equals(victim) && each.state() != NodeStatus.State.UP);
   }
 
   /** A partition lasts until the majority has removed the node. */

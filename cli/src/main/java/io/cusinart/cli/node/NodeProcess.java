@@ -125,12 +125,19 @@ final class NodeProcess {
         .map(InetSocketAddress::getPort);
   }
 
+  /** Returns a host that clients can connect to: the node's, if the service listens on all. */
+  private String hostOf(InetSocketAddress address) {
+    return !address.isUnresolved() && address.getAddress().isAnyLocalAddress()
+        ? HostPort.of(node.self().address()).host()
+        : address.getHostString();
+  }
+
   /** Prints the address of each service, except those that a preset prints in its own words. */
   private void printServices(String name) {
     node.serviceAddresses()
         .forEach((service, address) -> {
           if (ownService.filter(own -> service.matches(own + "(-tls)?")).isEmpty()) {
-            var endpoint = new HostPort(address.getHostString(), address.getPort());
+            var endpoint = new HostPort(hostOf(address), address.getPort());
             commandLine.getOut().printf("node %s serves %s at %s%n", name, service, endpoint);
           }
         });

@@ -34,7 +34,7 @@ public final class ServiceOption {
             .withMode(PluginOptions.Mode.PROCESS)
             .withConfig(config.values())
             .withServices(names);
-    PluginCatalog.discover(options, Thread.currentThread().getContextClassLoader())
+    PluginCatalog.discoverForValidation(options, Thread.currentThread().getContextClassLoader())
         .mayStart(enabled(config))
         .forEach(config::check);
     return options;

@@ -6,8 +6,9 @@ import java.util.Set;
 
 /**
  * A service that runs on each worker of a cluster. Nodes find implementations by {@link
- * java.util.ServiceLoader}, on their class path and in the jars of {@code --lib}. Tools create
- * instances too, so the constructor must not start anything.
+ * java.util.ServiceLoader}, on their class path and in the jars of {@code --lib}. Commands also
+ * create an instance of a plugin that has a name or checks its settings, so such a plugin must do
+ * its work in {@link #start} and not in its constructor.
  *
  * <p>The plugin's settings are a section below {@code cusinart} in the {@code reference.conf} of
  * its jar, and {@link KernelServices#config} returns their values. If the section has the name of

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The plugins that a node knows, and the rules for which of them start. Immutable. */
@@ -51,11 +52,32 @@ public final class PluginCatalog {
    *
    * @throws RuntimeFailure.Invalid if one cannot be loaded, or its name is invalid or taken
    */
-  public static PluginCatalog discover(PluginOptions options, ClassLoader loader) {
+  static PluginCatalog discover(PluginOptions options, ClassLoader loader) {
+    return discover(options, loader, _ -> true);
+  }
+
+  /**
+   * Finds the plugins that have a name or check their settings. Others are not instantiated,
+   * because their constructors may expect to run only on a node.
+   */
+  public static PluginCatalog discoverForValidation(PluginOptions options, ClassLoader loader) {
+    return discover(
+        options,
+        loader,
+        type ->
+            Stream.of(type.getMethods())
+                .anyMatch(method ->
+                    method.getName().matches("name|checkSettings")
+                        && method.getDeclaringClass() != NodePlugin.class));
+  }
+
+  private static PluginCatalog discover(
+      PluginOptions options, ClassLoader loader, Predicate<Class<?>> wanted) {
     try {
       return new PluginCatalog(
           options,
           ServiceLoader.load(NodePlugin.class, loader).stream()
+              .filter(provider -> wanted.test(provider.type()))
               .map(ServiceLoader.Provider::get)
               .toList());
     } catch (ServiceConfigurationError | LinkageError failed) {

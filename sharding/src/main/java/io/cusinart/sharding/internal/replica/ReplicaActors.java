@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.settings.ProgramClassLoader;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -45,18 +46,21 @@ final class ReplicaActors implements ReplicaHost {
   private record TickAll() implements Command {}
 
   private final ClassLoader loader = ProgramClassLoader.ofCaller();
+  private final Scheduler scheduler;
   private final AtomicLong spawned = new AtomicLong();
   private @Nullable ActorSystem<Command> system;
-  private boolean ended;
+  private volatile boolean ended;
 
-  private ReplicaActors() {}
+  private ReplicaActors(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
 
   /** Returns the instance that all services of a node share. */
   static ReplicaActors of(KernelServices node, ActorAccess access) {
     synchronized (ReplicaActors.class) {
       return node.findService(ReplicaActors.class)
           .orElseGet(() -> {
-            var actors = new ReplicaActors();
+            var actors = new ReplicaActors(node.scheduler());
             var _ = node.provide(ReplicaActors.class, actors);
             var _ = access.whenEnded().thenRun(actors::terminate);
             return actors;
@@ -112,8 +116,18 @@ final class ReplicaActors implements ReplicaHost {
               Behaviors.<Command>setup(context -> new Parent(context)),
               "cusinart-replicas",
               BootstrapSetup.create(config).withClassloader(loader));
+      var _ = system.getWhenTerminated().thenRun(this::onTerminated);
     }
     return system;
+  }
+
+  /** Ends the node if Pekko has stopped by itself, which it does when it runs out of memory. */
+  private void onTerminated() {
+    if (!ended) {
+      scheduler.execute(() -> {
+        throw new OutOfMemoryError("the actors of the replicas have stopped after a fatal error");
+      });
+    }
   }
 
   @Override
