@@ -25,6 +25,10 @@ final class FatalErrorTest {
   @RegisterExtension final LogRecorder log = new LogRecorder("io.cusinart.core.node.NodeWatchdog");
 
   private static void runOutOfMemory() {
+    if (Thread.currentThread().isVirtual()) {
+      // Awaitility would blame another test for an error that reaches the default handler.
+      Thread.currentThread().setUncaughtExceptionHandler((_, _) -> {});
+    }
     throw new OutOfMemoryError("thrown by the test");
   }
 

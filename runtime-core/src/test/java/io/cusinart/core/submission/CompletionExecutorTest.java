@@ -42,9 +42,7 @@ final class CompletionExecutorTest {
     }
     completions.execute(done::incrementAndGet);
 
-    // Another test lets completions throw, which may reach the default handler a little later.
     Awaitility.await()
-        .dontCatchUncaughtExceptions()
         .atMost(20, TimeUnit.SECONDS)
         .until(() -> {
           completions.addThreadsIfStalled(System.nanoTime());
@@ -111,6 +109,8 @@ final class CompletionExecutorTest {
     var done = new CountDownLatch(100);
     for (int i = 0; i < 100; i++) {
       completions.execute(() -> {
+        // Awaitility would blame another test for an exception that reaches the default handler.
+        Thread.currentThread().setUncaughtExceptionHandler((_, _) -> {});
         done.countDown();
         throw new IllegalStateException("thrown by a subscriber, on purpose");
       });
