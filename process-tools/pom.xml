@@ -13,7 +13,6 @@
 
   <properties>
     <module.name>io.cusinart.testkit.process</module.name>
-    <integration.tests.required>true</integration.tests.required>
   </properties>
 
   <dependencies>

@@ -107,7 +107,7 @@ final class LocalClusterSupervisorTest {
           .isEqualToIgnoringWhitespace(
               """
               {"pid": %d, "nodes": [{"name": "node-1", "pid": %d, "endpoints": {"node": "%s"},
-              "state": "up", "consoleSocket": "%s", "restarts": 0}]}
+              "state": "up", "consoleSocket": "%s", "restarts": 0, "services": {}}]}
               """
                   .formatted(
                       ProcessHandle.current().pid(),

@@ -2,10 +2,8 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.serialization.StatelessComputations;
 import io.cusinart.core.serialization.UserObjectCodec;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -20,12 +18,11 @@ record AttemptContext(
     NodeId node,
     UserObjectCodec codec,
     StatelessComputations computations,
-    Supplier<ExecutionEngine> engine,
+    TaskServices services,
     LoadSampler load,
     LongSupplier clock,
     LongSupplier cpuClock,
-    HeapWatch heap,
-    Function<Class<?>, Object> services) {
+    HeapWatch heap) {
 
   AttemptContext(
       NodeId node,
@@ -38,19 +35,10 @@ record AttemptContext(
         node,
         codec,
         new StatelessComputations(codec),
-        engine,
+        TaskServices.onlyEngine(engine),
         load,
         clock,
         cpuClock,
-        HeapWatch.ofThisJvm(),
-        withoutServices());
-  }
-
-  /** Returns the services of a context outside a node, as in tests. */
-  static Function<Class<?>, Object> withoutServices() {
-    String message = "this node has no services, and so no ";
-    return type -> {
-      throw new RuntimeFailure.Invalid(message + type.getName());
-    };
+        HeapWatch.ofThisJvm());
   }
 }

@@ -402,12 +402,12 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public ExecutionEngine engine() {
-    return new BodyEngine(context.engine().get(), this);
+    return new BodyEngine(context.services().engine().get(), this);
   }
 
   @Override
   public <T> T service(Class<T> type) {
-    return type.cast(context.services().apply(type));
+    return type.cast(context.services().byType().apply(type));
   }
 
   @Override

@@ -64,7 +64,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     /** Creates the context of a node without services. */
     public NodeContext(
         NodeId node, long incarnation, UserObjectCodec codec, Supplier<ExecutionEngine> engine) {
-      this(node, incarnation, codec, engine, AttemptContext.withoutServices());
+      this(node, incarnation, codec, engine, TaskServices.onlyEngine(engine).byType());
     }
   }
 
@@ -100,12 +100,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
             node,
             nodeContext.codec(),
             new StatelessComputations(nodeContext.codec()),
-            nodeContext.engine(),
+            new TaskServices(nodeContext.engine(), nodeContext.services()),
             new LoadSampler(metrics::read, System::nanoTime),
             System::nanoTime,
             cpuClock(),
-            HeapWatch.ofThisJvm(),
-            nodeContext.services());
+            HeapWatch.ofThisJvm());
     this.rejections = new RejectionReplies(node, () -> this.settings, statistics::serviceNanos);
     this.cpu =
         createPool(

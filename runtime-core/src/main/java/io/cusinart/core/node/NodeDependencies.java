@@ -33,9 +33,7 @@ import org.slf4j.LoggerFactory;
  * @param live settings that may change while the node runs
  */
 record NodeDependencies(
-    KeyOwnerRegistry keyOwners,
-    ServiceRegistry services,
-    PluginOptions plugins,
+    Registries registries,
     Supplier<TaskScheduler> scheduler,
     UserObjectCodec codec,
     RetryBudget budget,
@@ -43,6 +41,9 @@ record NodeDependencies(
     ClassLoader loader,
     Optional<TlsIdentity> identity,
     LiveSettings live) {
+
+  /** The registries that services fill, and the options that select their plugins. */
+  record Registries(KeyOwnerRegistry keyOwners, ServiceRegistry services, PluginOptions plugins) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeDependencies.class);
 
@@ -63,9 +64,8 @@ record NodeDependencies(
     KernelSettings kernel = settings.kernel();
     var keyOwners = new KeyOwnerRegistry(extensions.owners());
     return new NodeDependencies(
-        keyOwners,
-        new ServiceRegistry(extensions.readyAfter()),
-        extensions.plugins(),
+        new Registries(
+            keyOwners, new ServiceRegistry(extensions.readyAfter()), extensions.plugins()),
         liveScheduler(live, extensions, keyOwners),
         UserObjectCodec.create(kernel.serialization(), loader),
         budget,

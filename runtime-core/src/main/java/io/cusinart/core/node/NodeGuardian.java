@@ -277,7 +277,7 @@ final class NodeGuardian {
             self.incarnation(),
             dependencies.codec(),
             this::engine,
-            dependencies.services()::requireForTask);
+            dependencies.registries().services()::requireForTask);
     var pools = new WorkerPools(surroundings, kernel.execution(), diagnostics.metrics());
     cleanups.add(
         dependencies

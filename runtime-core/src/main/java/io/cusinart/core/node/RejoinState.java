@@ -201,18 +201,18 @@ final class RejoinState {
   }
 
   KeyOwnerRegistry keyOwners() {
-    return dependencies.keyOwners();
+    return dependencies.registries().keyOwners();
   }
 
   ServiceRegistry services() {
-    return dependencies.services();
+    return dependencies.registries().services();
   }
 
   PluginHost createPluginHost(KernelServices node) {
     return new PluginHost(
         node,
-        dependencies.services(),
-        dependencies.plugins(),
+        dependencies.registries().services(),
+        dependencies.registries().plugins(),
         dependencies.loader(),
         data.map(DataDirectory::path));
   }

@@ -37,14 +37,13 @@ final class HeapWatchTest {
             new NodeId("a"),
             Orders.CODEC,
             new StatelessComputations(Orders.CODEC),
-            () -> {
+            TaskServices.onlyEngine(() -> {
               throw new IllegalStateException("these tasks submit nothing");
-            },
+            }),
             new LoadSampler(() -> new LoadReport(7, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, null), () -> 0),
             () -> 0,
             () -> -1,
-            watch,
-            AttemptContext.withoutServices());
+            watch);
     var attempt =
         new TaskAttempt(
             Orders.order(task).computing(new RunsBody()), replies::add, context, (_, _) -> {});

@@ -29,7 +29,8 @@ final class ClusterTomlTest {
   }
 
   static Collection<String> keys() {
-    return OtherValues.keys();
+    // Only the host of plugins reads node.services.
+    return OtherValues.keys().stream().filter(key -> !key.equals("node.services")).toList();
   }
 
   @ParameterizedTest

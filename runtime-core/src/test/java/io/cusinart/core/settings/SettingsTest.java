@@ -96,9 +96,14 @@ final class SettingsTest {
     return REFERENCE.entrySet().stream().map(Map.Entry::getKey).sorted();
   }
 
+  /** Omits the key that only the host of plugins reads. */
+  static Stream<String> keysOfRecords() {
+    return keys().filter(key -> !key.equals("cusinart.node.services"));
+  }
+
   /** Turns red for a documented key that is never read, since its absence then causes no error. */
   @ParameterizedTest
-  @MethodSource("keys")
+  @MethodSource("keysOfRecords")
   void everyKeyOfReferenceConfIsRead(String key) {
     assertThatThrownBy(() -> NodeSettings.from(REFERENCE.withoutPath(key)))
         .isInstanceOf(ConfigException.Missing.class)

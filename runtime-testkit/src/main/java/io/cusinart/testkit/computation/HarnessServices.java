@@ -1,5 +1,6 @@
 package io.cusinart.testkit.computation;
 
+import io.cusinart.api.ExecutionEngine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.services.KernelServices;
@@ -14,15 +15,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class HarnessServices implements AutoCloseable {
 
-  /** The objects and the node that a test has given to the harness. Immutable. */
-  record Given(Map<Class<?>, Object> objects, Optional<KernelServices> node) {
+  /** The objects, the node and the engine that a test has given to the harness. Immutable. */
+  record Given(
+      Map<Class<?>, Object> objects,
+      Optional<KernelServices> node,
+      Optional<ExecutionEngine> engine) {
 
-    static final Given NONE = new Given(Map.of(), Optional.empty());
+    static final Given NONE = new Given(Map.of(), Optional.empty(), Optional.empty());
 
     Given with(Class<?> type, Object service) {
       var all = new HashMap<>(objects);
       all.put(type, service);
-      return new Given(Map.copyOf(all), node);
+      return new Given(Map.copyOf(all), node, engine);
     }
   }
 

@@ -30,7 +30,6 @@ public final class TaskHarness<I, O> {
   private final int attempt;
   private final Instant deadline;
   private final int cancelAtCheck;
-  private final Optional<ExecutionEngine> engine;
   private final SerializationSettings serialization;
   private final HarnessServices.Given services;
 
@@ -39,14 +38,12 @@ public final class TaskHarness<I, O> {
       int attempt,
       Instant deadline,
       int cancelAtCheck,
-      Optional<ExecutionEngine> engine,
       SerializationSettings serialization,
       HarnessServices.Given services) {
     this.computation = computation;
     this.attempt = attempt;
     this.deadline = deadline;
     this.cancelAtCheck = cancelAtCheck;
-    this.engine = engine;
     this.serialization = serialization;
     this.services = services;
   }
@@ -61,7 +58,6 @@ public final class TaskHarness<I, O> {
         1,
         Instant.MAX,
         Integer.MAX_VALUE,
-        Optional.empty(),
         NodeSettings.defaults().kernel().serialization(),
         HarnessServices.Given.NONE);
   }
@@ -83,7 +79,7 @@ public final class TaskHarness<I, O> {
       throw new IllegalArgumentException("the attempt must be at least 1 but is " + newAttempt);
     }
     return new TaskHarness<>(
-        computation, newAttempt, deadline, cancelAtCheck, engine, serialization, services);
+        computation, newAttempt, deadline, cancelAtCheck, serialization, services);
   }
 
   /**
@@ -91,7 +87,7 @@ public final class TaskHarness<I, O> {
    */
   public TaskHarness<I, O> withDeadline(Instant newDeadline) {
     return new TaskHarness<>(
-        computation, attempt, newDeadline, cancelAtCheck, engine, serialization, services);
+        computation, attempt, newDeadline, cancelAtCheck, serialization, services);
   }
 
   /**
@@ -104,19 +100,13 @@ public final class TaskHarness<I, O> {
       throw new IllegalArgumentException(
           "the number of the call must be at least 1 but is " + look);
     }
-    return new TaskHarness<>(computation, attempt, deadline, look, engine, serialization, services);
+    return new TaskHarness<>(computation, attempt, deadline, look, serialization, services);
   }
 
   /** Returns this harness with an engine for nested tasks of the body. */
   public TaskHarness<I, O> withEngine(ExecutionEngine newEngine) {
-    return new TaskHarness<>(
-        computation,
-        attempt,
-        deadline,
-        cancelAtCheck,
-        Optional.of(newEngine),
-        serialization,
-        services);
+    return withServices(
+        new HarnessServices.Given(services.objects(), services.node(), Optional.of(newEngine)));
   }
 
   /** Returns this harness with the object that the body gets for a type, such as a fake. */
@@ -126,12 +116,12 @@ public final class TaskHarness<I, O> {
 
   /** Returns this harness with the services of a node, whose state outlasts the runs. */
   public TaskHarness<I, O> withServicesOf(KernelServices node) {
-    return withServices(new HarnessServices.Given(services.objects(), Optional.of(node)));
+    return withServices(
+        new HarnessServices.Given(services.objects(), Optional.of(node), services.engine()));
   }
 
   private TaskHarness<I, O> withServices(HarnessServices.Given given) {
-    return new TaskHarness<>(
-        computation, attempt, deadline, cancelAtCheck, engine, serialization, given);
+    return new TaskHarness<>(computation, attempt, deadline, cancelAtCheck, serialization, given);
   }
 
   /** Returns this harness with these entries as the configurable part of the allow-list. */
@@ -141,7 +131,6 @@ public final class TaskHarness<I, O> {
         attempt,
         deadline,
         cancelAtCheck,
-        engine,
         new SerializationSettings(
             List.of(names), serialization.maxDepth(), serialization.maxBytes()),
         services);
@@ -166,7 +155,7 @@ public final class TaskHarness<I, O> {
         UserObjectCodec.create(serialization, Thread.currentThread().getContextClassLoader());
     byte[] body = codec.encode(computation);
     byte[] encodedInput = codec.encode(input);
-    var context = new HarnessContext(attempt, deadline, cancelAtCheck, engine, ofRun);
+    var context = new HarnessContext(attempt, deadline, cancelAtCheck, services.engine(), ofRun);
     byte[] result = codec.encode(execute(codec, body, encodedInput, context));
     return new TaskRun<>(
         read(codec, result),

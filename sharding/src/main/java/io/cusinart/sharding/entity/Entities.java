@@ -58,10 +58,10 @@ public final class Entities implements AutoCloseable {
   /** The calls of {@code open} minus those of {@code close}. Guarded by the slot. */
   private int users;
 
-  /** Whether the service {@code entities} keeps this instance open. Guarded by the slot. */
+  /** True if the service {@code entities} keeps this instance open. Guarded by the slot. */
   private boolean ownedByNode;
 
-  /** Whether the program has opened this instance. Guarded by the slot. */
+  /** True if the program has opened this instance. Guarded by the slot. */
   private boolean openedByProgram;
 
   private Entities(KernelServices node, EntitySettings settings, Slot slot) {

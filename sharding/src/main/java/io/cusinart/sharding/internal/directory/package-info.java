@@ -1,6 +1,4 @@
-/**
- * What each node knows of the other members and of the shards that they hold. Not part of the API.
- */
+/** The members as each node knows them, and the shards that they hold. Not part of the API. */
 @NullMarked
 package io.cusinart.sharding.internal.directory;
 

@@ -1,6 +1,9 @@
 package io.cusinart.sharding.internal.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.internal.protocol.ShardReply;
 import io.cusinart.sharding.internal.protocol.SizeLimits;
 import io.cusinart.sharding.internal.storage.CommandBatch;
@@ -10,6 +13,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The commands and queries that a replica serves while it leads. Those of one batch of tasks share
@@ -76,7 +81,28 @@ final class LeaderRequests {
     newQueries = 0;
   }
 
-  void addCommand(Command command, CompletableFuture<ShardReply> reply) {
+  /**
+   * Accepts a client's request.
+   *
+   * @param mailbox receives the update that a passive state machine proposes, on any thread
+   */
+  void accept(
+      ReplicaMessage.Request request,
+      Function<ReplicaMessage.Request, CompletionStage<ShardReply>> mailbox) {
+    switch (request) {
+      case ReplicaMessage.Propose(Command command, var reply) -> addCommand(command, reply);
+      case ReplicaMessage.Query(byte[] query, var reply) -> addQuery(query, reply);
+      case ReplicaMessage.Execute(Command command, var reply) -> {
+        PassiveStateMachine.Proposer proposer =
+            update -> mailbox.apply(new ReplicaMessage.Propose(command.withData(update), reply));
+        if (!requireNonNull(machine.passive()).execute(command.data(), proposer)) {
+          reply.complete(ShardReply.Busy.INSTANCE);
+        }
+      }
+    }
+  }
+
+  private void addCommand(Command command, CompletableFuture<ShardReply> reply) {
     if (command.data().length > SizeLimits.MAX_REQUEST_BYTES) {
       reply.completeExceptionally(SizeLimits.requestTooLarge(command.data()));
     } else {
@@ -94,7 +120,7 @@ final class LeaderRequests {
     }
   }
 
-  void addQuery(byte[] query, CompletableFuture<ShardReply> reply) {
+  private void addQuery(byte[] query, CompletableFuture<ShardReply> reply) {
     if (queries.size() >= MAX_QUERIES) {
       reply.complete(ShardReply.Busy.INSTANCE);
     } else {

@@ -3,7 +3,6 @@ package io.cusinart.sharding.internal.replica;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.internal.directory.Epochs;
 import io.cusinart.sharding.internal.directory.PartitionTable;
@@ -368,7 +367,7 @@ public final class ShardReplica implements RaftHost {
     CompletableFuture<ShardReply> reply = request.reply();
     CommandFailure failed = state.failure();
     if (raft.isLeader() && failed == null) {
-      guard(() -> accept(request));
+      guard(() -> requests.accept(request, this::ask));
     }
     if (failure != null) {
       reply.completeExceptionally(
@@ -378,20 +377,6 @@ public final class ShardReplica implements RaftHost {
       reply.completeExceptionally(new RuntimeFailure.Unavailable("it " + advice, RETRY_AFTER));
     } else if (!raft.isLeader()) {
       reply.complete(new ShardReply.NotLeader(raft.leaderId()));
-    }
-  }
-
-  private void accept(ReplicaMessage.Request request) {
-    switch (request) {
-      case Propose(Command command, var reply) -> requests.addCommand(command, reply);
-      case Query(byte[] query, var reply) -> requests.addQuery(query, reply);
-      case Execute(Command command, var reply) -> {
-        PassiveStateMachine primary = requireNonNull(state.machine().passive());
-        if (!primary.execute(
-            command.data(), update -> ask(new Propose(command.withData(update), reply)))) {
-          reply.complete(ShardReply.Busy.INSTANCE);
-        }
-      }
     }
   }
 

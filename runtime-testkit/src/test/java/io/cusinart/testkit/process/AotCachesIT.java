@@ -17,9 +17,19 @@ final class AotCachesIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  /** A program that only exits. */
+  static final class ExitsWith7 {
+
+    private ExitsWith7() {}
+
+    public static void main(String[] args) {
+      System.exit(7);
+    }
+  }
+
   @Test
   void aotCacheMatchesTheClassPathOfTests() {
-    assertCacheMatches(ChildMain.command("say", "7").withAotCache());
+    assertCacheMatches(JavaCommand.of(ExitsWith7.class).quickJvm().withAotCache());
   }
 
   /** Uses a mode in which a JVM exits at once if its cache does not match. */
@@ -35,7 +45,7 @@ final class AotCachesIT {
   void classPathWithAFurtherJarUsesTheSameAotCache(@TempDir Path directory) throws IOException {
     Path jar = directory.resolve("service.jar");
     new JarOutputStream(Files.newOutputStream(jar), new Manifest()).close();
-    JavaCommand plain = ChildMain.command("say", "7");
+    JavaCommand plain = JavaCommand.of(ExitsWith7.class).quickJvm();
 
     JavaCommand extended =
         plain.withClassPath(jar + File.pathSeparator + plain.classPath()).withAotCache();
@@ -46,7 +56,7 @@ final class AotCachesIT {
 
   @Test
   void commandIsUnchangedIfNoAotCacheCanBeCreated(@TempDir Path directory) throws IOException {
-    JavaCommand command = ChildMain.command("say", "7");
+    JavaCommand command = JavaCommand.of(ExitsWith7.class).quickJvm();
     Path file = Files.createFile(directory.resolve("no-folder"));
 
     assertThat(AotCaches.speedUp(command, file)).isEqualTo(command);

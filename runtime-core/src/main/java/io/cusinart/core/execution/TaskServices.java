@@ -1,0 +1,24 @@
+package io.cusinart.core.execution;
+
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.RuntimeFailure;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a node that a task reaches through its context. Immutable.
+ *
+ * @param byType returns the object that a service provides for a type, or throws
+ */
+record TaskServices(Supplier<ExecutionEngine> engine, Function<Class<?>, Object> byType) {
+
+  /** Returns the services of worker pools outside a node, as in tests. */
+  static TaskServices onlyEngine(Supplier<ExecutionEngine> engine) {
+    return new TaskServices(
+        engine,
+        type -> {
+          throw new RuntimeFailure.Invalid(
+              "this node has no services, and so no " + type.getName());
+        });
+  }
+}
