@@ -458,7 +458,8 @@
           <use>false</use>
           <legacyMode>true</legacyMode>
           <detectOfflineLinks>false</detectOfflineLinks>
-          <additionalOptions>--no-fonts</additionalOptions>
+          <!-- The other sources are read, but not documented. -->
+          <additionalOptions>--no-fonts -sourcepath '${project.build.sourceDirectory}'</additionalOptions>
           <additionalJOptions>
             <option>-J-XX:TieredStopAtLevel=1</option>
             <option>-J-XX:+UseSerialGC</option>
