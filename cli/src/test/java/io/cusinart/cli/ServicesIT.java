@@ -166,12 +166,6 @@ final class ServicesIT {
       update(client, 0);
       assertServes(up, client, 1);
       assertThat(up.run("events").out()).contains("the service entities has started");
-
-      assertThat(up.run("ctl set Chat::MaxConnections 1").status()).isZero();
-      try (var _ = Lines.open(up.nodes().getFirst(), "chat");
-          var second = Lines.open(up.nodes().getFirst(), "chat")) {
-        second.await("this server is full (1 connections)");
-      }
     }
     try (var up = new UpProcess(directory, 1, "", "--service", "chat");
         Cusinart client = up.startClient()) {
@@ -180,6 +174,14 @@ final class ServicesIT {
       assertThat(client.engine().submit(new Read(), "").join()).containsExactly(1L, 1L);
       assertThatThrownBy(() -> client.engine().submit(new Update(), 0).join())
           .hasMessageContaining("start the nodes with --service kvs");
+
+      assertThat(up.run("ctl set Chat::MaxConnections 1").status()).isZero();
+      try (var first = Lines.open(up.nodes().getFirst(), "chat")) {
+        first.await("What is your name");
+        try (var second = Lines.open(up.nodes().getFirst(), "chat")) {
+          second.await("this server is full (1 connections)");
+        }
+      }
     }
   }
 

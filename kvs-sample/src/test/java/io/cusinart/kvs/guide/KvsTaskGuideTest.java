@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.core.Cusinart;
 import io.cusinart.kvs.KvsClient;
+import java.time.Duration;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,7 +28,11 @@ final class KvsTaskGuideTest {
           (key, task) -> task.service(KvsClient.class).asMap().getOrDefault(key, "").length();
       Options onOwner = Options.DEFAULT.withTarget(Target.ownerOf("kvs", "greeting"));
       // end::task
-      cluster.service(KvsClient.class).asMap().put("greeting", "hello");
+      KvsClient store = cluster.service(KvsClient.class);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptionsInstanceOf(RuntimeFailure.class)
+          .untilAsserted(() -> store.asMap().put("greeting", "hello"));
 
       assertThat(engine.submit(length, "greeting", onOwner).join()).isEqualTo(5);
       assertThat(cluster.nodes().stream().map(each -> each.serviceAddresses().get("kvs")))

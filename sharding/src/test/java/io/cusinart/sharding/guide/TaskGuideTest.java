@@ -6,6 +6,8 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Options;
+import io.cusinart.api.Outcome;
+import io.cusinart.api.Stages;
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.LocalCluster;
@@ -13,7 +15,9 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.entity.Entities;
 import io.cusinart.sharding.guide.EntityGuideTest.Account;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,8 +62,15 @@ final class TaskGuideTest {
     try (var cluster = LocalCluster.start(2, settings)) {
       assertThat(job(cluster.engine(), new Label(1), List.of("a", "b"))).hasSize(2);
       Options onOwner = Options.DEFAULT.withTarget(Target.ownerOf("entities", "alice"));
-      assertThat(cluster.engine().submit(new Pay("alice"), 5L, onOwner).join())
-          .isEqualTo(new Account.Balance(5));
+      // A rejected task has not run. That happens if a busy machine creates the shards slowly.
+      Outcome<Account.Reply> paid =
+          Awaitility.await()
+              .atMost(Duration.ofMinutes(1))
+              .until(
+                  () ->
+                      Stages.join(cluster.engine().submit(new Pay("alice"), 5L, onOwner).outcome()),
+                  outcome -> !(outcome instanceof Outcome.Rejected));
+      assertThat(paid.orThrow()).isEqualTo(new Account.Balance(5));
       cluster.service(Entities.class).close();
       assertThat(cluster.nodes().getFirst().services().findService(Entities.class)).isPresent();
     }

@@ -38,7 +38,7 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   /** Time before the task's deadline at which it reports that the store is unavailable. */
-  private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(1);
+  private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(5);
 
   /** Returns this computation with the result type of its body, see {@link StoreFailure}. */
   @SuppressWarnings("unchecked") // The engine turns every other result into an outcome.
