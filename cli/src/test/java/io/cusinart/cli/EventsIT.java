@@ -90,12 +90,9 @@ final class EventsIT extends CommandFixture {
           .atMost(TIMEOUT)
           .untilAsserted(() ->
               assertThat(kindsAndNodes(dir))
-                  .containsSubsequence(
-                      "joined node-1",
-                      "suspected node-2",
-                      "removed node-2",
-                      "back node-2",
-                      "up node-2"));
+                  // A quick restart may be back before the old incarnation is removed.
+                  .containsSubsequence("joined node-1", "suspected node-2", "removed node-2")
+                  .containsSubsequence("suspected node-2", "back node-2", "up node-2"));
 
       supervisor.kill("node-1");
       String _ =

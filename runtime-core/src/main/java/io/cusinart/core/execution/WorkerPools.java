@@ -140,7 +140,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     ThreadFactory bare = threads.inheritInheritableThreadLocals(false).factory();
     ThreadFactory factory =
         body -> {
-          Thread thread = bare.newThread(body);
+          Thread thread =
+              bare.newThread(
+                  threads instanceof Thread.Builder.OfVirtual
+                      ? CarrierThreads.ofThisJvm().withReservedCarrier(body)
+                      : body);
           thread.setContextClassLoader(loader);
           return thread;
         };
