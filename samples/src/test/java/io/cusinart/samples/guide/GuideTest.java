@@ -7,8 +7,6 @@ import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Delivery;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
-import io.cusinart.api.InputOutcome;
-import io.cusinart.api.JobOptions;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
@@ -16,7 +14,6 @@ import io.cusinart.api.Placement;
 import io.cusinart.api.Progress;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.Shared;
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskHandle;
@@ -27,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -480,30 +476,5 @@ class GuideTest {
 
     @Override
     public void onComplete() {}
-  }
-
-  @Test
-  void aStreamCountsTheKnownLinesOfAllPages() {
-    List<Page> pages = List.of(new Page(1, List.of("tea", "x")), new Page(2, List.of("tea")));
-    Set<String> dictionary = Set.of("tea");
-    // tag::share
-    List<Long> known;
-    try (Shared<Set<String>> words = engine.share(dictionary)) {
-      known =
-          engine.mapAll(
-              (Page page, TaskContext task) ->
-                  page.lines().stream().filter(words.get()::contains).count(),
-              pages);
-    }
-    // end::share
-    // tag::stream
-    long total;
-    JobOptions job = JobOptions.named("count tea").withProgressBar();
-    try (var outcomes = engine.stream(new CountLines("tea"), pages, job)) {
-      total = outcomes.filter(InputOutcome::isCompleted).mapToLong(InputOutcome::orThrow).sum();
-    }
-    // end::stream
-    assertThat(known).containsExactly(1L, 1L);
-    assertThat(total).isEqualTo(2);
   }
 }
