@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  */
 public final class ServicePorts implements NodeCommandFactory {
 
-  // Below the ports of nodes and of outgoing connections, which are drawn anew at each start.
+  // Below the ports of nodes and of outgoing connections, which change at each start.
   private static final int FIRST = 10_000;
   private static final int LAST = 19_999;
   private static final int ATTEMPTS = 1_000;

@@ -73,7 +73,7 @@ final class ReplicaReporter {
         service,
         lastIndex == 0
             ? "begins empty"
-            : "is formed anew from this node's; what was written after its entry "
+            : "is formed again from this node's; what was written after its entry "
                 + lastIndex
                 + " is lost");
   }
