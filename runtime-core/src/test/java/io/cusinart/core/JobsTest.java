@@ -160,6 +160,17 @@ final class JobsTest {
   }
 
   @Test
+  void largeResultsDoNotFillTheHeapOnceTheirComputationIsKnownToBeFast() {
+    DistributedComputation<Integer, byte[]> large = (_, _) -> new byte[1 << 20];
+
+    for (int round = 0; round < 5; round++) {
+      try (var outcomes = client.engine().stream(large, numbers(4_000))) {
+        assertThat(outcomes.limit(60).map(each -> each.orThrow().length)).containsOnly(1 << 20);
+      }
+    }
+  }
+
+  @Test
   void inputsBehindALongOneInABatchRunElsewhereExactlyOnce() {
     TaskGate gate = TaskGate.create();
     List<Integer> inputs = numbers(20_000).stream().map(n -> n % 7_001 == 7_000 ? -n : n).toList();

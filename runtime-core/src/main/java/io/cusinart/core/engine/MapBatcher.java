@@ -123,7 +123,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
     limit =
         // Elements of a batch are not retried after an exception, so a task with retries must
         // travel alone.
-        cost.blocking() || work.options().retryFailures()
+        cost.blocking() || work.options().retryFailures() || job.group.awaitsFirstResult()
             ? 1
             : size.limit(
                 pendingTasks.learnedNanos(name, lastBytes, cost),

@@ -9,10 +9,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A window is as large as the worker's pool has threads. A task takes one thread of the window,
  * unless it is measured to be shorter than the <i>horizon</i> of ten round trips: then it takes
  * that fraction of a thread. Long tasks therefore do not queue on a worker, and short ones queue
- * just enough to keep it busy while replies and requests are in transit.
+ * just enough to keep it busy while replies and requests are in transit. A task also takes the
+ * fraction of 2 MiB that its results are expected to fill, if that is more.
  */
 public final class WorkerWindows {
   private static final long THREAD = 1_024;
+  private static final long RESULT_BYTES_PER_THREAD = 2L << 20;
   private static final int ROUND_TRIPS_PER_HORIZON = 10;
   private static final long MIN_HORIZON_NANOS = 20_000_000;
   private static final long MAX_HORIZON_NANOS = 500_000_000;
@@ -60,6 +62,14 @@ public final class WorkerWindows {
     /** Takes a whole thread, for an attempt that is not as short as predicted. */
     public void expand() {
       resize(THREAD);
+    }
+
+    /** Takes at least the part of a thread that results of this size need. */
+    public void coverResults(long bytes) {
+      long needed = THREAD * Math.min(bytes, RESULT_BYTES_PER_THREAD) / RESULT_BYTES_PER_THREAD;
+      if (needed > share) {
+        resize(needed);
+      }
     }
 
     /** Frees this part of the window. Idempotent. */

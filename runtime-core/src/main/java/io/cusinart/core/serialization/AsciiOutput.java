@@ -69,9 +69,16 @@ final class AsciiOutput extends Output {
   private void ensureCapacity(int bytes) {
     long wanted = (long) position + bytes + SPARE_BYTES;
     if (wanted > capacity && wanted <= maxCapacity) {
-      capacity = (int) wanted;
-      buffer = Arrays.copyOf(buffer, capacity);
+      buffer = Arrays.copyOf(buffer, (int) wanted);
+      capacity = buffer.length;
     }
+  }
+
+  /** Also restores the capacity, which Kryo raises before an allocation that may fail. */
+  @Override
+  public void reset() {
+    super.reset();
+    capacity = buffer.length;
   }
 
   /**

@@ -36,6 +36,7 @@ final class AttemptPlacer {
   private final PendingTasks.Dependencies dependencies;
   final IncompatibleClasses incompatible = new IncompatibleClasses();
   final WorkerWindows windows;
+  final ResultSizes resultSizes = new ResultSizes();
   private final LateBinding binding;
   private final AtomicLong placements = new AtomicLong();
   private volatile Routes routes = Routes.NONE;
@@ -57,6 +58,14 @@ final class AttemptPlacer {
     dependencies.costs().forget(incarnation);
     incompatible.forget(incarnation);
     windows.forget(incarnation);
+  }
+
+  /** Reserves a part of the chosen worker's window, by run time and by the size of the results. */
+  WorkerWindows.Reservation reserve(PendingTask entry, Decision.Chosen chosen) {
+    boolean trusted = !entry.recalled && (entry.group == null || !entry.group.awaitsFirstResult());
+    WorkerWindows.Reservation reservation = windows.reserve(chosen, entry.lane(), trusted);
+    reservation.coverResults(resultSizes.expectedBytes(entry.task.name()) * entry.task.outcomes());
+    return reservation;
   }
 
   Routes routes() {

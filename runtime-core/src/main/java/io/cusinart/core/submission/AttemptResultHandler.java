@@ -26,14 +26,16 @@ final class AttemptResultHandler {
   private final TaskDriver driver;
   private final WaitTimes waits;
   private final WorkerWindows windows;
+  private final ResultSizes resultSizes;
   private final CostRecorder costs;
 
   AttemptResultHandler(
       PendingTasks.Dependencies dependencies,
       TaskDriver driver,
       WaitTimes waits,
-      WorkerWindows windows) {
-    this.windows = windows;
+      AttemptPlacer placer) {
+    this.windows = placer.windows;
+    this.resultSizes = placer.resultSizes;
     this.dependencies = dependencies;
     this.driver = driver;
     this.waits = waits;
@@ -43,7 +45,9 @@ final class AttemptResultHandler {
   /** Returns the time for which a task delays the tasks behind it, or 0 if none was measured. */
   long learnedNanos(String computation, long inputBytes, ComputationCost cost) {
     long runNanos = costs.learnedNanos(computation, inputBytes, cost);
-    return runNanos == 0 ? 0 : runNanos + waits.meanNanos(computation);
+    return runNanos == 0
+        ? 0
+        : Math.max(runNanos + waits.meanNanos(computation), resultSizes.transferNanos(computation));
   }
 
   /**
@@ -64,8 +68,8 @@ final class AttemptResultHandler {
           entry.machine.attemptEnded(
               key.number(), key.incarnation(), outcome, timing.queuedNanos(), timing.ranNanos());
       if (action instanceof TaskAction.End && outcome instanceof AttemptResult.Returned) {
-        recordRun(entry, key, timing, 1);
         recordUnread(entry, 1, result);
+        recordRun(entry, key, timing, 1);
       }
       driver.perform(entry, action, result);
     }
@@ -114,7 +118,10 @@ final class AttemptResultHandler {
   }
 
   /** Counts the memory that outcomes and their inputs take until the caller has read them. */
-  private static void recordUnread(PendingTask entry, int count, Payload results) {
+  private void recordUnread(PendingTask entry, int count, Payload results) {
+    if (count > 0) {
+      resultSizes.observe(entry.task.name(), results.size() / count);
+    }
     if (entry.group != null && count > 0) {
       entry.group.recordResult(
           results.size() + (long) entry.task.input().size() * count / entry.task.outcomes());

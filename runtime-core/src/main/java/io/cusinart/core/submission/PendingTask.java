@@ -242,7 +242,7 @@ public final class PendingTask {
       int attempt,
       Decision.Chosen decision,
       OutstandingWork work,
-      WorkerWindows windows,
+      WorkerWindows.Reservation reservation,
       long nowNanos) {
     if (decisions.size() == MAX_DECISIONS) {
       // Drops a placement from the middle of the list. A task that all nodes reject is placed again
@@ -255,13 +255,7 @@ public final class PendingTask {
     // Blocking tasks do not occupy the cpu pool, so only their number counts and not their run
     // time.
     long nanos = task.cost().blocking() ? 0 : decision.predictedRunNanos();
-    var charge =
-        new Charge(
-            attempt,
-            decision.node().incarnation(),
-            nanos,
-            nowNanos,
-            windows.reserve(decision, lane(), !recalled));
+    var charge = new Charge(attempt, decision.node().incarnation(), nanos, nowNanos, reservation);
     charges.add(charge);
     work.add(charge.incarnation(), charge.nanos());
   }

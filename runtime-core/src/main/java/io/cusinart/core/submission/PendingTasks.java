@@ -91,7 +91,7 @@ public final class PendingTasks {
     this.rebalancer = new Rebalancer(dependencies, placer);
     this.heapWarnings = new HeapWarnings(dependencies.views());
     this.driver = new TaskDriver(dependencies, placer, queue, hedges, inspector, this::forgetEnded);
-    this.results = new AttemptResultHandler(dependencies, driver, waits, placer.windows);
+    this.results = new AttemptResultHandler(dependencies, driver, waits, placer);
     this.metrics = new TaskMetrics(registry, this::tasksOut);
   }
 

@@ -280,7 +280,8 @@ final class TaskDriver {
       perform(entry, action, Payload.EMPTY);
       return;
     }
-    entry.chargeAttempt(attempt, chosen, dependencies.outstanding(), placer.windows, now);
+    entry.chargeAttempt(
+        attempt, chosen, dependencies.outstanding(), placer.reserve(entry, chosen), now);
     if (attempt > 1 && (!entry.recalled || entry.machine.startedOrLost() > 1)) {
       redispatched.incrementAndGet();
     }

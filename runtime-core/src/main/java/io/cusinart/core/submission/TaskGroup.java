@@ -24,6 +24,7 @@ public final class TaskGroup {
   private final Kind kind;
   private final AtomicLong unreadBytes = new AtomicLong();
   private volatile boolean dispatched;
+  private volatile boolean hasResult;
 
   /** Creates a group without tasks. */
   public TaskGroup(Kind kind) {
@@ -52,7 +53,16 @@ public final class TaskGroup {
   void recordResult(long bytes) {
     if (kind == Kind.STREAM) {
       unreadBytes.addAndGet(bytes);
+      hasResult = true;
     }
+  }
+
+  /**
+   * Tests if this is a stream without a result so far. It sends single inputs, one for each thread,
+   * because its results may be larger than those of earlier jobs with the same computation.
+   */
+  public boolean awaitsFirstResult() {
+    return kind == Kind.STREAM && !hasResult;
   }
 
   boolean isPaused() {
