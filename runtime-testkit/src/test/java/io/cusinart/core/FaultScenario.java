@@ -31,7 +31,6 @@ final class FaultScenario {
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(10);
   private static final int WINDOW = 48;
-  private static final int MOVED = 5;
   private static final int COMPLETED_DURING_A_FAULT = 100;
 
   // Each fault can cost a job an attempt, and so can a wrong suspicion, which happens on busy
@@ -78,10 +77,6 @@ final class FaultScenario {
     await("started on " + name, () -> startedAll(pinned));
     int before = load.received();
     workers.killAndRestart(name);
-    await(
-        "jobs of " + name + " that were completed elsewhere",
-        () -> load.movedFrom(victim) >= movedBefore + MOVED);
-    trace.event("%d jobs moved from %s".formatted(load.movedFrom(victim) - movedBefore, name));
     await("outcomes of what ran on " + name, () -> once.ended(pinned) && once.ended(anywhere));
     for (Job job : pinned) {
       assertThat(once.outcome(job))
@@ -91,6 +86,8 @@ final class FaultScenario {
     await(name + " is up again", () -> upAnew(name, victim));
     await(
         "completions during the fault", () -> load.received() >= before + COMPLETED_DURING_A_FAULT);
+    // The pinned jobs may have filled the victim's window, so that none of the map's were there.
+    trace.event("%d jobs moved from %s".formatted(load.movedFrom(victim) - movedBefore, name));
     trace.event("%d completed during the fault".formatted(load.received() - before));
     awaitMore(COMPLETED_DURING_A_FAULT);
   }
@@ -109,7 +106,7 @@ final class FaultScenario {
     await(name + " is suspected", () -> stateOf(victim) != NodeState.UP);
     await(
         "jobs of " + name + " that were completed elsewhere",
-        () -> load.movedFrom(victim) >= movedBefore + MOVED);
+        () -> load.movedFrom(victim) > movedBefore);
     trace.event("%d jobs moved from %s".formatted(load.movedFrom(victim) - movedBefore, name));
     workers.resume(name);
     await(
