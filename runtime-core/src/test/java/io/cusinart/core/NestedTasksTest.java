@@ -277,7 +277,8 @@ final class NestedTasksTest {
   @Test
   void tasksThatOccupyAllCarrierThreadsDoNotDelayOthers() throws Exception {
     var computing = Stream.generate(() -> submit(new Computing(), 1)).limit(4).toList();
-    awaitRunning(Math.min(4, Runtime.getRuntime().availableProcessors()));
+    int carriers = Math.min(4, Runtime.getRuntime().availableProcessors());
+    await("busy carriers").atMost(TIMEOUT).until(() -> RUNNING.get() >= carriers);
 
     assertThat(submit((String text, TaskContext _) -> text, "quick").join()).isEqualTo("quick");
     assertThat(RUNNING.get()).isPositive();
