@@ -1,6 +1,5 @@
 package io.cusinart.core.serialization;
 
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -29,7 +28,7 @@ final class AllowListHint {
     if (Future.class.isAssignableFrom(type)) {
       return "send its result, returned by join() or get()";
     }
-    if (CharSequence.class.isAssignableFrom(type) || Path.class.isAssignableFrom(type)) {
+    if (CharSequence.class.isAssignableFrom(type)) {
       return "send its toString()";
     }
     return type == Class.class ? "send its name" : "send a value it can be made from";

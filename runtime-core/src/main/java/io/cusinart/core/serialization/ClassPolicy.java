@@ -4,8 +4,10 @@ import io.cusinart.api.DistributedComputation;
 import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -123,6 +125,11 @@ final class ClassPolicy {
     }
     if (DistributedComputation.class.isAssignableFrom(type) || isListed(name)) {
       return checkNesting(type);
+    }
+    if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
+      return new Decision.Denied(
+          "class %s is not a collection of the JDK; %s"
+              .formatted(name, AllowListHint.ofPlatform(type)));
     }
     return new Decision.Denied(
         ("class %s may not travel; make it a record, or give it a no-argument constructor and"

@@ -60,6 +60,7 @@ final class JdkValues {
     kryo.register(Currency.class, new DefaultSerializers.CurrencySerializer(), 29);
     kryo.register(BitSet.class, new DefaultSerializers.BitSetSerializer(), 49);
     addTimes(kryo);
+    JdkTextValues.register(kryo);
     addEnum(kryo, DayOfWeek.class, 44);
     addEnum(kryo, Month.class, 45);
     addEnum(kryo, ChronoUnit.class, 46);

@@ -354,6 +354,6 @@ final class WireClasses implements ClassResolver {
     boolean constantWithBody = Enum.class.isAssignableFrom(type) && !type.isEnum();
     return constantWithBody && type != Enum.class
         ? type.getSuperclass()
-        : JdkViews.publicClassOf(type).orElse(type);
+        : JdkViews.publicClassOf(type).or(() -> JdkTextValues.publicClassOf(type)).orElse(type);
   }
 }
