@@ -7,6 +7,7 @@ import io.cusinart.chat.clients.ClientAcceptor;
 import io.cusinart.chat.clients.ClientConnections;
 import io.cusinart.chat.room.Server;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.artery.PekkoClassLoader;
 import io.cusinart.core.services.KernelServices;
 import java.security.SecureRandom;
 import java.util.OptionalInt;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.net.ssl.SSLEngine;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -48,7 +50,9 @@ public final class ChatServer implements AutoCloseable {
         ActorSystem.create(
             ChatRoom.create(new ChatRoom.ChatContext(node, self, settings, connections, log)),
             "cusinart-chat",
-            loadActorConfig());
+            BootstrapSetup.create(loadActorConfig())
+                .withClassloader(
+                    PekkoClassLoader.of(Thread.currentThread().getContextClassLoader())));
     this.acceptor =
         new ClientAcceptor(
             connections,

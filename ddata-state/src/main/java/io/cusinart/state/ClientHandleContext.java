@@ -30,14 +30,19 @@ import java.util.function.Supplier;
  * Immutable.
  */
 record ClientHandleContext(
-    ClientState state, EntryKey key, StateKind kind, StateOptions options, Level level)
+    ClientState state,
+    ValueCodec values,
+    EntryKey key,
+    StateKind kind,
+    StateOptions options,
+    Level level)
     implements HandleContext {
 
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
   @Override
   public HandleContext withLevel(Consistency newLevel) {
-    return new ClientHandleContext(state, key, kind, options, Level.of(newLevel));
+    return new ClientHandleContext(state, values, key, kind, options, Level.of(newLevel));
   }
 
   private Descriptor descriptor(Level at) {

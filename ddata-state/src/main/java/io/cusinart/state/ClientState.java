@@ -70,8 +70,8 @@ final class ClientState extends StateContext {
   }
 
   @Override
-  HandleContext contextOf(EntryKey key, StateKind kind, StateOptions options) {
-    return new ClientHandleContext(this, key, kind, options, Level.LOCAL);
+  HandleContext contextOf(ValueCodec values, EntryKey key, StateKind kind, StateOptions options) {
+    return new ClientHandleContext(this, values, key, kind, options, Level.LOCAL);
   }
 
   @Override

@@ -28,12 +28,12 @@ final class ConflictRecordCodec {
 
   private ConflictRecordCodec() {}
 
-  static <T> EncodedValue write(StateContext state, List<Version<T>> versions, T merged) {
+  static <T> EncodedValue write(ValueCodec values, List<Version<T>> versions, T merged) {
     ByteBuf target = Unpooled.buffer();
-    EncodedValue result = state.encode(merged);
+    EncodedValue result = values.encode(merged);
     var out = new ProtobufWriter(target).bytes(MERGED, result.array());
     for (Version<T> each : versions) {
-      EncodedValue value = state.encode(each.value());
+      EncodedValue value = values.encode(each.value());
       if (!value.equals(result)) {
         out.nested(
             LOST,
@@ -48,25 +48,25 @@ final class ConflictRecordCodec {
     return new EncodedValue(ByteBufUtil.getBytes(target));
   }
 
-  static <T> Merge<T> read(StateContext state, Written written) {
+  static <T> Merge<T> read(ValueCodec values, Written written) {
     var in = new ProtobufReader(written.value().array());
     EncodedValue merged = EncodedValue.EMPTY;
     var lost = new ArrayList<Version<T>>();
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
         case MERGED -> merged = new EncodedValue(in.bytes());
-        case LOST -> lost.add(version(state, in.nested()));
+        case LOST -> lost.add(version(values, in.nested()));
         default -> in.skip();
       }
     }
     return new Merge<>(
         new NodeId(written.node()),
         Instant.ofEpochMilli(written.atMillis()),
-        state.decode(merged),
+        values.decode(merged),
         lost);
   }
 
-  private static <T> Version<T> version(StateContext state, ProtobufReader in) {
+  private static <T> Version<T> version(ValueCodec values, ProtobufReader in) {
     EncodedValue value = EncodedValue.EMPTY;
     String id = "";
     String node = "";
@@ -80,6 +80,6 @@ final class ConflictRecordCodec {
         default -> in.skip();
       }
     }
-    return new Version<>(state.decode(value), id, new NodeId(node), Instant.ofEpochMilli(at));
+    return new Version<>(values.decode(value), id, new NodeId(node), Instant.ofEpochMilli(at));
   }
 }

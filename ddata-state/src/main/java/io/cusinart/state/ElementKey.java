@@ -27,7 +27,7 @@ record ElementKey(HandleContext context, Object element, EntryKey defaultKey) {
    */
   static ElementKey of(HandleContext context, Object element) {
     return new ElementKey(
-        context, element, context.key().withField(context.state().encode(element)));
+        context, element, context.key().withField(context.values().encode(element)));
   }
 
   /** Returns whether all objects equal to this one have the same encoding. */
@@ -52,7 +52,7 @@ record ElementKey(HandleContext context, Object element, EntryKey defaultKey) {
         context.key(),
         (key, _) -> {
           if (key.field().equals(defaultKey.field())
-              || context.state().isEqual(element, hash, key.field())) {
+              || context.values().isEqual(element, hash, key.field())) {
             equal.add(key);
           }
         });

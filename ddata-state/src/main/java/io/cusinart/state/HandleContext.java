@@ -17,6 +17,9 @@ interface HandleContext {
 
   StateContext state();
 
+  /** Returns the codec for the classes of the handle's creator. */
+  ValueCodec values();
+
   EntryKey key();
 
   StateKind kind();

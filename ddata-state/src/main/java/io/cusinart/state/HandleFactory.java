@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Creates handles with the same options. Immutable. */
-record HandleFactory(StateContext state, StateOptions options) implements StateManager {
+record HandleFactory(StateContext state, ValueCodec values, StateOptions options)
+    implements StateManager {
 
   private static final int MAX_NAME_BYTES = 1_024;
 
@@ -32,7 +33,8 @@ record HandleFactory(StateContext state, StateOptions options) implements StateM
           "a name must have 1 to %d bytes of UTF-8 but has %d; choose a shorter one"
               .formatted(MAX_NAME_BYTES, bytes));
     }
-    return state.contextOf(new EntryKey(name, StateKindCodes.numberOf(kind)), kind, options);
+    return state.contextOf(
+        values, new EntryKey(name, StateKindCodes.numberOf(kind)), kind, options);
   }
 
   @Override
@@ -72,7 +74,7 @@ record HandleFactory(StateContext state, StateOptions options) implements StateM
 
   @Override
   public StateManager with(StateOptions newOptions) {
-    return new HandleFactory(state, newOptions);
+    return new HandleFactory(state, values, newOptions);
   }
 
   @Override

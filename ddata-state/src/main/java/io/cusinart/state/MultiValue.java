@@ -79,7 +79,7 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   private Version<T> version(Write write) {
     Written written = LastWriterWins.written(write);
     return new Version<>(
-        context.state().decode(written.value()),
+        context.values().decode(written.value()),
         Long.toHexString(write.dot().replica()) + "-" + write.dot().number(),
         new NodeId(written.node()),
         Instant.ofEpochMilli(written.atMillis()));
@@ -111,10 +111,10 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   }
 
   private void settle(DeltaBuilder builder, List<Version<T>> versions, T merged) {
-    builder.put(context.key(), context.state().encode(merged));
+    builder.put(context.key(), context.values().encode(merged));
     int kept = context.state().settings().history();
     if (versions.size() > 1 && kept > 0) {
-      EncodedValue settled = ConflictRecordCodec.write(context.state(), versions, merged);
+      EncodedValue settled = ConflictRecordCodec.write(context.values(), versions, merged);
       if (settled.size() <= MAX_HISTORY_BYTES) {
         builder.append(historyKey(), settled, kept, MAX_HISTORY_BYTES);
       }
@@ -166,7 +166,7 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
     if (after.isEmpty()) {
       builder.remove(context.key());
     } else if (!after.equals(before)) {
-      replace(builder, context.state().encode(after.get()));
+      replace(builder, context.values().encode(after.get()));
     }
   }
 
@@ -180,7 +180,7 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
         builder.writesAt(context.key()).stream().sorted(LastWriterWins.BY_TIME).toList();
     List<Write> shown =
         there.stream()
-            .filter(each -> context.state().isSame(valueOf(there.getFirst()), valueOf(each)))
+            .filter(each -> context.values().isSame(valueOf(there.getFirst()), valueOf(each)))
             .toList();
     builder.put(context.key(), value, shown);
   }
@@ -188,7 +188,7 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   @Override
   public CompletionStage<Void> set(T value) {
     return change(() -> {
-      EncodedValue bytes = context.state().encode(value);
+      EncodedValue bytes = context.values().encode(value);
       return builder -> replace(builder, bytes);
     });
   }
@@ -211,7 +211,7 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
       settled.stream()
           .flatMap(store -> LastWriterWins.sorted(store).stream())
           .forEach(each ->
-              merges.add(ConflictRecordCodec.read(context.state(), LastWriterWins.written(each))));
+              merges.add(ConflictRecordCodec.read(context.values(), LastWriterWins.written(each))));
       return merges;
     });
   }

@@ -24,14 +24,14 @@ final class Register<T> extends Handle<Optional<T>> implements LwwRegister<T> {
   Optional<T> value(Bucket bucket) {
     return context
         .liveEntry(bucket, context.key())
-        .map(store -> context.state().decode(LastWriterWins.of(store).value()));
+        .map(store -> context.values().decode(LastWriterWins.of(store).value()));
   }
 
   @Override
   void write(DeltaBuilder builder, Optional<T> before, Optional<T> after) {
     if (!after.equals(before)) {
       after.ifPresentOrElse(
-          value -> builder.put(context.key(), context.state().encode(value)),
+          value -> builder.put(context.key(), context.values().encode(value)),
           () -> builder.remove(context.key()));
     }
   }
@@ -39,7 +39,7 @@ final class Register<T> extends Handle<Optional<T>> implements LwwRegister<T> {
   @Override
   public CompletionStage<Void> set(T value) {
     return change(() -> {
-      EncodedValue bytes = context.state().encode(value);
+      EncodedValue bytes = context.values().encode(value);
       return builder -> builder.put(context.key(), bytes);
     });
   }

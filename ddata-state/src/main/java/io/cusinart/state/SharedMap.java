@@ -32,7 +32,7 @@ final class SharedMap<K, V> extends Handle<Map<K, V>> implements ORMap<K, V> {
         bucket,
         (entryKey, store) ->
             latest.merge(
-                context.state().decode(entryKey.field()),
+                context.values().decode(entryKey.field()),
                 LastWriterWins.latest(store.writes()),
                 (one, other) -> LastWriterWins.latest(List.of(one, other))));
     var entries = new LinkedHashMap<K, V>();
@@ -41,7 +41,7 @@ final class SharedMap<K, V> extends Handle<Map<K, V>> implements ORMap<K, V> {
   }
 
   private V valueOf(Write write) {
-    return context.state().decode(LastWriterWins.written(write).value());
+    return context.values().decode(LastWriterWins.written(write).value());
   }
 
   private ElementKey elementKey(K key) {
@@ -55,7 +55,7 @@ final class SharedMap<K, V> extends Handle<Map<K, V>> implements ORMap<K, V> {
         .forEach(key -> elementKey(key).remove(builder));
     after.forEach((key, value) -> {
       if (!value.equals(before.get(key))) {
-        elementKey(key).put(builder, context.state().encode(value));
+        elementKey(key).put(builder, context.values().encode(value));
       }
     });
   }
@@ -64,7 +64,7 @@ final class SharedMap<K, V> extends Handle<Map<K, V>> implements ORMap<K, V> {
   public CompletionStage<Void> put(K key, V value) {
     return change(() -> {
       ElementKey at = elementKey(key);
-      EncodedValue bytes = context.state().encode(value);
+      EncodedValue bytes = context.values().encode(value);
       return builder -> at.put(builder, bytes);
     });
   }

@@ -26,7 +26,7 @@ final class SharedSet<E> extends Handle<Set<E>> implements ORSet<E> {
   Set<E> value(Bucket bucket) {
     var elements = new LinkedHashSet<E>();
     context.forEach(
-        bucket, (entryKey, _) -> elements.add(context.state().decode(entryKey.field())));
+        bucket, (entryKey, _) -> elements.add(context.values().decode(entryKey.field())));
     return Collections.unmodifiableSet(elements);
   }
 

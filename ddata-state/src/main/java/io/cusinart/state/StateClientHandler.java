@@ -68,7 +68,7 @@ final class StateClientHandler {
   private WorkerHandleContext contextOf(Descriptor handle) {
     var key = new EntryKey(handle.name(), StateKindCodes.numberOf(handle.kind()));
     return state
-        .contextOf(key, handle.kind(), handle.options())
+        .contextOf(state.values(), key, handle.kind(), handle.options())
         .withLevel(handle.level().toConsistency());
   }
 

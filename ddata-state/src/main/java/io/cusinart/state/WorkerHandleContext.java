@@ -20,7 +20,12 @@ import java.util.function.Function;
  * apply to every call. Immutable.
  */
 record WorkerHandleContext(
-    WorkerState state, EntryKey key, StateKind kind, StateOptions options, Consistency level)
+    WorkerState state,
+    ValueCodec values,
+    EntryKey key,
+    StateKind kind,
+    StateOptions options,
+    Consistency level)
     implements HandleContext {
 
   /** Maximum encoded size of a bucket. Two of this size fit into one frame between nodes. */
@@ -28,7 +33,7 @@ record WorkerHandleContext(
 
   @Override
   public WorkerHandleContext withLevel(Consistency newLevel) {
-    return new WorkerHandleContext(state, key, kind, options, newLevel);
+    return new WorkerHandleContext(state, values, key, kind, options, newLevel);
   }
 
   Replica.Location location() {
@@ -106,7 +111,7 @@ record WorkerHandleContext(
   private CompletionStage<Boolean> deleteNow() {
     mergeFromMemory();
     CompletionStage<Boolean> deleted = write(missingStore(), this::deleteAll);
-    var inMemory = new WorkerHandleContext(state, key, kind, StateOptions.DEFAULT, level);
+    var inMemory = new WorkerHandleContext(state, values, key, kind, StateOptions.DEFAULT, level);
     // The entries in memory must be deleted too, or else the name would still be in use.
     return options.durable() && inMemory.bucket().kindOf(name(), state.nowMillis()) != 0
         ? deleted.thenCombine(inMemory.write(Optional.empty(), this::deleteAll), (done, _) -> done)

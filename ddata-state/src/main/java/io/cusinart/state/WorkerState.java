@@ -69,8 +69,9 @@ final class WorkerState extends StateContext {
   }
 
   @Override
-  WorkerHandleContext contextOf(EntryKey key, StateKind kind, StateOptions options) {
-    return new WorkerHandleContext(this, key, kind, options, Consistency.local());
+  WorkerHandleContext contextOf(
+      ValueCodec values, EntryKey key, StateKind kind, StateOptions options) {
+    return new WorkerHandleContext(this, values, key, kind, options, Consistency.local());
   }
 
   @Override
@@ -115,7 +116,7 @@ final class WorkerState extends StateContext {
     return kind == StateKind.VERSIONED
         && store.writes().stream()
             .skip(1)
-            .anyMatch(each -> !isSame(valueOf(store.writes().getFirst()), valueOf(each)));
+            .anyMatch(each -> !values().isSame(valueOf(store.writes().getFirst()), valueOf(each)));
   }
 
   private static EncodedValue valueOf(DotStore.Write write) {

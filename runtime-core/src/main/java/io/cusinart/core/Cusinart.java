@@ -5,6 +5,8 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.balancing.BalancingStrategy;
 import io.cusinart.core.console.Configurators;
+import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
@@ -13,6 +15,7 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -70,6 +73,37 @@ public final class Cusinart implements AutoCloseable {
    */
   public static LocalCluster local(int nodes) {
     return LocalCluster.start(nodes, NodeSettings.defaults());
+  }
+
+  /**
+   * Connects as a client to the cluster of {@code cusinart.node.seeds}, or else to the one that
+   * {@code cusinart up} runs on this machine. See {@link #connect(NodeSettings)}.
+   */
+  public static Cusinart connect() {
+    return connect(NodeSettings.defaults());
+  }
+
+  /**
+   * Connects as a client through the node at {@code HOST:PORT}. See {@link #connect(NodeSettings)}.
+   */
+  public static Cusinart connect(String address) {
+    return connect(NodeSettings.defaults().withSeeds(List.of(address)));
+  }
+
+  /**
+   * Starts a client, which submits tasks but runs none. Workers that allow it fetch the program's
+   * code. Blocks for about a second.
+   *
+   * <p>The client learns the cluster's name from a seed. Its own name is the configured one with a
+   * random suffix; with TLS, it is the name in its certificate.
+   *
+   * @throws RuntimeFailure.Unavailable if no cluster is found or none of the first three seeds
+   *     answers
+   */
+  public static Cusinart connect(NodeSettings settings) {
+    Cusinart client = start(ClientSettings.complete(settings));
+    client.services().service(ClientSupport.class).announceBuild();
+    return client;
   }
 
   RunningNode running() {

@@ -39,7 +39,7 @@ final class ArchitectureTest {
   }
 
   private static ArchRule acyclic(String root) {
-    return slices().matching(root + ".(*)..").should().beFreeOfCycles();
+    return slices().matching(root + ".(**)").should().beFreeOfCycles();
   }
 
   /** Excludes the two types that locate the sources of settings: defaults and a class loader. */

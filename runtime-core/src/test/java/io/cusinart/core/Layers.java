@@ -18,9 +18,10 @@ final class Layers extends ArchCondition<JavaClass> {
       List.of(
           Set.of(""),
           Set.of("node"),
-          Set.of("console", "joining"),
-          Set.of("operator"),
-          Set.of("engine", "routing"),
+          Set.of("console", "joining", "internal.client"),
+          Set.of("operator", "internal.programs"),
+          Set.of("internal.debug"),
+          Set.of("engine", "routing", "internal.code"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
           Set.of("protocol", "task", "scheduling"),

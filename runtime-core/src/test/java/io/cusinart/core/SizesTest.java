@@ -38,7 +38,7 @@ final class SizesTest {
           "io.cusinart.core.health.LoadReport",
           new Exemption(12, "one reading of one node, flat because it rides on every other result"),
           "io.cusinart.core.protocol.Request.RunTask",
-          new Exemption(9, "its components are the fields that older nodes read"),
+          new Exemption(10, "its components are the fields that older nodes read"),
           "io.cusinart.sharding.replication.ShardStatus",
           new Exemption(9, "its components are the fields of the JSON that operators read"),
           "io.cusinart.testkit.process.JavaCommand",

@@ -102,20 +102,29 @@ final class WireSamples {
   }
 
   private static Request.RunTask order(Priority priority, Request.Elements elements) {
-    return new Request.RunTask(KEY, 0, 1, false, priority, Payload.EMPTY, BYTES, elements, 0);
+    return new Request.RunTask(KEY, 0, 1, false, priority, Payload.EMPTY, BYTES, elements, 0, null);
   }
 
   private void ofTasks() {
     add(
         new TaskExecutor.Run(
             new Request.RunTask(
-                KEY, 1, Long.MAX_VALUE, true, Priority.NORMAL, BYTES, Payload.EMPTY, null, 0),
+                KEY, 1, Long.MAX_VALUE, true, Priority.NORMAL, BYTES, Payload.EMPTY, null, 0, null),
             ref("a")));
     add(
         "nested",
         new TaskExecutor.Run(
             new Request.RunTask(
-                KEY, 1, Long.MAX_VALUE, true, Priority.NORMAL, BYTES, Payload.EMPTY, null, 1_000),
+                KEY,
+                1,
+                Long.MAX_VALUE,
+                true,
+                Priority.NORMAL,
+                BYTES,
+                Payload.EMPTY,
+                null,
+                1_000,
+                null),
             ref("a")));
     var all = new Request.Elements(1_024, List.of());
     add("all", new TaskExecutor.Run(order(Priority.NORMAL, all), ref("a")));

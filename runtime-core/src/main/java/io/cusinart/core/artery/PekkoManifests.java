@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.URL;
 import java.util.Collections;
 import java.util.Enumeration;
-import java.util.Objects;
 
 /**
  * A class loader that hides all manifests except those of Pekko. At startup, Pekko reads every
@@ -21,9 +20,7 @@ final class PekkoManifests extends ClassLoader {
 
   /** Creates a class loader for an actor system that is created on this thread. */
   static ClassLoader create() {
-    ClassLoader parent = Thread.currentThread().getContextClassLoader();
-    return new PekkoManifests(
-        Objects.requireNonNullElseGet(parent, PekkoManifests.class::getClassLoader));
+    return new PekkoManifests(PekkoClassLoader.of(Thread.currentThread().getContextClassLoader()));
   }
 
   @Override

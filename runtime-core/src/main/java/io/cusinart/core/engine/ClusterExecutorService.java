@@ -187,7 +187,8 @@ final class ClusterExecutorService extends AbstractExecutorService {
         caller == null || caller.equals(parent)
             ? job
             : new JobSubmitter(engine.get(), TaskGroup.Kind.EXECUTOR, options, caller);
-    EncodedTask task = owner.engine().encodeCall(future.call(), options);
+    EncodedTask task =
+        BodyThreads.as(owner.parent, () -> owner.engine().encodeCall(future.call(), options));
     var outcome = new CompletableFuture<Outcome<Optional<Object>>>();
     var sent =
         new JobTask<Optional<Object>>(

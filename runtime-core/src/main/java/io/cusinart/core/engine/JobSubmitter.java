@@ -3,6 +3,7 @@ package io.cusinart.core.engine;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.submission.TaskGroup;
 import java.time.Duration;
@@ -35,6 +36,11 @@ final class JobSubmitter {
     this.group = new TaskGroup(kind);
     this.parent = parent;
     this.rejoinNanos = Math.min(options.timeout().toNanos(), MAX_REJOIN_TIME.toNanos());
+  }
+
+  /** Returns the codec for the job's values. */
+  UserObjectCodec codec() {
+    return engine.submitters.codecsOf(parent).values();
   }
 
   /** Returns the engine of the latest incarnation. */

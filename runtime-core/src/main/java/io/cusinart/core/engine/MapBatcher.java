@@ -77,7 +77,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
     this.name = ClusterExecutionEngine.classOf(work.computation()).getName();
     this.job = job;
     this.sender = sender;
-    this.writer = job.engine().codec.writer();
+    this.writer = job.codec().writer();
     int maxBytes = job.engine().settings.serialization().maxBytes();
     this.maxBatchBytes = Math.min(BatchEncoder.FULL_BYTES, maxBytes - work.encoded().size());
   }

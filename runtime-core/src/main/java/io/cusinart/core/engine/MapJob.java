@@ -67,11 +67,10 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
                   .start(
                       options.name().orElseGet(this::defaultName), total, options.progressBar()));
     }
-    ClusterExecutionEngine engine = submitter.engine();
     Payload sent = work.encoded();
     if (sent.size() > MAX_INLINE_BYTES) {
       handle = Optional.of(services.shared().shareEncoded(sent));
-      sent = engine.codec.packHandle(handle.get(), sent);
+      sent = submitter.codec().packHandle(handle.get(), sent);
     }
     return new MapBatcher<>(
         new MapBatcher.Work<>(work.computation(), sent, work.options()), submitter, this);

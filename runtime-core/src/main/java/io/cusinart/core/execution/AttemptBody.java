@@ -1,25 +1,40 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.serialization.UserObjectCodec;
+import java.nio.charset.Charset;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the user's code of one attempt: decodes the computation and its input, calls the body, and
- * encodes the result. Used by one thread, except for {@link #computationName}.
+ * encodes the result. Used by one thread, except for the methods that describe the attempt.
  */
 final class AttemptBody {
+  private static final Logger LOG = LoggerFactory.getLogger(AttemptBody.class);
+  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   private final TaskAttempt attempt;
   private final AttemptContext context;
   private final Request.RunTask task;
 
-  private volatile String computationName = "computation that was not decoded yet";
+  private volatile TaskScope scope = TaskScope.OWN;
+  private volatile @Nullable Class<?> computationClass;
+  private @Nullable LineSplitter out;
+  private @Nullable LineSplitter err;
 
   AttemptBody(TaskAttempt attempt, AttemptContext context) {
     this.attempt = attempt;
@@ -29,7 +44,18 @@ final class AttemptBody {
 
   /** Returns the class name of the computation. */
   String computationName() {
-    return computationName;
+    Class<?> type = computationClass;
+    return type == null ? "computation that was not decoded yet" : type.getName();
+  }
+
+  TaskScope.@Nullable Build build() {
+    return scope.build();
+  }
+
+  /** Returns the codec for the task's values. */
+  UserObjectCodec codec() {
+    TaskScope.Build build = build();
+    return build == null ? context.codec() : build.codecs().values();
   }
 
   /**
@@ -38,9 +64,49 @@ final class AttemptBody {
    */
   Reply run() {
     try {
+      return openScope().orElseGet(this::runInScope);
+    } finally {
+      TaskScope.Build build = build();
+      if (build != null) {
+        build.release();
+      }
+    }
+  }
+
+  /** Selects the classes of the task. Returns the last reply if the task cannot start. */
+  private Optional<Reply> openScope() {
+    if (task.originOrNone().build() == 0) {
+      return Optional.empty();
+    }
+    try {
+      scope = context.services().scopes().get().open(task, attempt);
+    } catch (TaskRefusedException refused) {
+      return Optional.of(refused(refused.reason(), String.valueOf(refused.getMessage())));
+    } catch (RuntimeException | Error failed) { // also a cancellation during the wait
+      return Optional.of(
+          attempt.cancelled()
+              ? new Reply.GivenUp(task.key(), false)
+              : refused(Outcome.Reason.NO_ELIGIBLE_NODE, "the code cannot be loaded: " + failed));
+    }
+    TaskScope.Build build = build();
+    if (build != null) {
+      Thread.currentThread().setContextClassLoader(build.loader());
+    }
+    return Optional.empty();
+  }
+
+  private Reply refused(Outcome.Reason reason, String detail) {
+    String text = "node %s: %s".formatted(context.node(), ThrowableFormatter.shorten(detail));
+    return new Reply.Refused(task.key(), reason, text, RETRY_AFTER);
+  }
+
+  private Reply runInScope() {
+    try {
       return decodeAndExecute();
     } catch (Throwable thrown) {
       return attempt.isGivenUpBy(thrown) ? new Reply.GivenUp(task.key(), true) : threw(thrown);
+    } finally {
+      flushOutput();
     }
   }
 
@@ -48,17 +114,19 @@ final class AttemptBody {
     Object computation;
     Object input;
     try {
-      computation = context.computations().decode(task.computation());
+      TaskScope.Build build = build();
+      computation =
+          (build == null ? context.computations() : build.codecs().computations())
+              .decode(task.computation());
       Object named =
           computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
-      computationName = named == null ? "null" : named.getClass().getName();
+      computationClass = named == null ? Void.class : named.getClass();
       if (computation instanceof DistributedComputation<?, ?> body && task.elements() != null) {
         return BatchAttempt.run(attempt, body, task.elements());
       }
-      input = context.codec().decode(task.input());
+      input = codec().decode(task.input());
     } catch (IncompatibleClassException foreign) {
-      return new Reply.Foreign(
-          task.key(), foreign.identity(), ThrowableFormatter.shorten(foreign.getMessage()));
+      return incompatible(foreign);
     } catch (RuntimeFailure.Invalid unreadable) {
       return new Reply.Unusable(task.key(), ThrowableFormatter.shorten(unreadable.getMessage()));
     }
@@ -67,14 +135,67 @@ final class AttemptBody {
         : new Reply.Unusable(task.key(), notAComputation());
   }
 
+  private Reply incompatible(IncompatibleClassException foreign) {
+    String advice = scope.missingClassAdvice();
+    return advice.isEmpty()
+        ? new Reply.Foreign(
+            task.key(), foreign.identity(), ThrowableFormatter.shorten(foreign.getMessage()))
+        : refused(Outcome.Reason.NO_ELIGIBLE_NODE, foreign.problem() + "; " + advice);
+  }
+
+  /** Returns the splitter for a standard stream; empty if the program does not want the output. */
+  Optional<LineSplitter> linesOf(boolean error, Charset charset) {
+    TaskScope.Output output = scope.output();
+    if (output == null || !Thread.currentThread().equals(attempt.thread())) {
+      return Optional.empty();
+    }
+    if (error && err == null) {
+      err = new LineSplitter(charset, line -> output.print(true, line));
+    } else if (!error && out == null) {
+      out = new LineSplitter(charset, line -> output.print(false, line));
+    }
+    return Optional.ofNullable(error ? err : out);
+  }
+
+  /** Lets the program print the output before it gets the results that follow. */
+  void flushOutput() {
+    TaskScope.Output output = scope.output();
+    if (output != null && (out != null || err != null)) {
+      Stream.of(out, err).filter(Objects::nonNull).forEach(LineSplitter::finish);
+      out = null;
+      err = null;
+      output.flush();
+    }
+  }
+
+  /** Returns a task of this attempt; empty if the computation was not decoded. */
+  Optional<TaskSnapshot> snapshot(TaskId id, Payload input) {
+    Class<?> type = computationClass;
+    return type == null
+        ? Optional.empty()
+        : Optional.of(new TaskSnapshot(id, task, type, input, build()));
+  }
+
+  /** Describes the exception of a task or element, and keeps the task for a replay. */
+  Reply.Flaw recordFailure(TaskId id, Payload input, Throwable thrown) {
+    Reply.Flaw flaw = ThrowableFormatter.of(thrown);
+    try {
+      snapshot(id, input)
+          .ifPresent(each -> context.services().scopes().get().recordFailure(each, flaw));
+    } catch (RuntimeException | Error failed) { // the submitter must still get the task's exception
+      LOG.debug("Task [{}] was not kept for a replay", id, failed);
+    }
+    return flaw;
+  }
+
   private String notAComputation() {
-    return "the task is a [%s], which is not a DistributedComputation".formatted(computationName);
+    return "the task is a [%s], which is not a DistributedComputation".formatted(computationName());
   }
 
   private Reply completed(@Nullable Object result) {
     Payload encoded;
     try {
-      encoded = context.codec().pack(result);
+      encoded = codec().pack(result);
     } catch (RuntimeFailure.Invalid unsendable) {
       return new Reply.Unusable(
           task.key(),
@@ -92,7 +213,10 @@ final class AttemptBody {
   }
 
   private Reply.Threw threw(Throwable thrown) {
-    Reply.Flaw flaw = ThrowableFormatter.of(thrown);
+    Reply.Flaw flaw =
+        task.elements() == null
+            ? recordFailure(attempt.id(), task.input(), thrown)
+            : ThrowableFormatter.of(thrown);
     return new Reply.Threw(task.key(), flaw.type(), flaw.message(), flaw.stack(), attempt.timing());
   }
 }

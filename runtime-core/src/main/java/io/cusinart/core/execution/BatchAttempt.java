@@ -63,7 +63,7 @@ final class BatchAttempt {
    */
   static Reply run(
       TaskAttempt attempt, DistributedComputation<?, ?> body, Request.Elements elements) {
-    var codec = attempt.context().codec();
+    var codec = attempt.body().codec();
     try (BatchDecoder inputs = codec.reader(attempt.task().input());
         BatchEncoder results = codec.writer()) {
       return new BatchAttempt(attempt, body, elements, inputs, results).runAll();
@@ -126,7 +126,8 @@ final class BatchAttempt {
         sendAll();
         return false;
       }
-      addFlaw(ThrowableFormatter.of(thrown));
+      TaskId id = Request.Elements.idOf(attempt.id(), elements.indexOf(position));
+      addFlaw(attempt.body().recordFailure(id, inputs.encoded(), thrown));
       return true;
     }
     addResult(result);
@@ -191,6 +192,7 @@ final class BatchAttempt {
 
   private void send(int count) {
     if (count > 0) {
+      attempt.body().flushOutput();
       attempt.tell(new Reply.Partial(task.key(), takeResults(count), attempt.timing()));
       sentNanos = attempt.context().clock().getAsLong();
     }

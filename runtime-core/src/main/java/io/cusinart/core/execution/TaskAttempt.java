@@ -5,10 +5,14 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.api.state.StateManager;
+import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Timing;
 import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
+import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -407,7 +411,31 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public <T> T service(Class<T> type) {
-    return type.cast(context.services().byType().apply(type));
+    Object service = context.services().byType().apply(type);
+    // A view of the state keeps the codec of its creator, whichever thread uses it later.
+    return type.cast(
+        type == StateManager.class && build() != null
+            ? BodyThreads.as(this, () -> ((StateManager) service).with(StateOptions.DEFAULT))
+            : service);
+  }
+
+  AttemptBody body() {
+    return body;
+  }
+
+  @Override
+  public Origin originOfChildren() {
+    return task.originOrNone().below(id());
+  }
+
+  @Override
+  public TaskScope.@Nullable Build build() {
+    return body.build();
+  }
+
+  @Override
+  public void write(boolean error, Charset charset, byte[] bytes, int offset, int length) {
+    body.linesOf(error, charset).ifPresent(lines -> lines.write(bytes, offset, length));
   }
 
   @Override

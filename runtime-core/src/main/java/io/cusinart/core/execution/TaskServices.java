@@ -9,8 +9,12 @@ import java.util.function.Supplier;
  * The parts of a node that a task reaches through its context. Immutable.
  *
  * @param byType returns the object that a service provides for a type, or throws
+ * @param scopes blocks while the node starts
  */
-record TaskServices(Supplier<ExecutionEngine> engine, Function<Class<?>, Object> byType) {
+record TaskServices(
+    Supplier<ExecutionEngine> engine,
+    Function<Class<?>, Object> byType,
+    Supplier<TaskScopes> scopes) {
 
   /** Returns the services of worker pools outside a node, as in tests. */
   static TaskServices onlyEngine(Supplier<ExecutionEngine> engine) {
@@ -19,6 +23,7 @@ record TaskServices(Supplier<ExecutionEngine> engine, Function<Class<?>, Object>
         type -> {
           throw new RuntimeFailure.Invalid(
               "this node has no services, and so no " + type.getName());
-        });
+        },
+        () -> TaskScopes.NONE);
   }
 }

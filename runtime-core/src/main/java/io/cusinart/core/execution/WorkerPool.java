@@ -241,6 +241,7 @@ final class WorkerPool {
     var self = new Worker(Thread.currentThread());
     var slot = new Slot(self);
     var before = ThreadStateSnapshot.of(self.thread);
+    var builds = new UsedBuilds();
     try {
       for (TaskAttempt next = awaitNext(self); next != null; next = awaitNext(self)) {
         try {
@@ -248,6 +249,9 @@ final class WorkerPool {
         } finally {
           before.restore();
           onAnswered.accept(next);
+        }
+        if (builds.mustEndAfter(next)) {
+          return;
         }
       }
     } finally {

@@ -59,12 +59,19 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
       long incarnation,
       UserObjectCodec codec,
       Supplier<ExecutionEngine> engine,
-      Function<Class<?>, Object> services) {
+      Function<Class<?>, Object> services,
+      Supplier<TaskScopes> scopes) {
 
     /** Creates the context of a node without services. */
     public NodeContext(
         NodeId node, long incarnation, UserObjectCodec codec, Supplier<ExecutionEngine> engine) {
-      this(node, incarnation, codec, engine, TaskServices.onlyEngine(engine).byType());
+      this(
+          node,
+          incarnation,
+          codec,
+          engine,
+          TaskServices.onlyEngine(engine).byType(),
+          () -> TaskScopes.NONE);
     }
   }
 
@@ -100,7 +107,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
             node,
             nodeContext.codec(),
             new StatelessComputations(nodeContext.codec()),
-            new TaskServices(nodeContext.engine(), nodeContext.services()),
+            new TaskServices(nodeContext.engine(), nodeContext.services(), nodeContext.scopes()),
             new LoadSampler(metrics::read, System::nanoTime),
             System::nanoTime,
             cpuClock(),
@@ -356,6 +363,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
         .sorted(Comparator.comparingLong(RunningTaskSummary::ageMillis).reversed())
         .limit(limit)
         .toList();
+  }
+
+  /** Returns the attempts that wait or run here. */
+  public List<RunningAttempt> attempts() {
+    return attempts.values().stream().map(RunningAttempt::new).toList();
   }
 
   /** Returns how close each pool is to its limits, beyond which it rejects tasks. */

@@ -64,6 +64,7 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     }
     var roles = new ArrayList<>(config.getStringList(ROLES));
     roles.add(MemberRoles.RESOLVER);
+    DebuggedMembers.ownRole().ifPresent(roles::add);
     String stableAfter = config.getString(PEKKO + "stable-after");
     String margin = config.getString(REMOVAL_MARGIN);
     var overrides = new HashMap<String, Object>();
@@ -130,7 +131,8 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     Reachability reachability = cluster.readView().reachability();
     var reports = new HashSet<Report>();
     for (Member subject : members) {
-      if (!reachability.isReachable(subject.uniqueAddress())) {
+      if (!reachability.isReachable(subject.uniqueAddress())
+          && !DebuggedMembers.mayBeSuspended(subject.getRoles())) {
         members.stream()
             .filter(
                 each -> !reachability.isReachable(each.uniqueAddress(), subject.uniqueAddress()))

@@ -6,7 +6,6 @@ import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.security.TlsIdentity;
-import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
 record NodeDependencies(
     Registries registries,
     Supplier<TaskScheduler> scheduler,
-    UserObjectCodec codec,
+    ProgramServices programs,
     RetryBudget budget,
     Function<Options, TaskStateMachine> stateMachines,
     ClassLoader loader,
@@ -61,13 +60,12 @@ record NodeDependencies(
     ClassLoader ofCaller = Thread.currentThread().getContextClassLoader();
     ClassLoader loader = ofCaller == null ? NodeGuardian.class.getClassLoader() : ofCaller;
     NodeSettings settings = live.now();
-    KernelSettings kernel = settings.kernel();
     var keyOwners = new KeyOwnerRegistry(extensions.owners());
     return new NodeDependencies(
         new Registries(
             keyOwners, new ServiceRegistry(extensions.readyAfter()), extensions.plugins()),
         liveScheduler(live, extensions, keyOwners),
-        UserObjectCodec.create(kernel.serialization(), loader),
+        new ProgramServices(settings, loader),
         budget,
         stateMachines,
         loader,

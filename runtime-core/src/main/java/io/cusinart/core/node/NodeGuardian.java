@@ -169,10 +169,7 @@ final class NodeGuardian {
                     views, nodes, pools, channelParts, fact -> guardian.tell(new Publish(fact)))),
             "submitter");
     startHealthMonitor(metrics, submitterActor);
-    var started =
-        new ClusterExecutionEngine(
-            submissions, dependencies.scheduler().get(), nodes, dependencies.codec(), kernel);
-    engine.set(started);
+    ClusterExecutionEngine started = createEngine(submissions);
     var facts =
         new NodeFacts(
             context, describeSelf(self), nodes, dependencies.live().shared(), submitterActor);
@@ -192,6 +189,18 @@ final class NodeGuardian {
             Subscribe.create(
                 context.messageAdapter(SelfUp.class, BecameMember::new), SelfUp.class));
     return running(ready, components, facts, submitterActor);
+  }
+
+  private ClusterExecutionEngine createEngine(PendingTasks submissions) {
+    var created =
+        new ClusterExecutionEngine(
+            submissions,
+            dependencies.scheduler().get(),
+            nodes,
+            dependencies.programs().submitters(),
+            kernel);
+    engine.set(created);
+    return created;
   }
 
   private Fact.OfNode describeSelf(NodeInfo self) {
@@ -275,9 +284,10 @@ final class NodeGuardian {
         new WorkerPools.NodeContext(
             self.id(),
             self.incarnation(),
-            dependencies.codec(),
+            dependencies.programs().codec(),
             this::engine,
-            dependencies.registries().services()::requireForTask);
+            dependencies.registries().services()::requireForTask,
+            dependencies.programs()::scopes);
     var pools = new WorkerPools(surroundings, kernel.execution(), diagnostics.metrics());
     cleanups.add(
         dependencies

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The system's time, and timers that share one thread. That thread only starts the virtual threads
@@ -17,6 +18,7 @@ import java.util.function.Function;
  */
 final class NodeScheduler implements Scheduler, AutoCloseable {
 
+  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final ScheduledThreadPoolExecutor timers;
   private final Function<Duration, Optional<Duration>> clockSkew;
   private volatile Consumer<OutOfMemoryError> outOfMemoryHandler = _ -> {};
@@ -31,7 +33,9 @@ final class NodeScheduler implements Scheduler, AutoCloseable {
     this.timers =
         new ScheduledThreadPoolExecutor(
             1,
-            Thread.ofPlatform().daemon().name("cusinart-timers").factory(),
+            action ->
+                withNodeLoader(
+                    Thread.ofPlatform().daemon().name("cusinart-timers").unstarted(action)),
             new ThreadPoolExecutor.DiscardPolicy());
     timers.setRemoveOnCancelPolicy(true);
   }
@@ -56,7 +60,14 @@ final class NodeScheduler implements Scheduler, AutoCloseable {
 
   @Override
   public void execute(Runnable action) {
-    Thread.ofVirtual().name("cusinart-service").start(() -> runGuarded(action));
+    withNodeLoader(Thread.ofVirtual().name("cusinart-service").unstarted(() -> runGuarded(action)))
+        .start();
+  }
+
+  /** Keeps a thread from inheriting the class loader of a shipped task that happens to start it. */
+  private Thread withNodeLoader(Thread thread) {
+    thread.setContextClassLoader(loader);
+    return thread;
   }
 
   /** Sets the handler of errors that abort an action, or keep a timer from starting one. */

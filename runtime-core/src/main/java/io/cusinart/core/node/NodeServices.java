@@ -6,6 +6,9 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.health.HealthRules;
 import io.cusinart.core.health.LoadReport;
@@ -13,6 +16,7 @@ import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.peers.NodePeers;
+import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -23,6 +27,7 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.ObjectCodec;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
@@ -34,6 +39,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -144,11 +150,24 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   @Override
   public ObjectCodec objects() {
-    return new UserObjects(rejoinState.codec());
+    CallingBody body = BodyThreads.caller();
+    TaskScope.Build build = body == null ? null : body.build();
+    return build == null
+        ? new UserObjects(rejoinState.programs().codec(), false)
+        : new UserObjects(build.codecs().values(), true);
+  }
+
+  /** Returns the types that services provide, or will provide once they have started. */
+  Set<Class<?>> serviceTypes() {
+    return plugins.serviceTypes();
+  }
+
+  Optional<PeerIdentity> identityOf(String protocol, PeerId peer) {
+    return peers.identityOf(protocol, peer);
   }
 
   /** The codec for users' objects, with the exceptions that services expect. */
-  private record UserObjects(UserObjectCodec codec) implements ObjectCodec {
+  private record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCodec {
 
     @Override
     public byte[] encode(@Nullable Object value) {

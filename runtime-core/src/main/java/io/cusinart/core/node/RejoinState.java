@@ -28,7 +28,6 @@ import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.operator.OutsideStatusHandler;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.security.TlsIdentity;
-import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
@@ -217,8 +216,8 @@ final class RejoinState {
         data.map(DataDirectory::path));
   }
 
-  UserObjectCodec codec() {
-    return dependencies.codec();
+  ProgramServices programs() {
+    return dependencies.programs();
   }
 
   Optional<TlsIdentity> identity() {
@@ -235,6 +234,7 @@ final class RejoinState {
    */
   void close() {
     discovery.close();
+    programs().close();
     diagnostics.close();
     streams.close();
     data.ifPresent(DataDirectory::close);

@@ -8,12 +8,16 @@ import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.engine.NodeEngine;
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
+import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
+import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.settings.TransportSettings;
+import io.cusinart.core.shared.SharedValues;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskStateMachine;
 import io.cusinart.core.transport.NegotiationFailure;
@@ -125,6 +129,10 @@ public final class RunningNode implements AutoCloseable {
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
     ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
+    // Read now, so that an invalid value fails before the node has joined.
+    var _ =
+        CodeSettings.from(
+            extensions.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart")));
     LiveSettings live = LiveSettings.open(requested, extensions);
     NodeSettings settings = live.now();
     var rejoinState =
@@ -165,8 +173,11 @@ public final class RunningNode implements AutoCloseable {
 
   private static RunningNode start(RejoinState rejoinState, CompletionStage<?> servicesStarted) {
     var node = new RunningNode(rejoinState, Incarnation.start(rejoinState, START_TIMEOUTS));
+    UserObjectCodec codec = rejoinState.programs().codec();
+    var shared = new SharedValues(node.services, codec, codec.settings().maxBytes());
     node.engine.startServices(
-        node.services, rejoinState.services(), rejoinState.settings().worker());
+        node.services, shared, rejoinState.services(), rejoinState.settings().worker());
+    rejoinState.programs().start(rejoinState, node.services, shared, () -> node.current);
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);
     CompletionStage<?> mayLeave = whenMayLeave(servicesStarted);

@@ -1,6 +1,7 @@
 package io.cusinart.core.operator;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.operator.OperatorReply.ServiceReply;
 import io.cusinart.core.operator.OperatorReply.ServiceReply.Result;
 import io.cusinart.core.operator.OperatorRequest.ServiceCommand;
@@ -100,8 +101,9 @@ final class ServiceCommands implements Admin {
    * know.
    */
   Optional<Role> requiredRole(ServiceCommand command) {
+    Role reader = command.service().equals(ReplayCommands.SERVICE) ? Role.DEBUG : Role.OBSERVE;
     return Optional.ofNullable(services.get(command.service()))
-        .map(service -> service.handler.changes(command.verb()) ? Role.OPERATE : Role.OBSERVE);
+        .map(service -> service.handler.changes(command.verb()) ? Role.OPERATE : reader);
   }
 
   /** Passes a command to its service and returns the reply. */

@@ -1,8 +1,10 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.core.membership.ClusterMembership;
+import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Scheduler;
@@ -12,6 +14,7 @@ import io.cusinart.core.transport.StreamRejectedException;
 import io.cusinart.core.transport.TransportStream;
 import io.netty.buffer.ByteBuf;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The protocols of a node, over the streams of its port. Thread-safe. */
@@ -88,6 +91,14 @@ public final class NodePeers implements Peers {
           node.streams().registerHandler(replaced, new ReplacedProtocol(name, node.membership())));
     }
     return client;
+  }
+
+  /**
+   * Returns the certificate's identity of a peer that has answered a call in a protocol; empty
+   * without TLS.
+   */
+  public Optional<PeerIdentity> identityOf(String protocol, PeerId peer) {
+    return Optional.ofNullable(protocols.get(protocol)).flatMap(each -> each.identityOf(peer));
   }
 
   private void unregister(ProtocolClient<?, ?> client) {

@@ -3,6 +3,7 @@ package io.cusinart.core.peers;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
@@ -47,6 +48,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
   private final Map<PeerId, PeerConnection> connections = new ConcurrentHashMap<>();
   private final Map<PeerId, PeerInbox<Q, R>> inboxes = new ConcurrentHashMap<>();
   private final Set<AcceptedStream<Q, R>> accepted = ConcurrentHashMap.newKeySet();
+  private final Map<PeerId, PeerIdentity> identities = new ConcurrentHashMap<>();
   private final Registration listening;
   private volatile boolean closed;
 
@@ -85,6 +87,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
         .filter(each -> !node.membership().isCurrent(each.to()))
         .forEach(AcceptedStream::close);
     inboxes.keySet().removeIf(peer -> memberOf(view, peer).isEmpty());
+    identities.keySet().removeIf(peer -> memberOf(view, peer).isEmpty());
     boolean otherSelf = !view.self().equals(self);
     self = view.self();
     connections.forEach((peer, connection) -> {
@@ -284,9 +287,15 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
             Optional.of(peer.id()),
             opening.magic(),
             opening.toBytes(),
-            stream ->
-                new CommunicationChannel<>(
-                    stream, PeerFormats.ofCaller(protocol), channelSettings(), listener));
+            stream -> {
+              stream.peerIdentity().ifPresent(identity -> identities.put(peer, identity));
+              return new CommunicationChannel<>(
+                  stream, PeerFormats.ofCaller(protocol), channelSettings(), listener);
+            });
+  }
+
+  Optional<PeerIdentity> identityOf(PeerId peer) {
+    return Optional.ofNullable(identities.get(peer));
   }
 
   @Override

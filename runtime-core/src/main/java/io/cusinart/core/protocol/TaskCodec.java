@@ -49,6 +49,15 @@ final class TaskCodec {
   private static final int CPU_POOL = 27;
   private static final int BLOCKING_POOL = 28;
   private static final int PROVEN = 29;
+  private static final int ORIGIN = 30;
+
+  /** Field numbers of an origin, which is a nested message. */
+  private static final class OriginField {
+    private static final int PROGRAM = 1;
+    private static final int BUILD = 2;
+    private static final int OUTPUT = 3;
+    private static final int PARENT = 4;
+  }
 
   /** Field numbers of a load report, which is a nested message. */
   private static final class LoadField {
@@ -83,6 +92,7 @@ final class TaskCodec {
   List<Integer> cpuPool = List.of();
   List<Integer> blockingPool = List.of();
   @Nullable LoadReport load;
+  @Nullable Origin origin;
   final List<AttemptKey> keys = new ArrayList<>(0);
   private final List<Reply.Flaw> flaws = new ArrayList<>(0);
   private List<Integer> indexes = List.of();
@@ -132,6 +142,7 @@ final class TaskCodec {
       case BLOCKING_POOL -> blockingPool = in.numbers();
       case PROVEN -> proven = in.flag();
       case LOAD -> load = readLoad(in.nested());
+      case ORIGIN -> origin = readOrigin(in.nested());
       default -> in.skip();
     }
   }
@@ -278,6 +289,39 @@ final class TaskCodec {
 
   static void writeDepth(ProtobufWriter out, int depth) {
     out.number(DEPTH, depth);
+  }
+
+  static void writeOrigin(ProtobufWriter out, @Nullable Origin origin) {
+    if (origin != null) {
+      out.nested(ORIGIN, nested -> writeOriginFields(nested, origin));
+    }
+  }
+
+  private static void writeOriginFields(ProtobufWriter out, Origin origin) {
+    out.fixed(OriginField.PROGRAM, origin.program())
+        .fixed(OriginField.BUILD, origin.build())
+        .flag(OriginField.OUTPUT, origin.output());
+    TaskId parent = origin.parent();
+    if (parent != null) {
+      out.nested(OriginField.PARENT, nested -> writeKey(nested, new AttemptKey(parent, 0, 0)));
+    }
+  }
+
+  private static Origin readOrigin(ProtobufReader in) {
+    long program = 0;
+    long build = 0;
+    boolean output = false;
+    TaskId parent = null;
+    for (int field = in.next(); field != 0; field = in.next()) {
+      switch (field) {
+        case OriginField.PROGRAM -> program = in.fixed();
+        case OriginField.BUILD -> build = in.fixed();
+        case OriginField.OUTPUT -> output = in.flag();
+        case OriginField.PARENT -> parent = readKey(in.nested()).task();
+        default -> in.skip();
+      }
+    }
+    return new Origin(program, build, output, parent);
   }
 
   static ProtobufWriter writeIdentity(ProtobufWriter out, long identity) {

@@ -110,9 +110,9 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
     return hosts;
   }
 
-  /** Returns whether the peer has this role. The role of a node includes all others. */
+  /** Returns whether the peer has this role. The role of a node includes all others but deploy. */
   public boolean may(Role needed) {
-    return roles.contains(Role.NODE) || roles.contains(needed);
+    return roles.contains(needed) || (roles.contains(Role.NODE) && needed != Role.DEPLOY);
   }
 
   /** Returns the name and roles for messages, as in {@code a (node)}. */

@@ -6,14 +6,18 @@ import java.util.Optional;
 
 /** The role of a certificate's owner in the cluster. */
 public enum Role {
-  /** A member of the cluster: a worker or a client. Includes all other roles. */
+  /** A member of the cluster: a worker or a client. Includes all other roles except deploy. */
   NODE,
   /** May submit computations by their names. */
   SUBMIT,
   /** May change the cluster and its settings. */
   OPERATE,
   /** May view the cluster: members, load, tasks and the nodes that run them. */
-  OBSERVE;
+  OBSERVE,
+  /** May ship code to workers, which run it with the permissions of their process. */
+  DEPLOY,
+  /** May fetch the inputs and the code of tasks, in order to replay them. */
+  DEBUG;
 
   /** Returns the name of this role in certificates. */
   public String word() {

@@ -45,7 +45,7 @@ final class ApplicationClasses {
 
   /** Returns the error message for a class that this node does not have. */
   static String notFoundMessage(String name) {
-    return "class %s is not on this node; put it on the class path of every node"
+    return "class %s is not on this node; put it on the class path of every node, or turn on cusinart.code.shipping"
         .formatted(UnsupportedTypeException.oneLine(name));
   }
 }

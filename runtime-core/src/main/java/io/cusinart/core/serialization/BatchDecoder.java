@@ -59,6 +59,11 @@ public final class BatchDecoder implements AutoCloseable {
     }
   }
 
+  /** Returns the encoded form of the current value. */
+  public Payload encoded() {
+    return new Payload(slots.bytes, slots.start, slots.length());
+  }
+
   /**
    * Returns the session to the codec. The decoder must not be used afterwards. May be called
    * repeatedly.

@@ -20,4 +20,9 @@ public final class IncompatibleClassException extends UnsupportedTypeException {
   public long identity() {
     return identity;
   }
+
+  /** Returns the message without its advice. */
+  public String problem() {
+    return String.valueOf(getMessage()).split(";", 2)[0];
+  }
 }

@@ -57,6 +57,16 @@ public final class UserObjectCodec {
         settings, ClassPolicy.of(settings.allow()), ProgramClassLoader.of(loader), pooled);
   }
 
+  /** Returns a codec with the same settings for the classes of another loader, without a store. */
+  public UserObjectCodec forLoader(ClassLoader other) {
+    return create(settings, other);
+  }
+
+  /** Returns the settings of this codec. */
+  public SerializationSettings settings() {
+    return settings;
+  }
+
   /**
    * Encodes a value.
    *

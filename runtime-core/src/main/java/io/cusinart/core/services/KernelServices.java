@@ -39,7 +39,10 @@ public interface KernelServices {
     return Metrics.NONE;
   }
 
-  /** Returns the codec for users' objects, which also encodes tasks and their results. */
+  /**
+   * Returns the codec for users' objects, which also encodes tasks and their results. On the thread
+   * of a task whose code was shipped, it is the codec for the classes of that build.
+   */
   ObjectCodec objects();
 
   /**

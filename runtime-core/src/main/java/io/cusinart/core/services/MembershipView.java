@@ -6,6 +6,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +32,14 @@ public record MembershipView(
         .sorted(Comparator.comparing(MembershipView::suspected))
         .map(PeerId::of)
         .toList();
+  }
+
+  /** Returns the worker or client with this incarnation; empty if it is unknown or down. */
+  public Optional<PeerId> member(long incarnation) {
+    return nodes.stream()
+        .filter(node -> node.incarnation() == incarnation && node.state() != NodeState.DOWN)
+        .map(PeerId::of)
+        .findFirst();
   }
 
   private Stream<NodeInfo> otherWorkers() {

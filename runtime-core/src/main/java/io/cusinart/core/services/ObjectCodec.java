@@ -20,4 +20,12 @@ public interface ObjectCodec {
    *     not be sent
    */
   @Nullable Object decode(byte[] bytes);
+
+  /**
+   * Returns true if this codec belongs to a build that a client has shipped. A service must not
+   * keep such a codec or its objects for other callers, because the build is replaced and unloaded.
+   */
+  default boolean isShipped() {
+    return false;
+  }
 }

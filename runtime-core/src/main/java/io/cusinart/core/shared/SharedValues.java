@@ -62,8 +62,8 @@ public final class SharedValues implements SharedHandle.Store {
   }
 
   /** Shares a value of the program; see {@link io.cusinart.api.ExecutionEngine#share}. */
-  public <T> Shared<T> share(T value) {
-    Payload encoded = codec.pack(requireNonNull(value, "value"));
+  public <T> Shared<T> share(T value, UserObjectCodec valueCodec) {
+    Payload encoded = valueCodec.pack(requireNonNull(value, "value"));
     long open = ownedBytes.get();
     if (open > 0 && open + sizeOf(encoded) > maxOwnedBytes) {
       throw new RuntimeFailure.Unavailable(
@@ -71,15 +71,19 @@ public final class SharedValues implements SharedHandle.Store {
               .formatted(open, encoded.size(), maxOwnedBytes),
           Duration.ofSeconds(1));
     }
-    return shareEncoded(encoded);
+    return shareEncoded(encoded, storeOf(valueCodec));
   }
 
   /** Shares bytes that the caller keeps in memory anyway, regardless of the limit. */
   public <T> SharedHandle<T> shareEncoded(Payload encoded) {
+    return shareEncoded(encoded, this);
+  }
+
+  private <T> SharedHandle<T> shareEncoded(Payload encoded, SharedHandle.Store store) {
     long id = ThreadLocalRandom.current().nextLong();
     owned.put(id, new Owned(encoded, ConcurrentHashMap.newKeySet()));
     ownedBytes.addAndGet(sizeOf(encoded));
-    return new SharedHandle<>(self, id, this, () -> release(id));
+    return new SharedHandle<>(self, id, store, () -> release(id));
   }
 
   private static int sizeOf(Payload encoded) {
@@ -98,16 +102,36 @@ public final class SharedValues implements SharedHandle.Store {
     }
   }
 
+  /** Returns the store whose values are decoded by another codec than the node's own. */
+  public SharedHandle.Store storeOf(UserObjectCodec valueCodec) {
+    return (owner, id) -> get(owner, id, valueCodec);
+  }
+
+  /** Drops the values that a codec has decoded, because its build is unloaded. */
+  public void dropValuesOf(UserObjectCodec valueCodec) {
+    cache.removeDecodedBy(valueCodec);
+  }
+
+  /** Returns the cached values of these owners that a codec has decoded, by id. */
+  public Map<Long, Object> cachedValues(Set<String> owners, UserObjectCodec valueCodec) {
+    return cache.valuesOf(owners, valueCodec);
+  }
+
   @Override
   public Object get(String owner, long id) {
-    Object cached = cache.find(id);
+    return get(owner, id, codec);
+  }
+
+  private Object get(String owner, long id, UserObjectCodec valueCodec) {
+    var key = new ValueCache.Key(id, valueCodec);
+    Object cached = cache.find(key);
     if (cached != null) {
       return cached;
     }
     Optional<CallingBody> task = Optional.ofNullable(BodyThreads.caller());
     task.ifPresent(each -> each.setFetching(true));
     try {
-      return cache.load(owner, id, () -> load(owner, id));
+      return cache.load(owner, key, () -> load(owner, id, valueCodec));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException(
@@ -117,13 +141,13 @@ public final class SharedValues implements SharedHandle.Store {
     }
   }
 
-  private ValueCache.Loaded load(String owner, long id) {
+  private ValueCache.Loaded load(String owner, long id, UserObjectCodec valueCodec) {
     Owned own = owned.get(id);
     if (own == null && owner.equals(self)) {
       throw closed();
     }
     Payload encoded = own == null ? fetcher.fetch(owner, id) : own.encoded();
-    return new ValueCache.Loaded(requireNonNull(codec.decode(encoded)), sizeOf(encoded));
+    return new ValueCache.Loaded(requireNonNull(valueCodec.decode(encoded)), sizeOf(encoded));
   }
 
   private RuntimeFailure closed() {

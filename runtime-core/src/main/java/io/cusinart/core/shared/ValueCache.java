@@ -2,7 +2,9 @@ package io.cusinart.core.shared;
 
 import java.lang.ref.WeakReference;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -20,6 +22,9 @@ final class ValueCache {
   /** A decoded value and its encoded size. */
   record Loaded(Object value, int bytes) {}
 
+  /** A value as one codec has decoded it. Each shipped build has a codec of its own. */
+  record Key(long id, Object codec) {}
+
   private static final class Slot {
     final String owner;
     final ReentrantLock loading = new ReentrantLock();
@@ -32,7 +37,7 @@ final class ValueCache {
     }
   }
 
-  private final Map<Long, Slot> slots = new ConcurrentHashMap<>();
+  private final Map<Key, Slot> slots = new ConcurrentHashMap<>();
   private final AtomicLong loads = new AtomicLong();
   private final long maxBytes;
 
@@ -41,8 +46,8 @@ final class ValueCache {
   }
 
   /** Returns a value, or null if it must be loaded. */
-  @Nullable Object find(long id) {
-    Slot slot = slots.get(id);
+  @Nullable Object find(Key key) {
+    Slot slot = slots.get(key);
     if (slot == null) {
       return null;
     }
@@ -55,8 +60,8 @@ final class ValueCache {
   }
 
   /** Returns a value, and loads it unless another thread has. Blocks. A failure is not cached. */
-  Object load(String owner, long id, Supplier<Loaded> loader) throws InterruptedException {
-    Slot slot = slots.computeIfAbsent(id, _ -> new Slot(owner));
+  Object load(String owner, Key key, Supplier<Loaded> loader) throws InterruptedException {
+    Slot slot = slots.computeIfAbsent(key, _ -> new Slot(owner));
     slot.loading.lockInterruptibly();
     try {
       Object present = slot.value.get();
@@ -68,7 +73,7 @@ final class ValueCache {
       return loaded.value();
     } finally {
       if (slot.value.get() == null && !slot.loading.hasQueuedThreads()) {
-        slots.remove(id, slot);
+        slots.remove(key, slot);
       }
       slot.loading.unlock();
     }
@@ -97,7 +102,23 @@ final class ValueCache {
   }
 
   void remove(long id) {
-    slots.remove(id);
+    slots.keySet().removeIf(key -> key.id() == id);
+  }
+
+  void removeDecodedBy(Object codec) {
+    slots.keySet().removeIf(key -> key.codec().equals(codec));
+  }
+
+  /** Returns the values of these owners that a codec has decoded, by id. */
+  Map<Long, Object> valuesOf(Set<String> owners, Object codec) {
+    var values = new HashMap<Long, Object>();
+    slots.forEach((key, slot) -> {
+      Object value = slot.value.get();
+      if (value != null && key.codec().equals(codec) && owners.contains(slot.owner)) {
+        values.put(key.id(), value);
+      }
+    });
+    return values;
   }
 
   void removeAllOf(String owner) {

@@ -2,9 +2,11 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Options;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.Payload;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task in its encoded form, which is the same for every node and attempt. Immutable.
@@ -16,6 +18,7 @@ import io.cusinart.core.serialization.Payload;
  * @param cost the declared cost of this input, or of one element
  * @param options as given by the caller
  * @param elements number of elements of a batch; 0 for a single task
+ * @param origin the program and the parent of the task, if workers need to know them
  */
 public record EncodedTask(
     String name,
@@ -23,7 +26,24 @@ public record EncodedTask(
     Payload input,
     ComputationCost cost,
     Options options,
-    int elements) {
+    int elements,
+    @Nullable Origin origin) {
+
+  /** Creates a task without an origin. */
+  public EncodedTask(
+      String name,
+      Payload computation,
+      Payload input,
+      ComputationCost cost,
+      Options options,
+      int elements) {
+    this(name, computation, input, cost, options, elements, null);
+  }
+
+  /** Returns a copy with this origin. */
+  public EncodedTask withOrigin(@Nullable Origin newOrigin) {
+    return new EncodedTask(name, computation, input, cost, options, elements, newOrigin);
+  }
 
   /** Creates a single task. */
   public static EncodedTask single(
@@ -70,12 +90,18 @@ public record EncodedTask(
   public EncodedTask select(int[] indexes) {
     return isBatch()
         ? new EncodedTask(
-            name, computation, BatchDecoder.select(input, indexes), cost, options, indexes.length)
+            name,
+            computation,
+            BatchDecoder.select(input, indexes),
+            cost,
+            options,
+            indexes.length,
+            origin)
         : this;
   }
 
   /** Returns a copy with another encoding of the computation. */
   public EncodedTask withComputation(Payload encoded) {
-    return new EncodedTask(name, encoded, input, cost, options, elements);
+    return new EncodedTask(name, encoded, input, cost, options, elements, origin);
   }
 }

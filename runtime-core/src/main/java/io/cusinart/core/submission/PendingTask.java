@@ -235,7 +235,8 @@ public final class PendingTask {
         task.computation(),
         elements == null ? all : TaskBatch.inputsOf(elements, all),
         elements,
-        depth);
+        depth,
+        task.origin());
   }
 
   synchronized void chargeAttempt(

@@ -88,7 +88,8 @@ public record Orders(
         computation,
         new Payload(CODEC.encode("hello")),
         null,
-        depth);
+        depth,
+        null);
   }
 
   /** A request to run this computation on each input, as a batch. */
@@ -109,7 +110,8 @@ public record Orders(
         new Payload(CODEC.encode(computation)),
         inputs,
         elements,
-        depth);
+        depth,
+        null);
   }
 
   public static AttemptKey key(long task) {

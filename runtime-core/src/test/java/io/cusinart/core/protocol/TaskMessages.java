@@ -131,7 +131,8 @@ record TaskMessages(RandomGenerator random) {
               payload(),
               payload(),
               elements(),
-              random.nextInt(Request.RunTask.MOST_DEPTH + 1));
+              random.nextInt(Request.RunTask.MOST_DEPTH + 1),
+              null);
       case 1 -> new Request.Cancel(key());
       case 3 -> new Request.Recall(key());
       case 4 -> new Request.Backlog(key(), random.nextLong(Long.MAX_VALUE));

@@ -33,7 +33,7 @@ final class TaskSamples {
   }
 
   private static Request.RunTask task(Priority priority) {
-    return new Request.RunTask(KEY, 4, 5, false, priority, payload(1), payload(2), null, 0);
+    return new Request.RunTask(KEY, 4, 5, false, priority, payload(1), payload(2), null, 0, null);
   }
 
   static Map<String, Request> requests() {
@@ -41,11 +41,11 @@ final class TaskSamples {
     samples.put(
         "Order",
         new Request.RunTask(
-            KEY, 4, 5, true, Priority.NORMAL, payload(1, 2), payload(255), null, 0));
+            KEY, 4, 5, true, Priority.NORMAL, payload(1, 2), payload(255), null, 0, null));
     samples.put(
         "Order/nested",
         new Request.RunTask(
-            KEY, 4, 5, true, Priority.NORMAL, payload(1, 2), payload(255), null, 300));
+            KEY, 4, 5, true, Priority.NORMAL, payload(1, 2), payload(255), null, 300, null));
     samples.put(
         "Order/bundle",
         new Request.RunTask(
@@ -57,7 +57,8 @@ final class TaskSamples {
             payload(1),
             payload(2),
             new Elements(2, List.of(3, 300)),
-            0));
+            0,
+            null));
     for (Priority each : Priority.values()) {
       samples.put("Order/" + each.name().toLowerCase(Locale.ROOT), task(each));
     }

@@ -29,8 +29,10 @@ final class ClusterTomlTest {
   }
 
   static Collection<String> keys() {
-    // Only the host of plugins reads node.services.
-    return OtherValues.keys().stream().filter(key -> !key.equals("node.services")).toList();
+    // The host of plugins and code shipping read these keys.
+    return OtherValues.keys().stream()
+        .filter(key -> !key.matches("node\\.services|code\\..*"))
+        .toList();
   }
 
   @ParameterizedTest

@@ -96,9 +96,9 @@ final class SettingsTest {
     return REFERENCE.entrySet().stream().map(Map.Entry::getKey).sorted();
   }
 
-  /** Omits the key that only the host of plugins reads. */
+  /** Omits the keys that the host of plugins and code shipping read. */
   static Stream<String> keysOfRecords() {
-    return keys().filter(key -> !key.equals("cusinart.node.services"));
+    return keys().filter(key -> !key.matches("cusinart\\.(node\\.services|code\\..*)"));
   }
 
   /** Turns red for a documented key that is never read, since its absence then causes no error. */

@@ -7,8 +7,12 @@ import org.junit.jupiter.api.Test;
 final class ValueCacheTest {
   private final ValueCache cache = new ValueCache(100);
 
+  private static ValueCache.Key key(long id) {
+    return new ValueCache.Key(id, "codec");
+  }
+
   private Object load(String owner, int bytes) throws InterruptedException {
-    return cache.load(owner, bytes, () -> new ValueCache.Loaded(new Object(), bytes));
+    return cache.load(owner, key(bytes), () -> new ValueCache.Loaded(new Object(), bytes));
   }
 
   @Test
@@ -16,7 +20,7 @@ final class ValueCacheTest {
       throws InterruptedException {
     Object first = load("a", 40);
     Object second = load("a", 41);
-    assertThat(cache.find(40)).isSameAs(first);
+    assertThat(cache.find(key(40))).isSameAs(first);
 
     load("a", 30);
 
@@ -31,7 +35,7 @@ final class ValueCacheTest {
 
     cache.removeAllOf("a");
 
-    assertThat(cache.find(10)).isNull();
+    assertThat(cache.find(key(10))).isNull();
     assertThat(cache.retainedBytes()).isEqualTo(20);
   }
 }

@@ -181,7 +181,9 @@ public final class Entities implements AutoCloseable {
   public <S extends Entity<S, C, R>, C, R> EntityType<C, R> stored(
       String type, S initial, Migration migration) {
     var definition = new EntityDefinition<S, C, R>(type, initial, migration, node);
-    host.add(definition);
+    if (!definition.objects().isShipped()) {
+      host.add(definition);
+    }
     return new StoredEntities<>(definition, catalog, clientOf(type), settings.keyRetention());
   }
 
@@ -222,6 +224,11 @@ public final class Entities implements AutoCloseable {
 
   private <S extends Entity<S, C, R>, C, R> EntityType<C, R> declareInMemory(
       String type, S initial, Optional<Duration> idle) {
+    if (node.objects().isShipped()) {
+      throw new RuntimeFailure.Invalid(
+          "shipped code cannot declare the in-memory entities [%s], which would outlive its build; use stored, or provide them by a plugin in --lib"
+              .formatted(type));
+    }
     InMemoryEntities entities =
         inMemory.declare(new EntityDefinition<S, C, R>(type, initial, Migration.NONE, node), idle);
     EntityClient client = clientOf(type);

@@ -13,6 +13,7 @@ import io.cusinart.sharding.entity.StoreReply.State;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A type of entities as a program has declared it. Immutable.
@@ -74,6 +75,10 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
    * the same.
    */
   int fingerprint() {
+    if (objects.isShipped()) {
+      // Matches no leader's definition, which may be of another build, so the caller runs commands.
+      return ThreadLocalRandom.current().nextInt();
+    }
     int ofClass = initial.getClass().getName().hashCode();
     try {
       return ofClass ^ Arrays.hashCode(states.encode(type, initial, new UnknownComponents(false)));

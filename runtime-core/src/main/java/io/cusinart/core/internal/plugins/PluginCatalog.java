@@ -172,6 +172,10 @@ public final class PluginCatalog {
     return plugin.startsOnDemand() || options.mode() == PluginOptions.Mode.LOCAL;
   }
 
+  List<Class<?>> declaredTypes() {
+    return plugins.stream().flatMap(each -> each.provides().stream()).toList();
+  }
+
   private Stream<NodePlugin> providersOf(Class<?> type) {
     return plugins.stream().filter(each -> each.provides().contains(type));
   }

@@ -10,6 +10,7 @@ import io.cusinart.core.settings.ReferenceConf;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,6 +197,13 @@ public final class PluginHost {
   private String missing(Class<?> type) {
     return "no service on node %s provides %s; %s"
         .formatted(node.membership().now().self().id(), type.getName(), catalog().adviceFor(type));
+  }
+
+  /** Returns the types that are provided now, and those that plugins declare. */
+  public Set<Class<?>> serviceTypes() {
+    var types = new HashSet<>(registry.providedTypes());
+    types.addAll(catalog().declaredTypes());
+    return types;
   }
 
   Optional<String> findWhyMissing(Class<?> type) {

@@ -91,6 +91,10 @@ public final class ServiceRegistry {
                 Duration.ofSeconds(1)));
   }
 
+  Set<Class<?>> providedTypes() {
+    return Set.copyOf(provided.keySet());
+  }
+
   void attach(PluginHost started) {
     host.complete(started);
   }

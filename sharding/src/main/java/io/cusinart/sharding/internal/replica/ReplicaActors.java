@@ -3,6 +3,7 @@ package io.cusinart.sharding.internal.replica;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.artery.PekkoClassLoader;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
@@ -115,7 +116,7 @@ final class ReplicaActors implements ReplicaHost {
           ActorSystem.create(
               Behaviors.<Command>setup(context -> new Parent(context)),
               "cusinart-replicas",
-              BootstrapSetup.create(config).withClassloader(loader));
+              BootstrapSetup.create(config).withClassloader(PekkoClassLoader.of(loader)));
       var _ = system.getWhenTerminated().thenRun(this::onTerminated);
     }
     return system;

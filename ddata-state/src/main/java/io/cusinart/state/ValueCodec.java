@@ -1,0 +1,63 @@
+package io.cusinart.state;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.ObjectCodec;
+import io.cusinart.state.crdt.EncodedValue;
+import java.util.Objects;
+
+/** Encodes and compares the objects in replicated state, for one build. Thread-safe. */
+record ValueCodec(ObjectCodec objects) {
+  /**
+   * Encodes a user's object.
+   *
+   * @throws RuntimeFailure.Invalid if its class is not allowed, or it is too large
+   */
+  EncodedValue encode(Object value) {
+    byte[] bytes = objects.encode(Objects.requireNonNull(value, "value"));
+    if (bytes.length > StateContext.MAX_VALUE_BYTES) {
+      throw new RuntimeFailure.Invalid(
+          "a value of %s takes %d bytes encoded, more than %d; split it over several names, or store a reference to it"
+              .formatted(
+                  value.getClass().getSimpleName(), bytes.length, StateContext.MAX_VALUE_BYTES));
+    }
+    return new EncodedValue(bytes);
+  }
+
+  /**
+   * Decodes a user's object, which has the class that it was written with.
+   *
+   * @throws RuntimeFailure.Invalid if this node does not have the class, or has a different build
+   *     of it
+   */
+  // The cast is unchecked, so the programs that use a name must agree on its type.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  <T> T decode(EncodedValue bytes) {
+    return (T) Objects.requireNonNull(objects.decode(bytes.array()), "value");
+  }
+
+  /**
+   * Returns whether the encoded object equals {@code object}; false if it cannot be decoded.
+   *
+   * @param hash hash code of {@code object}, by {@link EncodedValue#hashOf}
+   */
+  boolean isEqual(Object object, int hash, EncodedValue bytes) {
+    try {
+      return bytes.objectHash(this::decode) == hash && object.equals(decode(bytes));
+    } catch (RuntimeFailure _) {
+      return false;
+    }
+  }
+
+  /** Returns whether both values encode equal objects. */
+  boolean isSame(EncodedValue one, EncodedValue other) {
+    if (one.equals(other)) {
+      return true;
+    }
+    try {
+      Object object = decode(one);
+      return isEqual(object, EncodedValue.hashOf(object), other);
+    } catch (RuntimeFailure _) {
+      return false;
+    }
+  }
+}

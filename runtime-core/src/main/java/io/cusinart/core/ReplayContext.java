@@ -1,0 +1,75 @@
+package io.cusinart.core;
+
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.NodeId;
+import io.cusinart.api.TaskContext;
+import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.debug.TaskSummary;
+import io.cusinart.core.settings.NodeSettings;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** The context of a replayed task, which starts a local node when it is needed. Thread-safe. */
+final class ReplayContext implements TaskContext, AutoCloseable {
+  private final TaskSummary summary;
+  private final Instant deadline = Instant.now().plus(Duration.ofDays(1));
+  private @Nullable LocalCluster cluster;
+
+  ReplayContext(TaskSummary summary) {
+    this.summary = summary;
+  }
+
+  @Override
+  public TaskId id() {
+    return TaskId.parse(summary.task());
+  }
+
+  @Override
+  public int attempt() {
+    return summary.attempt();
+  }
+
+  @Override
+  public NodeId node() {
+    return new NodeId(summary.node());
+  }
+
+  @Override
+  public Instant deadline() {
+    return deadline;
+  }
+
+  @Override
+  public boolean cancelled() {
+    return false;
+  }
+
+  @Override
+  public void progress(double fraction, String note) {}
+
+  @Override
+  public ExecutionEngine engine() {
+    return cluster().engine();
+  }
+
+  @Override
+  public <T> T service(Class<T> type) {
+    return cluster().service(type);
+  }
+
+  private synchronized LocalCluster cluster() {
+    if (cluster == null) {
+      // The configured data directory may belong to a real node.
+      cluster = LocalCluster.start(1, NodeSettings.defaults().withData(""));
+    }
+    return cluster;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+}

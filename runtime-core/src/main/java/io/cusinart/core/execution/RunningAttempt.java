@@ -1,0 +1,55 @@
+package io.cusinart.core.execution;
+
+import io.cusinart.api.TaskId;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.serialization.BatchDecoder;
+import io.cusinart.core.serialization.Payload;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/** A read-only view of an attempt that waits or runs on this worker, for debugging. Thread-safe. */
+public final class RunningAttempt {
+  private final TaskAttempt attempt;
+
+  RunningAttempt(TaskAttempt attempt) {
+    this.attempt = attempt;
+  }
+
+  /** Returns the request that the attempt carries out. */
+  public Request.RunTask request() {
+    return attempt.task();
+  }
+
+  /** Returns the class name of the computation. */
+  public String computation() {
+    return attempt.computationName();
+  }
+
+  /** Returns the thread of the body; empty if the attempt waits in the queue. */
+  public Optional<Thread> thread() {
+    return Optional.ofNullable(attempt.thread());
+  }
+
+  /** Returns the position of a task among the inputs of this attempt; empty if it is not one. */
+  public OptionalInt positionOf(TaskId task) {
+    TaskId first = attempt.id();
+    Request.Elements elements = request().elements();
+    long index = task.sequence() - first.sequence();
+    return IntStream.range(0, task.submitter() == first.submitter() ? request().count() : 0)
+        .filter(position -> index == (elements == null ? 0 : elements.indexOf(position)))
+        .findFirst();
+  }
+
+  /** Returns a task of this attempt; empty if it has none with this id, or has not started. */
+  public Optional<TaskSnapshot> snapshot(TaskId task) {
+    Payload inputs = request().input();
+    return positionOf(task).stream()
+        .mapToObj(position ->
+            request().elements() == null
+                ? inputs
+                : BatchDecoder.only(BatchDecoder.select(inputs, new int[] {position})))
+        .findFirst()
+        .flatMap(input -> attempt.body().snapshot(task, input));
+  }
+}

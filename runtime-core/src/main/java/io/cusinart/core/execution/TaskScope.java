@@ -1,0 +1,43 @@
+package io.cusinart.core.execution;
+
+import io.cusinart.core.serialization.TaskCodecs;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The classes with which the tasks of one program run on a worker, and the receiver of their
+ * output. Immutable.
+ *
+ * @param build the shipped build; null if the tasks use the worker's own classes
+ * @param missingClassAdvice the explanation for a missing class; empty if no code can be shipped to
+ *     this worker, so that submitters may remember that it lacks the class
+ * @param output null if the program does not want the output
+ */
+public record TaskScope(@Nullable Build build, String missingClassAdvice, @Nullable Output output) {
+  /** The scope of tasks that use the worker's own classes and send no output. */
+  public static final TaskScope OWN = new TaskScope(null, "", null);
+
+  /** A build that was shipped to this worker. Thread-safe. */
+  public interface Build {
+    /** Returns the class loader of the build. */
+    ClassLoader loader();
+
+    /** Returns the codecs for the classes of the build. */
+    TaskCodecs codecs();
+
+    /** Returns a test whether the build was unloaded, which does not keep it in memory. */
+    BooleanSupplier unloaded();
+
+    /** Ends the use of the build by one attempt. */
+    void release();
+  }
+
+  /** The receiver of the lines that tasks print. Thread-safe. */
+  public interface Output {
+    /** Sends a line, or counts it as dropped. Does not block. */
+    void print(boolean error, String line);
+
+    /** Waits for a moment until the program has printed all earlier lines. */
+    void flush();
+  }
+}

@@ -1,0 +1,30 @@
+package io.cusinart.core.execution;
+
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
+
+/** The services of a worker for the programs whose tasks it runs. Thread-safe. */
+public interface TaskScopes {
+  /** Runs all tasks with the worker's own classes, and records nothing. */
+  TaskScopes NONE =
+      new TaskScopes() {
+        @Override
+        public TaskScope open(Request.RunTask task, CallingBody body) {
+          return TaskScope.OWN;
+        }
+
+        @Override
+        public void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {}
+      };
+
+  /**
+   * Returns the scope of an attempt, which must release its build. Blocks while the build is
+   * fetched, during which the body releases its slot.
+   *
+   * @throws TaskRefusedException if the task cannot run on this worker
+   */
+  TaskScope open(Request.RunTask task, CallingBody body);
+
+  /** Keeps a task whose body has thrown, so that it can be replayed. */
+  void recordFailure(TaskSnapshot task, Reply.Flaw flaw);
+}

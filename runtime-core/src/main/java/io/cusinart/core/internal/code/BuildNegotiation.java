@@ -1,0 +1,120 @@
+package io.cusinart.core.internal.code;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.security.AuditLog;
+import io.cusinart.core.security.PeerIdentity;
+import io.cusinart.core.security.Role;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One exchange of a worker with a client, which decides on the classes for the client's tasks.
+ * Blocks; used by one thread.
+ *
+ * <p>The worker uses its own classes if they include the client's. Otherwise it loads the client's
+ * build. If shipping is off, it uses its own classes and tells the client of differences. If the
+ * build cannot be shipped for a lasting reason, it does the same as long as no package differs, and
+ * else refuses the tasks, so that old code never runs unnoticed.
+ */
+record BuildNegotiation(
+    BuildSelector.Parts worker,
+    PeerClient<CodeMessage, CodeMessage> peers,
+    PeerId client,
+    long stamp) {
+  private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
+  private static final String SHIPPING_OFF =
+      "restart the workers with this build, or turn on " + CodeSettings.SHIPPING + " there";
+
+  BuildChoice run(LocalBuild own) {
+    boolean shipping = worker.settings().shipping();
+    BuildDigest theirs = BuildDigest.EMPTY;
+    try {
+      var digest = call(new CodeMessage.GetDigest(stamp), CodeMessage.Digest.class);
+      theirs = new BuildDigest(digest.sums());
+      if (!shipping) {
+        theirs
+            .findDifferentPackage(digestOf(own))
+            .ifPresent(key -> tellNotShipped(SHIPPING_OFF, key, own.describe(key)));
+        return BuildChoice.OWN;
+      }
+      // Looking for one file first usually saves reading the worker's whole class path.
+      boolean mayHaveBuild =
+          digest.sample().isEmpty() || worker.loader().hasOwnFile(digest.sample());
+      return mayHaveBuild && theirs.isContainedIn(digestOf(own))
+          ? BuildChoice.OWN
+          : new BuildChoice(fetch(), "it is not in the jars and class folders of the program");
+    } catch (RuntimeFailure.Invalid obstacle) {
+      return shipping
+          ? withoutShipping(
+              String.valueOf(obstacle.getMessage()), theirs.findDifferentPackage(digestOf(own)))
+          : BuildChoice.OWN;
+    }
+  }
+
+  private BuildChoice withoutShipping(String obstacle, Optional<String> differing) {
+    String why = "the build of %s is not shipped: %s".formatted(client, obstacle);
+    worker.kernel().recordEvent("code", why);
+    if (differing.isPresent()) {
+      throw new TaskRefusedException(
+          "it has another build of %s, and %s".formatted(differing.get(), why));
+    }
+    tellNotShipped(obstacle, "", "");
+    return new BuildChoice(null, why);
+  }
+
+  /** Returns the worker's digest. If its classes are unknown, no build counts as equal to them. */
+  private static BuildDigest digestOf(LocalBuild own) {
+    try {
+      return own.digest();
+    } catch (RuntimeFailure.Invalid _) {
+      return BuildDigest.EMPTY;
+    }
+  }
+
+  private LoadedBuild fetch() {
+    Optional<PeerIdentity> sender = worker.identities().apply(client);
+    if (worker.tls() && sender.filter(each -> each.may(Role.DEPLOY)).isEmpty()) {
+      String who = sender.map(PeerIdentity::described).orElse(client.toString());
+      worker.audit().refused(who, "shipping code", "it takes the role deploy");
+      throw new RuntimeFailure.Invalid(
+          "its certificate lacks the role deploy; issue one with `cusinart ca issue %s --role node --role deploy`"
+              .formatted(client));
+    }
+    List<CodeFile> files =
+        call(new CodeMessage.ListFiles(stamp), CodeMessage.FileList.class).files();
+    long bytes = files.stream().mapToLong(CodeFile::size).sum();
+    if (bytes > worker.settings().maxBuildBytes()) {
+      throw new RuntimeFailure.Invalid(
+          "it has %s bytes, more than %s %s; remove jars from its class path, or raise the limit on the workers"
+              .formatted(bytes, CodeSettings.MAX_BUILD_BYTES, worker.settings().maxBuildBytes()));
+    }
+    sender.ifPresent(each ->
+        AUDIT.warn(
+            "accepted build {} from {}: {}",
+            CodeFile.idOf(files),
+            each.described(),
+            files.stream().map(file -> file.name() + " " + file.hash()).toList()));
+    return worker.loader().load(files, this::read, client.toString());
+  }
+
+  private byte[] read(CodeFile file, long offset) {
+    return call(new CodeMessage.Read(stamp, file.hash(), offset), CodeMessage.Chunk.class).bytes();
+  }
+
+  private void tellNotShipped(String reason, String differing, String workerBuild) {
+    var _ =
+        call(
+            new CodeMessage.NotShipped(stamp, reason, differing, workerBuild),
+            CodeMessage.Done.class);
+  }
+
+  private <R> R call(CodeMessage request, Class<R> reply) {
+    return reply.cast(Stages.join(peers.call(client, request)));
+  }
+}

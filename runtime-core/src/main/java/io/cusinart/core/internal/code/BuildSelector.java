@@ -1,0 +1,167 @@
+package io.cusinart.core.internal.code;
+
+import io.cusinart.api.Outcome;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.security.AuditLog;
+import io.cusinart.core.security.PeerIdentity;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The worker's side of code shipping: selects the classes for the tasks of each client, by one
+ * {@link BuildNegotiation} per client. Thread-safe.
+ */
+public final class BuildSelector {
+  /** Time for which a failure is repeated to further tasks before the next negotiation. */
+  private static final Duration FAILURE_LIFETIME = Duration.ofSeconds(2);
+
+  /** Longest delay of a first task for a comparison that can only lead to a warning. */
+  private static final long MAX_COMPARISON_MILLIS = 2_000;
+
+  private static final int MAX_ATTEMPTS = 3;
+
+  /**
+   * The collaborators of a selector.
+   *
+   * @param identities returns the identity of a client in a protocol, once it has answered a call
+   */
+  public record Parts(
+      KernelServices kernel,
+      CodeSettings settings,
+      BuildLoader loader,
+      boolean tls,
+      Function<PeerId, Optional<PeerIdentity>> identities,
+      AuditLog audit) {}
+
+  private record Key(long program, long stamp) {}
+
+  /** The name of the protocol, for {@link Parts#identities}. */
+  public static final String PROTOCOL = "cusinart-code";
+
+  private final Parts parts;
+  private final LocalBuild own;
+  private final PeerClient<CodeMessage, CodeMessage> peers;
+  private final Map<Key, CompletableFuture<BuildChoice>> choices = new ConcurrentHashMap<>();
+
+  /** Starts the selector of a worker with this class path. */
+  public BuildSelector(Parts parts, ClassPath classPath) {
+    this.parts = parts;
+    this.own = new LocalBuild(classPath, parts.settings().maxBuildBytes(), false);
+    this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onAnnounced);
+    parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isUnloaded));
+    var _ =
+        parts
+            .kernel()
+            .membership()
+            .onChange(
+                view -> choices.keySet().removeIf(key -> view.member(key.program()).isEmpty()));
+  }
+
+  private static boolean isUnloaded(CompletableFuture<BuildChoice> choice) {
+    LoadedBuild build = choice.state() == Future.State.SUCCESS ? choice.resultNow().build() : null;
+    return build != null && build.unloaded().getAsBoolean();
+  }
+
+  private CompletionStage<CodeMessage> onAnnounced(PeerId from, CodeMessage request) {
+    if (request instanceof CodeMessage.Announce(long stamp) && stamp != own.stamp()) {
+      var _ = choiceOf(new Key(from.incarnation(), stamp));
+    }
+    return CompletableFuture.completedStage(new CodeMessage.Done());
+  }
+
+  /**
+   * Returns the classes for a task, whose build the caller must release. Blocks during a
+   * negotiation, while other tasks may use the body's slot.
+   *
+   * @throws TaskRefusedException if the worker cannot run the task
+   */
+  public BuildChoice acquire(long program, long stamp, CallingBody body) {
+    if (stamp == own.stamp()) {
+      return BuildChoice.OWN;
+    }
+    var key = new Key(program, stamp);
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      CompletableFuture<BuildChoice> pending = choiceOf(key);
+      BuildChoice choice = await(pending, body);
+      LoadedBuild build = choice.build();
+      if (build == null || build.tryAcquire()) {
+        return choice;
+      }
+      choices.remove(key, pending);
+    }
+    throw new TaskRefusedException(
+        Outcome.Reason.QUEUE_FULL,
+        "other builds have displaced this one; run fewer programs at once");
+  }
+
+  private static BuildChoice await(CompletableFuture<BuildChoice> pending, CallingBody body) {
+    if (pending.isDone()) {
+      return Stages.join(pending);
+    }
+    body.releaseSlot();
+    try {
+      return Stages.join(pending);
+    } finally {
+      body.reclaimSlot();
+    }
+  }
+
+  private CompletableFuture<BuildChoice> choiceOf(Key key) {
+    CompletableFuture<BuildChoice> known = choices.get(key);
+    if (known != null) {
+      return known;
+    }
+    var choice = new CompletableFuture<BuildChoice>();
+    known = choices.putIfAbsent(key, choice);
+    if (known != null) {
+      return known;
+    }
+    if (!parts.settings().shipping()) {
+      var _ =
+          choice.completeOnTimeout(BuildChoice.OWN, MAX_COMPARISON_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    // A thread of its own, because the cancellation of one task must not interrupt the transfer.
+    Thread.ofVirtual().name("cusinart-code").start(() -> negotiate(key, choice));
+    return choice;
+  }
+
+  private void negotiate(Key key, CompletableFuture<BuildChoice> choice) {
+    try {
+      PeerId client =
+          parts
+              .kernel()
+              .membership()
+              .now()
+              .member(key.program())
+              .orElseThrow(() ->
+                  new RuntimeFailure.Unavailable(
+                      "it is not a member of the cluster", FAILURE_LIFETIME));
+      choice.complete(new BuildNegotiation(parts, peers, client, key.stamp()).run(own));
+    } catch (RuntimeException | Error failed) { // the waiting tasks need an answer in any case
+      if (parts.settings().shipping()) {
+        choice.completeExceptionally(
+            failed instanceof TaskRefusedException
+                ? failed
+                : new TaskRefusedException(
+                    "the build cannot be fetched from the program: " + failed.getMessage()));
+        var _ =
+            parts.kernel().scheduler().after(FAILURE_LIFETIME, () -> choices.remove(key, choice));
+      } else {
+        choice.complete(BuildChoice.OWN);
+      }
+    }
+  }
+}

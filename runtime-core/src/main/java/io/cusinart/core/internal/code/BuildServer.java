@@ -1,0 +1,81 @@
+package io.cusinart.core.internal.code;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerId;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The client's side of code shipping, which answers the requests of workers. Thread-safe. */
+public final class BuildServer {
+  private static final Logger LOG = LoggerFactory.getLogger(BuildServer.class);
+
+  private final CodeSettings settings;
+  private final PeerClient<CodeMessage, CodeMessage> workers;
+  private final AtomicBoolean warned = new AtomicBoolean();
+  private volatile LocalBuild build;
+
+  /** Starts to serve the build on a class path. */
+  public BuildServer(KernelServices kernel, CodeSettings settings, ClassPath classPath) {
+    this.settings = settings;
+    this.build = new LocalBuild(classPath, settings.maxBuildBytes(), true);
+    this.workers =
+        kernel.peers().register(CodeMessage.PROTOCOL, PeerHandler.blocking(this::answer));
+  }
+
+  /** Serves another build in place of the previous one. */
+  public void replace(ClassPath classPath) {
+    build = new LocalBuild(classPath, settings.maxBuildBytes(), true);
+  }
+
+  /**
+   * Asks the workers to compare builds now. A worker that misses this does so at the first task.
+   */
+  public void announce() {
+    var _ = workers.broadcast(new CodeMessage.Announce(build.stamp()));
+  }
+
+  private CodeMessage answer(PeerId from, CodeMessage request) {
+    return switch (request) {
+      case CodeMessage.GetDigest(long stamp) ->
+          new CodeMessage.Digest(buildOf(stamp).digest().sums(), buildOf(stamp).sample());
+      case CodeMessage.ListFiles(long stamp) -> new CodeMessage.FileList(buildOf(stamp).files());
+      case CodeMessage.Read(long stamp, String hash, long offset) ->
+          new CodeMessage.Chunk(buildOf(stamp).readChunk(hash, offset));
+      case CodeMessage.NotShipped notice -> warnOnce(from, notice);
+      default -> throw new RuntimeFailure.Invalid("a client does not answer this request");
+    };
+  }
+
+  private LocalBuild buildOf(long stamp) {
+    LocalBuild current = build;
+    if (current.stamp() != stamp) {
+      throw new RuntimeFailure.Invalid("the program has replaced this build");
+    }
+    return current;
+  }
+
+  private CodeMessage warnOnce(PeerId worker, CodeMessage.NotShipped notice) {
+    if (warned.getAndSet(true)) {
+      return new CodeMessage.Done();
+    }
+    if (notice.differing().isEmpty()) {
+      LOG.warn(
+          "Tasks run with the classes of worker [{}], not with this program's build, which is not shipped: {}",
+          worker,
+          notice.reason());
+    } else {
+      LOG.warn(
+          "Tasks run with another build of [{}] than this program's: worker [{}] has [{}], and this program has [{}]; {}",
+          notice.differing(),
+          worker,
+          notice.workerBuild(),
+          buildOf(notice.build()).describe(notice.differing()),
+          notice.reason());
+    }
+    return new CodeMessage.Done();
+  }
+}

@@ -1,0 +1,134 @@
+package io.cusinart.core.internal.code;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+
+/**
+ * The jars and folders from which a class loader and its parents load classes. Immutable.
+ *
+ * @param problem the reason why the entries are not all known; empty if they are
+ * @param stamp a hash of the host and of the paths, sizes and modification times; never 0. Nodes
+ *     with equal stamps use the same files, and need not compare their contents
+ */
+public record ClassPath(String host, List<Path> entries, String problem, long stamp) {
+
+  /** Lists the entries of a class loader, without opening them. */
+  public static ClassPath of(ClassLoader loader, String host) {
+    var entries = new ArrayList<Path>();
+    String problem = "";
+    ClassLoader platform = ClassLoader.getPlatformClassLoader();
+    for (ClassLoader each = loader;
+        each != null && !each.equals(platform);
+        each = each.getParent()) {
+      Optional<List<Path>> own = entriesOf(each);
+      entries.addAll(0, own.orElse(List.of()));
+      if (own.isEmpty()) {
+        problem =
+            "its class loader %s does not load from plain jars and folders; use `cusinart submit` or a class path"
+                .formatted(each.getClass().getName());
+      }
+    }
+    return new ClassPath(host, List.copyOf(entries), problem, stampOf(host + problem, entries));
+  }
+
+  private static Optional<List<Path>> entriesOf(ClassLoader loader) {
+    if (loader instanceof URLClassLoader urls) {
+      List<Optional<Path>> paths = Arrays.stream(urls.getURLs()).map(ClassPath::pathOf).toList();
+      return paths.contains(Optional.<Path>empty())
+          ? Optional.empty()
+          : Optional.of(paths.stream().map(Optional::orElseThrow).toList());
+    }
+    if (!loader.equals(ClassLoader.getSystemClassLoader())) {
+      return Optional.empty();
+    }
+    Stream<Path> modules =
+        ModuleLayer.boot().configuration().modules().stream()
+            .flatMap(module -> module.reference().location().stream())
+            .filter(location -> "file".equals(location.getScheme()))
+            .map(Path::of)
+            .sorted();
+    Stream<Path> listed =
+        Arrays.stream(System.getProperty("java.class.path", "").split(File.pathSeparator))
+            .filter(entry -> !entry.isEmpty())
+            .map(entry -> Path.of(entry).toAbsolutePath().normalize());
+    return Optional.of(Stream.concat(modules, listed).toList());
+  }
+
+  private static Optional<Path> pathOf(URL url) {
+    try {
+      return url.getProtocol().equals("file")
+          ? Optional.of(Path.of(url.toURI()))
+          : Optional.empty();
+    } catch (URISyntaxException | IllegalArgumentException _) {
+      return Optional.of(Path.of(url.getPath()));
+    }
+  }
+
+  private static long stampOf(String prefix, List<Path> entries) {
+    var text = new StringBuilder(prefix);
+    for (Path entry : entries) {
+      File file = entry.toFile();
+      text.append('\n').append(entry);
+      if (file.isFile()) {
+        text.append(' ').append(file.length()).append(' ').append(file.lastModified());
+      }
+    }
+    return ByteBuffer.wrap(CodeFile.newDigest().digest(text.toString().getBytes(UTF_8))).getLong()
+        | 1;
+  }
+
+  /** Tests if a jar was replaced since the entries were listed. */
+  boolean hasChanged() {
+    return stampOf(host + problem, entries) != stamp;
+  }
+
+  /** Returns the entries that exist, with those that the manifests of jars add. Blocks. */
+  public static List<Path> withManifestEntries(List<Path> entries) {
+    var all = new LinkedHashSet<Path>();
+    entries.forEach(entry -> add(entry, all));
+    return List.copyOf(all);
+  }
+
+  private static void add(Path entry, Set<Path> all) {
+    if (Files.isDirectory(entry)) {
+      all.add(entry);
+    } else if (!all.contains(entry)) {
+      try (var jar = new JarFile(entry.toFile(), false)) {
+        all.add(entry);
+        Manifest manifest = jar.getManifest();
+        String more =
+            manifest == null
+                ? null
+                : manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+        for (String each :
+            more == null || more.isBlank() ? new String[0] : more.strip().split("\\s+")) {
+          URI location = entry.toUri().resolve(each);
+          if ("file".equals(location.getScheme())) {
+            add(Path.of(location), all);
+          }
+        }
+      } catch (IOException | IllegalArgumentException _) {
+        // The JVM also ignores entries that are missing or are not jars.
+      }
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.cusinart.core.internal.code;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * A jar or a packed class folder of a build. Immutable.
+ *
+ * @param name the file name, for messages only
+ * @param hash SHA-256 of the content, in hexadecimal
+ */
+public record CodeFile(String name, String hash, long size) {
+  /** Maximum number of bytes in one message. */
+  public static final int CHUNK_BYTES = 1 << 20;
+
+  /** Checks the hash, which becomes a file name, and the size. */
+  public CodeFile {
+    if (!hash.matches("[0-9a-f]{64}") || size < 0 || size > 1L << 40) {
+      throw new IllegalArgumentException("a file of a build has an invalid hash or size");
+    }
+    name = name.replaceAll("\\p{Cntrl}", "?");
+  }
+
+  /** Returns the id of the build that consists of these files, in this order. */
+  static String idOf(List<CodeFile> files) {
+    MessageDigest digest = newDigest();
+    files.forEach(file -> digest.update(file.hash().getBytes(UTF_8)));
+    return HexFormat.of().formatHex(digest.digest(), 0, Long.BYTES);
+  }
+
+  static String hashOf(Path file) throws IOException {
+    MessageDigest digest = newDigest();
+    try (InputStream in = Files.newInputStream(file)) {
+      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    }
+    return HexFormat.of().formatHex(digest.digest());
+  }
+
+  static MessageDigest newDigest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException("every JDK has SHA-256", impossible);
+    }
+  }
+
+  /** Returns the next chunk of a file, which is empty at its end. */
+  static byte[] readChunk(Path file, long offset) throws IOException {
+    try (InputStream in = Channels.newInputStream(Files.newByteChannel(file).position(offset))) {
+      return in.readNBytes(CHUNK_BYTES);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.cusinart.core.internal.code;
+
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** A message of the protocol for code shipping. Immutable. */
+sealed interface CodeMessage {
+  PeerProtocol<CodeMessage, CodeMessage> PROTOCOL =
+      new PeerProtocol<>(
+          BuildSelector.PROTOCOL,
+          RecordCodec.of(CodeMessage.class),
+          RecordCodec.of(CodeMessage.class),
+          new PeerProtocol.Limits(Duration.ofSeconds(30), 100, 4 << 20, 16L << 20));
+
+  /** Tells a worker that a client has connected, so that it can prepare for its tasks. */
+  record Announce(long build) implements CodeMessage {}
+
+  /** Asks a client for the {@link Digest} of its build. */
+  record GetDigest(long build) implements CodeMessage {}
+
+  /** The checksums of a build, and the name of one of its files, or an empty one. */
+  record Digest(Map<String, Long> sums, String sample) implements CodeMessage {}
+
+  /** Asks a client for the {@link FileList} of its build. */
+  record ListFiles(long build) implements CodeMessage {}
+
+  record FileList(List<CodeFile> files) implements CodeMessage {}
+
+  /** Asks a client for a {@link Chunk} of a file. */
+  record Read(long build, String hash, long offset) implements CodeMessage {}
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Chunk(byte[] bytes) implements CodeMessage {}
+
+  /**
+   * Tells a client that its tasks run with the worker's own classes.
+   *
+   * @param reason the reason why the client's build is not shipped
+   * @param differing the key of a package that differs; empty if none is known to differ
+   * @param workerBuild a description of the worker's build of that package
+   */
+  record NotShipped(long build, String reason, String differing, String workerBuild)
+      implements CodeMessage {}
+
+  record Done() implements CodeMessage {}
+}

@@ -1,0 +1,41 @@
+package io.cusinart.core.internal.debug;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.json.JsonTextCodec;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+
+/** The parameters and replies of the commands for debugging, as JSON. */
+public final class CommandJson {
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+  private CommandJson() {}
+
+  /** Returns a record or a list of records as JSON. */
+  public static String write(Object value) {
+    try {
+      return JSON.writeValueAsString(value);
+    } catch (JsonProcessingException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  /**
+   * Parses a value.
+   *
+   * @throws RuntimeFailure.Invalid if the text is not a value of this type
+   */
+  public static <T> T read(String json, Class<T> type) {
+    try {
+      return Optional.ofNullable(JSON.readValue(json, type))
+          .orElseThrow(() -> new RuntimeFailure.Invalid("the JSON must not be null"));
+    } catch (JsonProcessingException invalid) {
+      throw new RuntimeFailure.Invalid("the JSON is invalid: " + JsonTextCodec.explain(invalid));
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.cusinart.core.internal.debug;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.services.PeerClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the output of one program's tasks from a worker to that program, one message at a time.
+ * Lines beyond a token bucket or beyond the buffer are counted as dropped. Thread-safe.
+ */
+final class OutputSender implements TaskScope.Output {
+  static final int LINES_PER_SECOND = 200;
+  static final int BURST_LINES = 2_000;
+  private static final int MAX_BUFFERED_CHARS = 1 << 19;
+  private static final long NANOS_PER_LINE = 1_000_000_000L / LINES_PER_SECOND;
+  private static final long MAX_FLUSH_NANOS = 1_000_000_000;
+
+  private final Function<OutputMessage, CompletionStage<?>> program;
+  private final LongSupplier clock;
+
+  // Guarded by this object.
+  private final List<OutputMessage.Line> lines = new ArrayList<>();
+  private int bufferedChars;
+  private long dropped;
+
+  /** The time at which the token bucket was or will be empty. */
+  private long emptyNanos;
+
+  private long sentNanos;
+  private boolean flushRequested;
+  private boolean failing;
+  private CompletableFuture<Boolean> inFlight = CompletableFuture.completedFuture(true);
+  private CompletableFuture<Boolean> next = new CompletableFuture<>();
+
+  OutputSender(Function<OutputMessage, CompletionStage<?>> program, LongSupplier clock) {
+    this.program = program;
+    this.clock = clock;
+    this.emptyNanos = clock.getAsLong() - BURST_LINES * NANOS_PER_LINE;
+  }
+
+  @Override
+  public synchronized void print(boolean error, String line) {
+    long credit = Math.min(clock.getAsLong() - emptyNanos, BURST_LINES * NANOS_PER_LINE);
+    if (credit < NANOS_PER_LINE
+        || bufferedChars > MAX_BUFFERED_CHARS
+        || lines.size() >= BURST_LINES) {
+      dropped++;
+      return;
+    }
+    emptyNanos = clock.getAsLong() - credit + NANOS_PER_LINE;
+    lines.add(new OutputMessage.Line(error, line));
+    bufferedChars += line.length();
+    sendIfIdle();
+  }
+
+  @Override
+  public void flush() {
+    try {
+      var _ =
+          Stages.join(
+              requestFlush().completeOnTimeout(false, MAX_FLUSH_NANOS, TimeUnit.NANOSECONDS));
+    } catch (CancellationException _) {
+      // The task was interrupted. Its lines are still sent.
+    }
+  }
+
+  /** Returns the stage to wait for. Tasks do not wait for a program that is slow to print. */
+  private synchronized CompletableFuture<Boolean> requestFlush() {
+    flushRequested = !lines.isEmpty() || dropped > 0;
+    CompletableFuture<Boolean> printed = flushRequested ? next : inFlight;
+    sendIfIdle();
+    boolean slow = failing || clock.getAsLong() - sentNanos > MAX_FLUSH_NANOS;
+    return slow ? CompletableFuture.completedFuture(false) : printed.copy();
+  }
+
+  private void sendIfIdle() {
+    if (!inFlight.isDone() || (lines.isEmpty() && !flushRequested)) {
+      return;
+    }
+    var message = new OutputMessage(List.copyOf(lines), dropped);
+    lines.clear();
+    bufferedChars = 0;
+    dropped = 0;
+    flushRequested = false;
+    inFlight = next;
+    next = new CompletableFuture<>();
+    sentNanos = clock.getAsLong();
+    var _ = program.apply(message).whenComplete((_, failure) -> onReply(message, failure));
+  }
+
+  private synchronized void onReply(OutputMessage message, @Nullable Throwable failure) {
+    failing = failure != null;
+    if (failure != null && PeerClient.causeOf(failure) instanceof RuntimeFailure.Unavailable) {
+      dropped += message.dropped() + message.lines().size();
+    }
+    inFlight.complete(true);
+    sendIfIdle();
+  }
+}

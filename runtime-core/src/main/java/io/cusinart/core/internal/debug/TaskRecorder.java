@@ -1,0 +1,177 @@
+package io.cusinart.core.internal.debug;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.TaskId;
+import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.execution.TaskSnapshot;
+import io.cusinart.core.internal.code.LoadedBuild;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.serialization.UserObjectCodec;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/**
+ * Keeps the most recently failed tasks of a worker in memory, within a limit of bytes. It holds
+ * only encoded values, so that it keeps no build loaded. Thread-safe.
+ */
+public final class TaskRecorder {
+  private static final int OVERHEAD_BYTES = 512;
+  private static final int MAX_TASKS = 10_000;
+
+  private static final ClassValue<String> CLASS_HASHES =
+      new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+          return TaskRecording.hashOf(type);
+        }
+      };
+
+  /** Returns the cached shared values that a task may have used, by id. */
+  public interface SharedValueFinder {
+    /** Returns the values of the task's submitter and program that this codec has decoded. */
+    Map<Long, Object> find(TaskSnapshot task, UserObjectCodec codec);
+  }
+
+  /** An encoded shared value, with the number of recordings that contain it. */
+  private static final class SharedCopy {
+    final byte[] bytes;
+    int users;
+
+    SharedCopy(byte[] bytes) {
+      this.bytes = bytes;
+    }
+  }
+
+  private final String node;
+  private final UserObjectCodec own;
+  private final SharedValueFinder finder;
+  private final long maxBytes;
+
+  // Guarded by this object.
+  private final SequencedMap<TaskId, TaskRecording> failed = new LinkedHashMap<>();
+  private final Map<String, SharedCopy> sharedCopies = new HashMap<>();
+  private final Set<Long> oversized = new HashSet<>();
+  private long bytes;
+
+  /** Creates the recorder of a worker. */
+  public TaskRecorder(String node, UserObjectCodec own, SharedValueFinder finder, long maxBytes) {
+    this.node = node;
+    this.own = own;
+    this.finder = finder;
+    this.maxBytes = maxBytes;
+  }
+
+  /** Keeps a failed task unless it is too large, and drops the oldest ones beyond the limit. */
+  public synchronized void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {
+    if (task.request().computation().size() + (long) task.input().size() > maxBytes / 2) {
+      return;
+    }
+    String failure = flaw.message().isEmpty() ? flaw.type() : flaw.type() + ": " + flaw.message();
+    TaskRecording recording = record(task, failure, flaw.stack());
+    recording
+        .shared()
+        .forEach((id, value) -> {
+          SharedCopy copy = sharedCopies.computeIfAbsent(id, _ -> new SharedCopy(value));
+          bytes += copy.users++ == 0 ? value.length : 0;
+        });
+    bytes += sizeOf(recording);
+    Optional.ofNullable(failed.remove(task.id())).ifPresent(this::forget);
+    failed.put(task.id(), recording);
+    while (failed.size() > 1 && (bytes > maxBytes || failed.size() > MAX_TASKS)) {
+      forget(failed.pollFirstEntry().getValue());
+    }
+  }
+
+  private void forget(TaskRecording recording) {
+    bytes -= sizeOf(recording);
+    for (String id : recording.shared().keySet()) {
+      SharedCopy copy = requireNonNull(sharedCopies.get(id));
+      if (--copy.users == 0) {
+        sharedCopies.remove(id);
+        bytes -= copy.bytes.length;
+      }
+    }
+  }
+
+  private static long sizeOf(TaskRecording recording) {
+    TaskSummary summary = recording.summary();
+    return OVERHEAD_BYTES
+        + (long) recording.computation().length
+        + recording.input().length
+        + 2L * (summary.failure().length() + summary.stack().length());
+  }
+
+  /** Returns the recording of a task without keeping it. */
+  synchronized TaskRecording record(TaskSnapshot task, String failure, String stack) {
+    TaskScope.Build build = task.build();
+    var summary =
+        new TaskSummary(
+            task.id().toString(),
+            node,
+            task.request().key().number(),
+            System.currentTimeMillis(),
+            nameOf(task.computation()),
+            failure,
+            stack);
+    var code =
+        new TaskRecording.Code(
+            build instanceof LoadedBuild loaded ? loaded.files() : List.of(),
+            CLASS_HASHES.get(task.computation()),
+            own.settings());
+    return new TaskRecording(
+        summary,
+        task.request().computation().bytes(),
+        task.input().bytes(),
+        encodeShared(task, build == null ? own : build.codecs().values()),
+        code);
+  }
+
+  private static String nameOf(Class<?> computation) {
+    String name = TaskRecording.declaringClassOf(computation).getName();
+    return computation.isHidden() ? "lambda in " + name : name;
+  }
+
+  /** Encodes the shared values that fit into half of the limit. Each is encoded only once. */
+  private Map<String, byte[]> encodeShared(TaskSnapshot task, UserObjectCodec codec) {
+    var encoded = new HashMap<String, byte[]>();
+    Map<Long, Object> values = finder.find(task, codec);
+    long room = maxBytes / 2;
+    for (Map.Entry<Long, Object> each : values.entrySet()) {
+      if (oversized.contains(each.getKey())) {
+        continue;
+      }
+      String id = each.getKey().toString();
+      SharedCopy known = sharedCopies.get(id);
+      byte[] value = known == null ? codec.encode(each.getValue()) : known.bytes;
+      if (value.length <= room) {
+        encoded.put(id, value);
+        room -= value.length;
+      } else {
+        if (oversized.size() >= MAX_TASKS) {
+          oversized.clear();
+        }
+        oversized.add(each.getKey());
+      }
+    }
+    return encoded;
+  }
+
+  synchronized Optional<TaskRecording> find(TaskId task) {
+    return Optional.ofNullable(failed.get(task));
+  }
+
+  /** Returns the most recent failures, newest first. */
+  synchronized List<TaskSummary> latest(int limit) {
+    return failed.sequencedValues().reversed().stream()
+        .limit(limit)
+        .map(TaskRecording::summary)
+        .toList();
+  }
+}

@@ -1,0 +1,114 @@
+package io.cusinart.core.internal.programs;
+
+import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.execution.TaskScopes;
+import io.cusinart.core.execution.TaskSnapshot;
+import io.cusinart.core.internal.code.BuildChoice;
+import io.cusinart.core.internal.code.BuildLoader;
+import io.cusinart.core.internal.code.BuildSelector;
+import io.cusinart.core.internal.code.ClassPath;
+import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.debug.OutputSenders;
+import io.cusinart.core.internal.debug.ReplayCommands;
+import io.cusinart.core.internal.debug.StackCommands;
+import io.cusinart.core.internal.debug.TaskRecorder;
+import io.cusinart.core.protocol.Origin;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.security.AuditLog;
+import io.cusinart.core.security.PeerIdentity;
+import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/** The services of a worker for the programs whose tasks it runs. Thread-safe. */
+public final class WorkerSupport implements TaskScopes {
+  private static final long MAX_RECORDED_BYTES = 64L << 20;
+  private static final int HEAP_FRACTION = 32;
+
+  private final BuildLoader.Worker worker;
+  private final BuildLoader builds;
+  private final BuildSelector selector;
+  private final OutputSenders outputs;
+  private final TaskRecorder recorder;
+
+  /**
+   * Starts the services.
+   *
+   * @param identities returns the identity of a client that has answered; empty without TLS
+   * @param attempts returns the attempts of the current incarnation
+   */
+  public WorkerSupport(
+      BuildLoader.Worker worker,
+      ClassPath classPath,
+      Optional<Function<PeerId, Optional<PeerIdentity>>> identities,
+      Supplier<List<RunningAttempt>> attempts) {
+    KernelServices kernel = worker.kernel();
+    CodeSettings settings = CodeSettings.from(kernel.config());
+    this.worker = worker;
+    this.builds = new BuildLoader(worker, settings);
+    this.selector =
+        new BuildSelector(
+            new BuildSelector.Parts(
+                kernel,
+                settings,
+                builds,
+                identities.isPresent(),
+                identities.orElse(_ -> Optional.empty()),
+                new AuditLog()),
+            classPath);
+    this.outputs = new OutputSenders(kernel);
+    this.recorder =
+        new TaskRecorder(
+            kernel.membership().now().self().id().value(),
+            worker.codec(),
+            this::findSharedValues,
+            Math.min(MAX_RECORDED_BYTES, kernel.maxHeapBytes() / HEAP_FRACTION));
+    var _ =
+        kernel
+            .admin()
+            .register(ReplayCommands.SERVICE, new ReplayCommands(recorder, attempts, builds));
+    var _ = kernel.admin().register(StackCommands.SERVICE, new StackCommands(attempts));
+  }
+
+  @Override
+  public TaskScope open(Request.RunTask task, CallingBody body) {
+    Origin origin = task.originOrNone();
+    long program = origin.programOf(task.key().task());
+    TaskScope.Output output = origin.output() ? outputs.of(program) : null;
+    BuildChoice choice = selector.acquire(program, origin.build(), body);
+    return new TaskScope(choice.build(), choice.missingClassAdvice(), output);
+  }
+
+  @Override
+  public void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {
+    recorder.recordFailure(task, flaw);
+  }
+
+  private Map<Long, Object> findSharedValues(TaskSnapshot task, UserObjectCodec codec) {
+    MembershipView view = worker.kernel().membership().now();
+    Set<String> owners =
+        LongStream.of(task.id().submitter(), task.request().originOrNone().programOf(task.id()))
+            .boxed()
+            .flatMap(incarnation -> view.member(incarnation).stream())
+            .map(PeerId::toString)
+            .collect(Collectors.toSet());
+    return worker.shared().cachedValues(owners, codec);
+  }
+
+  /** Returns the shipped builds. */
+  public BuildLoader builds() {
+    return builds;
+  }
+}

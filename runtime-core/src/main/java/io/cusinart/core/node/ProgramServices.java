@@ -1,0 +1,90 @@
+package io.cusinart.core.node;
+
+import io.cusinart.api.Stages;
+import io.cusinart.core.engine.Submitters;
+import io.cusinart.core.execution.TaskScopes;
+import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.code.BuildLoader;
+import io.cusinart.core.internal.code.BuildSelector;
+import io.cusinart.core.internal.code.ClassPath;
+import io.cusinart.core.internal.programs.ClientSupport;
+import io.cusinart.core.internal.programs.WorkerSupport;
+import io.cusinart.core.security.PeerIdentity;
+import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ProgramClassLoader;
+import io.cusinart.core.shared.SharedValues;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The objects that run the code of programs on a node, through all its incarnations. */
+final class ProgramServices {
+  private final ClassLoader loader;
+  private final UserObjectCodec codec;
+  private final Submitters submitters;
+  private final ClassPath classPath;
+  private final CompletableFuture<TaskScopes> scopes = new CompletableFuture<>();
+
+  ProgramServices(NodeSettings settings, ClassLoader loader) {
+    this.loader = loader;
+    this.codec = UserObjectCodec.create(settings.kernel().serialization(), loader);
+    this.submitters = new Submitters(codec);
+    this.classPath = ClassPath.of(ProgramClassLoader.of(loader), settings.host());
+  }
+
+  UserObjectCodec codec() {
+    return codec;
+  }
+
+  Submitters submitters() {
+    return submitters;
+  }
+
+  /** Returns the services for tasks. Blocks, because tasks may arrive before they have started. */
+  TaskScopes scopes() {
+    return Stages.join(scopes);
+  }
+
+  /** Starts the services of a worker or a client. Must be called once. */
+  void start(
+      RejoinState state,
+      NodeServices services,
+      SharedValues shared,
+      Supplier<Incarnation> current) {
+    if (!state.settings().worker()) {
+      state
+          .services()
+          .provideBuiltIn(
+              ClientSupport.class, new ClientSupport(services, classPath, submitters, shared));
+      return;
+    }
+    Function<PeerId, Optional<PeerIdentity>> identities =
+        peer -> services.identityOf(BuildSelector.PROTOCOL, peer);
+    var support =
+        new WorkerSupport(
+            new BuildLoader.Worker(
+                services,
+                loader,
+                codec,
+                shared,
+                services::serviceTypes,
+                state.data().map(data -> data.path().resolve("code"))),
+            classPath,
+            state.identity().map(_ -> identities),
+            () -> current.get().components().pools().map(WorkerPools::attempts).orElse(List.of()));
+    state.services().provideBuiltIn(WorkerSupport.class, support);
+    scopes.complete(support);
+  }
+
+  /** Deletes temporary files. Idempotent. */
+  void close() {
+    scopes.complete(TaskScopes.NONE);
+    if (scopes.resultNow() instanceof WorkerSupport worker) {
+      worker.builds().close();
+    }
+  }
+}

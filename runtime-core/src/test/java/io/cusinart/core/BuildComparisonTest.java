@@ -1,0 +1,101 @@
+package io.cusinart.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cusinart.core.internal.code.BuildServer;
+import io.cusinart.core.node.Extensions;
+import io.cusinart.core.security.TestAuthority;
+import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests workers that have a build of their own, and clients whose build cannot be shipped. */
+@Timeout(180)
+final class BuildComparisonTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Extensions SHIPPING = TestBuild.withCode("shipping = on");
+
+  @RegisterExtension final LogRecorder log = new LogRecorder(BuildServer.class.getName());
+
+  private static Cusinart startWorker(TestBuild build, NodeSettings settings, Extensions extensions)
+      throws Exception {
+    return build.asProgram(() -> Cusinart.start(settings.withName("worker"), extensions));
+  }
+
+  private static Object run(Cusinart client, TestBuild build) {
+    return client.engine().submit(build.useOn(client), 0).join();
+  }
+
+  @Test
+  void withoutShippingTheWorkersBuildRunsAndTheClientWarnsOnce(@TempDir Path directory)
+      throws Exception {
+    TestBuild old = TestBuild.compile(directory, 1);
+    TestBuild edited = TestBuild.compile(directory, 2);
+
+    try (Cusinart worker = startWorker(old, NodeSettings.defaults(), Extensions.NONE);
+        Cusinart client = old.asProgram(() -> Cusinart.connect(worker.self().address()))) {
+      assertThat(run(client, TestBuild.compile(directory, 1))).isEqualTo(1);
+      assertThat(log.lines()).isEmpty();
+
+      assertThat(run(client, edited)).isEqualTo(1);
+      await().atMost(PATIENCE).until(() -> !log.lines().isEmpty());
+      assertThat(run(client, TestBuild.compile(directory, 3))).isEqualTo(1);
+      assertThat(log.lines())
+          .singleElement()
+          .asString()
+          .contains("[app.*]", "" + old.classes(), "" + edited.classes(), "cusinart.code.shipping");
+    }
+  }
+
+  @Test
+  void withTlsOnlyTheRoleDeployShipsCode(@TempDir Path directory) throws Exception {
+    var authority = TestAuthority.create("shipping");
+    NodeSettings secure =
+        NodeSettings.defaults().withTls("" + authority.node(directory.resolve("worker"), "worker"));
+    TestBuild old = TestBuild.compile(directory, 1);
+    TestBuild edited = TestBuild.compile(directory, 2);
+
+    try (Cusinart worker = startWorker(old, secure, SHIPPING)) {
+      NodeSettings seeded = NodeSettings.defaults().withSeeds(List.of(worker.self().address()));
+      NodeSettings plain = seeded.withTls("" + authority.node(directory.resolve("plain"), "plain"));
+      try (Cusinart client = old.asProgram(() -> Cusinart.connect(plain))) {
+        assertThat(client.self().id().value()).isEqualTo("plain");
+        assertThat(run(client, TestBuild.compile(directory, 1))).isEqualTo(1);
+        assertThatThrownBy(() -> run(client, edited)).hasMessageContaining("lacks the role deploy");
+      }
+      Path certificate =
+          authority.write(
+              directory.resolve("dev"),
+              authority.issue(TestAuthority.Order.ofSubject("CN=dev,OU=node,OU=deploy")));
+      try (Cusinart client =
+          edited.asProgram(() -> Cusinart.connect(seeded.withTls("" + certificate)))) {
+        assertThat(run(client, edited)).isEqualTo(2);
+      }
+    }
+  }
+
+  @Test
+  void theTypesOfAServiceAreThoseOfTheWorker(@TempDir Path directory) throws Exception {
+    String source = "return task.service(Item.class).value() + Helper.version();";
+    TestBuild old = TestBuild.compile(directory, 1, source);
+
+    try (Cusinart worker = startWorker(old, NodeSettings.defaults(), SHIPPING);
+        Cusinart client = old.asProgram(() -> Cusinart.connect(worker.self().address()))) {
+      provide(worker, old.loader().loadClass("app.App$Item"));
+
+      assertThat(run(client, TestBuild.compile(directory, 2, source))).isEqualTo(42);
+    }
+  }
+
+  private static <T> void provide(Cusinart worker, Class<T> type)
+      throws ReflectiveOperationException {
+    var _ = worker.services().provide(type, type.getConstructor(int.class).newInstance(40));
+  }
+}

@@ -1,0 +1,111 @@
+package io.cusinart.core.internal.code;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.cusinart.core.execution.TaskRefusedException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class CodeStoreTest {
+  private final Map<String, byte[]> contents = new HashMap<>();
+  private final List<String> fetched = new ArrayList<>();
+
+  private CodeFile file(String name, int size) {
+    byte[] bytes = new byte[size];
+    new Random(name.hashCode()).nextBytes(bytes);
+    contents.put(name, bytes);
+    return new CodeFile(name, HexFormat.of().formatHex(CodeFile.newDigest().digest(bytes)), size);
+  }
+
+  /** Returns ten bytes at a time. */
+  private byte[] read(CodeFile file, long offset) {
+    if (offset == 0) {
+      fetched.add(file.name());
+    }
+    byte[] all = requireNonNull(contents.get(file.name()));
+    return Arrays.copyOfRange(all, (int) offset, Math.min(all.length, (int) offset + 10));
+  }
+
+  @Test
+  void aFileIsFetchedOnceAndAgainIfItWasDamaged(@TempDir Path directory) throws IOException {
+    List<CodeFile> files = List.of(file("a", 100));
+    Path path = new CodeStore(Optional.of(directory), 1_000).acquire(files, this::read).getFirst();
+    Files.createFile(directory.resolve("transfer-1.part"));
+
+    var _ = new CodeStore(Optional.of(directory), 1_000).acquire(files, this::read);
+    assertThat(fetched).containsExactly("a");
+    assertThat(directory.toFile().list()).hasSize(1);
+
+    Files.write(path, new byte[100]);
+    var _ = new CodeStore(Optional.of(directory), 1_000).acquire(files, this::read);
+    assertThat(path).hasBinaryContent(contents.get("a"));
+  }
+
+  @Test
+  void aTransferThatEndsOrDiffersAtAnyByteLeavesNoFile(@TempDir Path directory) {
+    var store = new CodeStore(Optional.of(directory), 1_000);
+    for (int position = 0; position < 35; position++) {
+      List<CodeFile> files = List.of(file("a", 35));
+      byte[] whole = requireNonNull(contents.get("a"));
+      byte[] flipped = whole.clone();
+      flipped[position] ^= 1;
+      for (byte[] sent : List.of(flipped, Arrays.copyOf(whole, position))) {
+        contents.put("a", sent);
+
+        assertThatThrownBy(() -> store.acquire(files, this::read))
+            .hasMessageContaining("start the program again");
+        assertThat(directory).isEmptyDirectory();
+      }
+    }
+  }
+
+  @Test
+  void onlyFilesThatAreNotInUseAreDeleted(@TempDir Path directory) {
+    var store = new CodeStore(Optional.of(directory), 250);
+    List<CodeFile> unused = List.of(file("a", 100));
+    Path first = store.acquire(unused, this::read).getFirst();
+    Path second = store.acquire(List.of(file("b", 100)), this::read).getFirst();
+    List<CodeFile> third = List.of(file("c", 100));
+
+    assertThatThrownBy(() -> store.acquire(third, this::read))
+        .hasMessageContaining("max-store-bytes 250");
+    store.release(unused);
+
+    assertThat(store.acquire(third, this::read).getFirst()).exists();
+    assertThat(first).doesNotExist();
+    assertThat(second).exists();
+  }
+
+  @Test
+  void aFileThatDoesNotFitOnTheDiskIsNotFetched(@TempDir Path directory) throws IOException {
+    long size = 1L << 40;
+    assumeTrue(Files.getFileStore(directory).getUsableSpace() < size / 2);
+    var store = new CodeStore(Optional.of(directory), Long.MAX_VALUE);
+
+    assertThatThrownBy(
+            () -> store.acquire(List.of(new CodeFile("huge", "0".repeat(64), size)), this::read))
+        .isInstanceOf(TaskRefusedException.class)
+        .hasMessageContaining("free disk space");
+    assertThat(fetched).isEmpty();
+  }
+
+  @Test
+  void aHashCannotNameAnotherFile() {
+    assertThatThrownBy(() -> new CodeFile("a", "../node.id", 1))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+}

@@ -1,0 +1,92 @@
+package io.cusinart.core.internal.code;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LocalBuildTest {
+  private static LocalBuild buildOf(Path... entries) throws IOException {
+    try (var loader =
+        new BuildClassLoader(List.of(entries), ClassLoader.getSystemClassLoader(), Set.of())) {
+      return new LocalBuild(ClassPath.of(loader, "host"), 1_000, true);
+    }
+  }
+
+  /** Creates a folder of files, which are given as NAME=CONTENT. */
+  private static Path folder(Path parent, String... files) throws IOException {
+    Path folder = Files.createTempDirectory(parent, "classes");
+    for (String each : files) {
+      Path file = folder.resolve(each.substring(0, each.indexOf('=')));
+      Files.createDirectories(requireNonNull(file.getParent()));
+      Files.writeString(file, each.substring(each.indexOf('=') + 1));
+    }
+    return folder;
+  }
+
+  private static Path jar(Path parent, String... files) throws IOException {
+    return Files.write(
+        Files.createTempFile(parent, "lib", ".jar"),
+        ClassFolder.pack(ClassFolder.read(folder(parent, files), 1_000)));
+  }
+
+  @Test
+  void aFolderEqualsAJarWithTheSameAndFurtherPackages(@TempDir Path directory) throws IOException {
+    BuildDigest client =
+        buildOf(folder(directory, "app/A.class=1", "data.txt=2", "logback.xml=3")).digest();
+    BuildDigest worker =
+        buildOf(jar(directory, "app/A.class=1", "data.txt=2", "lib/B.class=4")).digest();
+
+    assertThat(client.isContainedIn(worker)).isTrue();
+    assertThat(worker.isContainedIn(client)).isFalse();
+    assertThat(worker.findDifferentPackage(client)).isEmpty();
+  }
+
+  @Test
+  void changedClassesAndResourcesAreNoticed(@TempDir Path directory) throws IOException {
+    BuildDigest worker = buildOf(folder(directory, "app/A.class=1", "app/a.txt=1")).digest();
+    BuildDigest otherClass = buildOf(folder(directory, "app/A.class=2", "app/a.txt=1")).digest();
+    BuildDigest otherResource = buildOf(folder(directory, "app/A.class=1", "app/a.txt=2")).digest();
+
+    assertThat(otherClass.findDifferentPackage(worker)).contains("app.*");
+    assertThat(otherResource.isContainedIn(worker)).isFalse();
+  }
+
+  @Test
+  void theRuntimeHiddenFilesAndTheDataOfNodesAreNotShipped(@TempDir Path directory)
+      throws IOException {
+    Path plain = folder(directory, "app/A.class=1");
+    Path busy =
+        folder(
+            directory,
+            "app/A.class=1",
+            ".env=secret",
+            "data/cluster.json={}",
+            "data/log=x",
+            "old.jar=x");
+
+    assertThat(buildOf(busy, jar(directory, "org/slf4j/Logger.class=1")).files())
+        .extracting(CodeFile::hash)
+        .containsExactly(buildOf(plain).files().getFirst().hash());
+  }
+
+  @Test
+  void aRebuiltJarAndALargeFolderAreReported(@TempDir Path directory) throws IOException {
+    Path jar = jar(directory, "app/A.class=1");
+    LocalBuild build = buildOf(jar);
+    Files.copy(
+        jar(directory, "app/A.class=1", "app/B.class=2"), jar, StandardCopyOption.REPLACE_EXISTING);
+
+    assertThatThrownBy(build::digest).hasMessageContaining("start the program again");
+    assertThatThrownBy(buildOf(folder(directory, "big=" + "x".repeat(1_001)))::digest)
+        .hasMessageContaining("max-build-bytes");
+  }
+}
