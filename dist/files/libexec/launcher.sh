@@ -148,7 +148,7 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
         -XX:Tier4CompileThreshold=80000 -XX:Tier4BackEdgeThreshold=400000
         ${node_flags[@]+"${node_flags[@]}"})
       ;;
-    demo) cache=node.aot ;;
+    demo | submit) cache=node.aot ;;
   esac
   use_aot_cache "$1" "$cache"
   flags+=("${tuning[@]}")

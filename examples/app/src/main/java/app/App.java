@@ -23,9 +23,9 @@ public final class App {
     return n > 1 && LongStream.rangeClosed(2, (long) Math.sqrt(n)).noneMatch(d -> n % d == 0);
   }
 
-  public static void main(String[] seeds) {
-    var settings = NodeSettings.defaults().withName("app").withSeeds(List.of(seeds));
-    try (var node = Cusinart.start(seeds.length == 0 ? settings : settings.asClient())) {
+  public static void main(String[] args) {
+    try (var node =
+        args.length == 0 ? Cusinart.start(NodeSettings.defaults()) : Cusinart.connect(args[0])) {
       List<Integer> blocks = IntStream.range(0, 1_000).boxed().toList();
       List<Long> counts = node.engine().mapAll(new CountPrimes(), blocks);
       System.out.println("primes below a million: " + counts.stream().reduce(0L, Long::sum));

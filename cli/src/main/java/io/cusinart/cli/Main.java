@@ -7,8 +7,10 @@ import io.cusinart.cli.admin.EntitiesCommand;
 import io.cusinart.cli.admin.EventsCommand;
 import io.cusinart.cli.admin.HealCommand;
 import io.cusinart.cli.admin.JobsCommand;
+import io.cusinart.cli.admin.ReplayCommand;
 import io.cusinart.cli.admin.RunCommand;
 import io.cusinart.cli.admin.ShardsCommand;
+import io.cusinart.cli.admin.StackCommand;
 import io.cusinart.cli.admin.StateCommand;
 import io.cusinart.cli.admin.StatusCommand;
 import io.cusinart.cli.admin.TasksCommand;
@@ -21,11 +23,13 @@ import io.cusinart.cli.kvs.KvsCommand;
 import io.cusinart.cli.node.ChatCommand;
 import io.cusinart.cli.node.KvsServerCommand;
 import io.cusinart.cli.node.NodeCommand;
+import io.cusinart.cli.submit.SubmitCommand;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.cli.up.DirectoryInUseException;
 import io.cusinart.cli.up.UpCommand;
+import io.cusinart.core.internal.debug.TaskStreams;
 import io.cusinart.core.settings.WrongSettingsException;
 import io.cusinart.testkit.process.ProcessFailure;
 import java.io.PrintWriter;
@@ -61,11 +65,14 @@ public final class Main implements Runnable {
           DemoCommand.class,
           NodeCommand.class,
           UpCommand.class,
+          SubmitCommand.class,
           StatusCommand.class,
           EventsCommand.class,
           TasksCommand.class,
           JobsCommand.class,
           WhyCommand.class,
+          StackCommand.class,
+          ReplayCommand.class,
           RunCommand.class,
           StateCommand.class,
           EntitiesCommand.class,
@@ -82,14 +89,22 @@ public final class Main implements Runnable {
   /** Commands that run a node in this process, and with it the code of users. */
   private static final Set<String> NODE_COMMANDS = Set.of("node", "chat", "kvs-server");
 
+  /** Commands that run the program of a user in this process. */
+  private static final Set<String> PROGRAM_COMMANDS = Set.of("submit", "replay");
+
   @Spec private CommandSpec spec;
 
   /** Runs a command and exits with its status. */
   public static void main(String[] args) {
     // Formats numbers in messages as English text does. Programs that run in a node keep the locale
     // of the system.
-    if (args.length > 0 && !NODE_COMMANDS.contains(args[0])) {
+    if (args.length > 0
+        && !NODE_COMMANDS.contains(args[0])
+        && !PROGRAM_COMMANDS.contains(args[0])) {
       Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+    }
+    if (args.length > 0 && NODE_COMMANDS.contains(args[0])) {
+      TaskStreams.install();
     }
     // Logging must be initialized before another thread logs: otherwise Logback replays the first
     // lines with a warning.
@@ -105,6 +120,8 @@ public final class Main implements Runnable {
     configure(line, out, err);
     // An argument that begins with @ is plain text, or a file that the subcommand itself reads.
     line.setExpandAtFiles(false);
+    Optional.ofNullable(line.getSubcommands().get("submit"))
+        .ifPresent(submit -> submit.setStopAtPositional(true));
     Optional<String> broken =
         Arrays.stream(args).filter(each -> each.contains("\uFFFD")).findFirst();
     if (broken.isPresent()) {

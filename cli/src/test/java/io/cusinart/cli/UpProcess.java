@@ -46,6 +46,7 @@ final class UpProcess implements AutoCloseable {
                         .map(folder -> "-D" + AOT_CACHES + "=" + folder)
                         .toList())
                 .withEnvironment("JAVA_TOOL_OPTIONS", "-Xmx192m -XX:TieredStopAtLevel=1")
+                .withEnvironment("XDG_STATE_HOME", "" + directory)
                 .withArgs(Stream.concat(args, Stream.of(options)).toList()));
     try {
       awaitLine(" up; `cusinart status");
@@ -55,8 +56,8 @@ final class UpProcess implements AutoCloseable {
     }
   }
 
-  void awaitLine(String part) {
-    process.awaitLine(line -> line.contains(part), part, TIMEOUT);
+  String awaitLine(String part) {
+    return process.awaitLine(line -> line.contains(part), part, TIMEOUT);
   }
 
   CliResult run(String command) {

@@ -86,7 +86,7 @@ final class Endpoint {
     return askAt(hostPort, Endpoint::isReachable);
   }
 
-  private OperatorClient client(String hostPort) {
+  OperatorClient client(String hostPort) {
     return OperatorClient.of(hostPort, tls.applyTo(NodeSettings.defaults()));
   }
 

@@ -37,6 +37,7 @@ public final class StandardLogging extends ContextAwareBase implements Configura
     logging.getLogger("org.apache.pekko").setLevel(level("cusinart.pekko.log.level", Level.ERROR));
     boolean json = "json".equalsIgnoreCase(System.getProperty(LogSettings.FORMAT));
     logging.putProperty(IN_USE, "true");
+    logging.addTurboFilter(new TaskLogFilter());
     apply(new LogSettings(json, level(LogSettings.LEVEL, Level.WARN)), logging);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }

@@ -1,6 +1,7 @@
 package io.cusinart.cli.node;
 
 import io.cusinart.cli.up.SupervisorClient;
+import io.cusinart.core.membership.DebuggedMembers;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.healing.HealingPlugin;
 import io.cusinart.healing.NodeProvisioner;
@@ -61,7 +62,8 @@ public final class NodeCommand implements Callable<Integer> {
     NodeSettings settings = settings();
     Optional<NodeProcess.OwnPlugin> healing =
         openProvisioner(options.config().healing().kubernetes())
-            .filter(_ -> settings.worker())
+            // Self-healing would restart a node that a debugger has suspended.
+            .filter(_ -> settings.worker() && !Boolean.getBoolean(DebuggedMembers.PROPERTY))
             .map(HealingPlugin::new)
             .map(plugin -> new NodeProcess.OwnPlugin(plugin, plugin::close));
     NodeProcess process = options.start(settings, healing, spec.commandLine());

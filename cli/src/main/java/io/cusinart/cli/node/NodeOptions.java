@@ -46,6 +46,7 @@ final class NodeOptions {
   /** Prepares this process to run a node. Must be called first, since jars may add settings. */
   void load() {
     ParentWatch.exitWithParent();
+    lib.useCopies(Optional.empty());
     lib.load();
   }
 

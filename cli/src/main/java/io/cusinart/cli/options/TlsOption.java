@@ -19,7 +19,7 @@ public final class TlsOption {
               + " connections. Default: cusinart.tls.")
   private @Nullable Path directory;
 
-  @Nullable Path directory() {
+  public @Nullable Path directory() {
     return directory;
   }
 

@@ -137,7 +137,7 @@ public final class ServicePorts implements NodeCommandFactory {
                     .formatted(FIRST, LAST)));
   }
 
-  private static boolean isFree(int port) {
+  static boolean isFree(int port) {
     try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       return true;
     } catch (IOException _) {

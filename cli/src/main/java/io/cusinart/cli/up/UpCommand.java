@@ -6,15 +6,19 @@ import io.cusinart.cli.options.ServiceOption;
 import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.console.ConsoleServer;
+import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.healing.plan.HealingSettings;
 import io.cusinart.testkit.process.ShutdownGuard;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,6 +75,12 @@ public final class UpCommand implements Callable<Integer> {
           "Nodes connect through relays, which `cusinart drill partition` can cut. Slower.")
   private boolean relays;
 
+  @Option(
+      names = "--debug",
+      description =
+          "Each node accepts a Java debugger at a loopback port. A suspended node is neither removed nor restarted, and the cluster does not scale itself.")
+  private boolean debug;
+
   @Mixin private ServiceOption services = new ServiceOption();
   @Mixin private ConfigOption config = new ConfigOption();
 
@@ -102,7 +112,10 @@ public final class UpCommand implements Callable<Integer> {
     var _ = services.check(config);
     int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(count);
     NodeProcessCommands commands =
-        new NodeProcessCommands(List.of("-Dcusinart.cluster.size=" + size))
+        new NodeProcessCommands(
+                List.of(
+                    "-Dcusinart.cluster.size=" + size,
+                    "-D" + CodeSettings.SHIPPING + "=" + shipsCode()))
             .plusArgs(lib.arguments())
             .plusArgs(
                 services.enabled(config).stream()
@@ -121,16 +134,42 @@ public final class UpCommand implements Callable<Integer> {
     return commands;
   }
 
+  /** Tests if the nodes load the code of clients, which they do unless a setting says otherwise. */
+  private boolean shipsCode() {
+    boolean configured = CodeSettings.from(config.values()).shipping();
+    return configured
+        || config
+            .values()
+            .getValue(CodeSettings.SHIPPING)
+            .origin()
+            .description()
+            .contains("reference.conf");
+  }
+
+  private NodeCommandFactory directCommands(int count) {
+    Consumer<String> out = spec.commandLine().getOut()::println;
+    var commands =
+        new ServicePorts(
+            nodeCommands(count), directory, services.enabled(config), config.values(), out);
+    return debug ? new DebugPorts(commands, out) : commands;
+  }
+
+  /** Lets programs in any working directory find this cluster. */
+  private void register(LocalClusterSupervisor supervisor) {
+    try {
+      UpClusters.ofUser().register(directory).toFile().deleteOnExit();
+    } catch (IOException failed) {
+      supervisor.printLine(
+          "programs in other directories need the address of a node, because this cluster cannot be registered: "
+              + failed);
+    }
+  }
+
   private int runNodes() throws InterruptedException {
     int count = new NodeRoster(directory).namesToStart(nodes).size();
+    lib.useCopies(Optional.of(directory));
     lib.load();
-    NodeCommandFactory direct =
-        new ServicePorts(
-            nodeCommands(count),
-            directory,
-            services.enabled(config),
-            config.values(),
-            spec.commandLine().getOut()::println);
+    NodeCommandFactory direct = directCommands(count);
     HealingSettings healing = config.healing().healing();
     NodeSettings ofNodes =
         tls == null
@@ -151,7 +190,10 @@ public final class UpCommand implements Callable<Integer> {
                 directory,
                 nodes));
       }
-      HangDetector.start(supervisor, healing, new IntroductionProbe(ofNodes, directory));
+      register(supervisor);
+      if (!debug) {
+        HangDetector.start(supervisor, healing, new IntroductionProbe(ofNodes, directory));
+      }
       var faults = new FaultInjector(supervisor, Optional.of(relayed).filter(_ -> relays));
       serve(
           supervisor,

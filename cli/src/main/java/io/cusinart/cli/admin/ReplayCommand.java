@@ -1,0 +1,181 @@
+package io.cusinart.cli.admin;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskId;
+import io.cusinart.cli.Main;
+import io.cusinart.cli.options.ClassPathOption;
+import io.cusinart.cli.options.ProgramFailure;
+import io.cusinart.cli.options.TemporaryDirectory;
+import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.Replay;
+import io.cusinart.core.internal.code.BuildClassLoader;
+import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.internal.debug.ReplayCommands;
+import io.cusinart.core.internal.debug.TaskRecording;
+import io.cusinart.core.internal.debug.TaskSummary;
+import io.cusinart.core.jobs.JobStatus;
+import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.testkit.process.ShutdownGuard;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Lists failed tasks, or runs one again on this machine. */
+@Command(
+    name = "replay",
+    mixinStandardHelpOptions = true,
+    description =
+        "Runs a failed or running task again on this machine, with its exact input. Without TASK, lists the latest failed tasks.")
+public final class ReplayCommand implements Callable<Integer> {
+  private static final int MAX_LISTED = 20;
+  private static final int MAX_FAILURE_CHARS = 120;
+  private static final String ROW = "%-26s %-12s %9s  %-24s %s%n";
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "TASK",
+      description = "Id of the task, such as t-1f2e3d-42, or a file of --out.")
+  private @Nullable String task;
+
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "Saves the task for Replay.of(path).run() instead of running it.")
+  private @Nullable Path saved;
+
+  @Option(
+      names = "--debug",
+      paramLabel = "PORT",
+      description =
+          "Waits for a Java debugger at this loopback port before it runs the task; 0 picks a free one.")
+  private @Nullable Integer debugPort;
+
+  @Mixin private ClassPathOption libraries = new ClassPathOption();
+  @Mixin private Endpoint endpoint = new Endpoint();
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (debugPort != null && (debugPort < 0 || debugPort > 65_535)) {
+      throw new IllegalArgumentException("--debug must be 0 to 65535 but is " + debugPort);
+    }
+    if (task == null) {
+      return listFailures();
+    }
+    try {
+      boolean isId = task.startsWith("t-") && !Files.exists(Path.of(task));
+      return isId ? fetch(TaskId.parse(task)) : run(Path.of(task), libraries.entries());
+    } catch (IOException failed) {
+      throw new UncheckedIOException("the task cannot be saved or started: " + failed, failed);
+    }
+  }
+
+  private int listFailures() {
+    PrintWriter out = spec.commandLine().getOut();
+    List<TaskSummary> failures =
+        new WorkerQueries(endpoint, spec.commandLine().getErr())
+                .askAll(ReplayCommands.SERVICE, ReplayCommands.LIST, Map.of(), TaskSummary[].class)
+                .stream()
+                .flatMap(answer -> Arrays.stream(answer.reply()))
+                .sorted(Comparator.comparingLong(TaskSummary::epochMillis).reversed())
+                .limit(MAX_LISTED)
+                .toList();
+    if (failures.isEmpty()) {
+      out.println("no task has thrown an exception since the workers started");
+      return ExitStatus.DONE;
+    }
+    out.printf(ROW, "TASK", "NODE", "AGO", "COMPUTATION", "EXCEPTION");
+    for (TaskSummary each : failures) {
+      String failure = each.failure().lines().findFirst().orElse("");
+      out.printf(
+          ROW,
+          each.task(),
+          each.node(),
+          JobStatus.formatMillis(Math.max(0, System.currentTimeMillis() - each.epochMillis())),
+          each.computation(),
+          failure.substring(0, Math.min(failure.length(), MAX_FAILURE_CHARS)));
+    }
+    return ExitStatus.DONE;
+  }
+
+  private int fetch(TaskId id) throws IOException, InterruptedException {
+    TaskDownload download = TaskDownload.find(endpoint, id, spec.commandLine().getErr());
+    Path directory = TemporaryDirectory.create();
+    Path file = download.saveRecording(directory.resolve(id + ".cusinart"));
+    List<CodeFile> build = TaskRecording.read(file).code().files();
+    if (saved != null) {
+      Files.write(saved, Files.readAllBytes(file));
+      spec.commandLine()
+          .getOut()
+          .printf("saved %s; run it with Replay.of(Path.of(\"%s\")).run()%n", id, saved);
+      return ExitStatus.DONE;
+    }
+    return run(
+        file,
+        libraries.entries().isEmpty() ? download.saveBuild(build, directory) : libraries.entries());
+  }
+
+  private int run(Path file, List<Path> classPath) throws IOException, InterruptedException {
+    TaskRecording recording = TaskRecording.read(file);
+    if (debugPort != null) {
+      return runUnderDebugger(file, classPath, debugPort);
+    }
+    ClassLoader own = ReplayCommand.class.getClassLoader();
+    // A shipped build was isolated from the runtime's libraries, and the jars of --lib were not.
+    Thread.currentThread()
+        .setContextClassLoader(
+            recording.code().files().isEmpty()
+                ? new URLClassLoader(BuildClassLoader.urlsOf(classPath), own)
+                : new BuildClassLoader(classPath, own, Set.of()));
+    TaskSummary summary = recording.summary();
+    PrintWriter err = spec.commandLine().getErr();
+    err.printf("replaying %s of %s (%s)%n", summary.task(), summary.node(), summary.computation());
+    try {
+      spec.commandLine().getOut().println("result: " + Replay.of(file).run());
+      return ExitStatus.DONE;
+    } catch (RuntimeFailure.Invalid invalid) {
+      throw invalid;
+    } catch (Throwable thrown) { // everything that the user's code throws is the outcome
+      ProgramFailure.print(thrown, err);
+      return ExitStatus.FAILED;
+    }
+  }
+
+  /** Runs this command again in a JVM with a JDWP agent, which prints its port and waits. */
+  private static int runUnderDebugger(Path file, List<Path> classPath, int port)
+      throws IOException, InterruptedException {
+    var arguments = new ArrayList<>(List.of("replay", file.toAbsolutePath().toString()));
+    classPath.forEach(entry -> arguments.addAll(List.of("--lib", entry.toString())));
+    JavaCommand command =
+        JavaCommand.of(Main.class)
+            .quickJvm()
+            .unwatched()
+            .plusJvmArgs(
+                "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:" + port)
+            .withArgs(arguments);
+    Process child = new ProcessBuilder(command.commandLine()).inheritIO().start();
+    ShutdownGuard guard = ShutdownGuard.run("stop the replay", child::destroyForcibly);
+    try {
+      return child.waitFor();
+    } finally {
+      guard.remove();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.cusinart.cli.admin;
+
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.OperatorReply;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Sends a query to all workers of a cluster at once, so that a silent one delays it only once. */
+final class WorkerQueries {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** The reply of one worker. */
+  record Answer<R>(NodeInfo worker, R reply) {}
+
+  private final Endpoint endpoint;
+  private final PrintWriter err;
+  private final List<NodeInfo> workers;
+
+  /** Asks the cluster for its workers. */
+  WorkerQueries(Endpoint endpoint, PrintWriter err) {
+    this.endpoint = endpoint;
+    this.err = err;
+    this.workers =
+        new ArrayList<>(
+            endpoint.ask(OperatorClient::status).nodes().stream()
+                .map(OperatorReply.NodeLine::node)
+                .filter(node -> node.worker() && node.state() != NodeState.DOWN)
+                .toList());
+  }
+
+  /**
+   * Returns the replies. A worker that does not reply is reported, and is not asked again.
+   *
+   * @throws RuntimeFailure.Invalid if a worker refuses the query
+   */
+  <R> List<Answer<R>> askAll(String service, String verb, Object parameters, Class<R> type) {
+    var pending = new LinkedHashMap<NodeInfo, CompletableFuture<R>>();
+    for (NodeInfo worker : workers) {
+      pending.put(
+          worker,
+          CompletableFuture.supplyAsync(
+              () ->
+                  endpoint.askAt(
+                      worker.address(), client -> ask(client, service, verb, parameters, type)),
+              Thread::startVirtualThread));
+    }
+    var answers = new ArrayList<Answer<R>>();
+    pending.forEach((worker, reply) -> {
+      try {
+        answers.add(new Answer<>(worker, Stages.join(reply)));
+      } catch (RuntimeFailure.Unavailable silent) {
+        workers.remove(worker);
+        err.printf("%s is left out: %s%n", worker.id(), silent.getMessage());
+      }
+    });
+    return answers;
+  }
+
+  static <R> R ask(
+      OperatorClient client, String service, String verb, Object parameters, Class<R> type) {
+    return CommandJson.read(
+        client.query(service, verb, CommandJson.write(parameters), TIMEOUT), type);
+  }
+}
