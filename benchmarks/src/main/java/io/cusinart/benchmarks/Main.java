@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
       SerializationCommand.class,
       OverloadCommand.class,
       PoisonCommand.class,
+      CodeCommand.class,
       PeersCommand.class,
       JobsBenchCommand.class,
       StateBenchCommand.class,

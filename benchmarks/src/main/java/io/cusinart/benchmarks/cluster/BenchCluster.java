@@ -111,7 +111,8 @@ public final class BenchCluster implements AutoCloseable {
     return client().engine();
   }
 
-  private Cusinart client() {
+  /** Returns the client. */
+  public Cusinart client() {
     if (client == null) {
       throw new IllegalStateException("the cluster has no client yet");
     }

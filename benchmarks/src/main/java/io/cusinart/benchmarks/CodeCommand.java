@@ -1,0 +1,48 @@
+package io.cusinart.benchmarks;
+
+import io.cusinart.benchmarks.code.CodeMeasurement;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Measures code shipping and {@code cusinart submit}. */
+@Command(
+    name = "code",
+    mixinStandardHelpOptions = true,
+    description =
+        "Measures the time that a changed jar adds, class loaders that remain after reloads, and `cusinart submit`.")
+final class CodeCommand implements Callable<Integer> {
+  private static final List<String> JVM_ARGS =
+      List.of(
+          "-XX:+UseSerialGC",
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow");
+
+  @Option(
+      names = "--reloads",
+      defaultValue = "500",
+      description = "Number of builds, 1 to 10000. Default: ${DEFAULT-VALUE}.")
+  private int reloads;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws IOException {
+    BenchPlan.checkRange("--reloads", reloads, 1, 10_000);
+    PrintWriter out = spec.commandLine().getOut();
+    Machine.lines().forEach(out::println);
+    out.println("workers: 3; one client; all on this machine; each build is a jar of 100 KB");
+    CodeMeasurement.run(
+        reloads,
+        Path.of(System.getProperty("bench.home", "."), "cusinart").toAbsolutePath(),
+        JVM_ARGS,
+        out::println);
+    return 0;
+  }
+}
