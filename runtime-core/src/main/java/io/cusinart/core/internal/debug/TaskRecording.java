@@ -32,7 +32,7 @@ public record TaskRecording(
     TaskSummary summary, byte[] computation, byte[] input, Map<String, byte[]> shared, Code code) {
 
   /** The first bytes of a file. The last one is the version of the format. */
-  private static final byte[] MAGIC = "cusinart-task\1".getBytes(UTF_8);
+  private static final byte[] SIGNATURE = "cusinart-task\1".getBytes(UTF_8);
 
   /**
    * The classes of a recorded task.
@@ -63,8 +63,8 @@ public record TaskRecording(
     byte[] body = new RecordFormat<>(TaskRecording.class).encode(this).bytes();
     var crc = new CRC32();
     crc.update(body);
-    return ByteBuffer.allocate(MAGIC.length + Long.BYTES + body.length)
-        .put(MAGIC)
+    return ByteBuffer.allocate(SIGNATURE.length + Long.BYTES + body.length)
+        .put(SIGNATURE)
         .putLong(crc.getValue())
         .put(body)
         .array();
@@ -77,7 +77,7 @@ public record TaskRecording(
    */
   public static TaskRecording read(Path file) {
     try (var in = new DataInputStream(Files.newInputStream(file))) {
-      if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
+      if (!Arrays.equals(in.readNBytes(SIGNATURE.length), SIGNATURE)) {
         throw new IOException("it is not a task file of this version");
       }
       long expected = in.readLong();
