@@ -4,6 +4,7 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Stages;
 import io.cusinart.benchmarks.cluster.BenchCluster;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.programs.ClientSupport;
@@ -24,7 +25,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Measures code shipping with three worker JVMs and a client. Not thread-safe. */
 public final class CodeMeasurement {
@@ -67,17 +67,14 @@ public final class CodeMeasurement {
    */
   public static void run(int reloads, Path launcher, List<String> jvmArgs, Consumer<String> out)
       throws IOException {
-    Path directory = Files.createTempDirectory("cusinart-bench");
+    Path directory = TemporaryDirectory.create();
     try (var cluster =
         BenchCluster.start(new TreeMap<>(Map.of(CodeSettings.SHIPPING, "on")), WORKERS, jvmArgs)) {
       var measurement = new CodeMeasurement(cluster, directory, out);
       measurement.measureReloads(reloads);
       measurement.measureSubmits(launcher);
     } finally {
-      try (Stream<Path> files = Files.list(directory)) {
-        files.forEach(file -> file.toFile().delete());
-      }
-      Files.deleteIfExists(directory);
+      TemporaryDirectory.delete(directory);
     }
   }
 

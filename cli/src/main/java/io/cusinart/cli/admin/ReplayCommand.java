@@ -5,9 +5,9 @@ import io.cusinart.api.TaskId;
 import io.cusinart.cli.Main;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.ProgramFailure;
-import io.cusinart.cli.options.TemporaryDirectory;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Replay;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.internal.debug.ReplayCommands;
@@ -117,7 +117,7 @@ public final class ReplayCommand implements Callable<Integer> {
 
   private int fetch(TaskId id) throws IOException, InterruptedException {
     TaskDownload download = TaskDownload.find(endpoint, id, spec.commandLine().getErr());
-    Path directory = TemporaryDirectory.create();
+    Path directory = TemporaryDirectory.deleteOnExit(TemporaryDirectory.create());
     Path file = download.saveRecording(directory.resolve(id + ".cusinart"));
     List<CodeFile> build = TaskRecording.read(file).code().files();
     if (saved != null) {

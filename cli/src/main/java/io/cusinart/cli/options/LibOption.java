@@ -1,6 +1,7 @@
 package io.cusinart.cli.options;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.ClassPath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,9 +47,10 @@ public final class LibOption {
     }
     try {
       Path directory =
-          parent.isPresent()
-              ? TemporaryDirectory.createIn(parent.get())
-              : TemporaryDirectory.create();
+          TemporaryDirectory.deleteOnExit(
+              parent.isPresent()
+                  ? TemporaryDirectory.createIn(parent.get())
+                  : TemporaryDirectory.create());
       var copies = new ArrayList<Path>();
       for (Path jar : ClassPath.withManifestEntries(jars)) {
         if (Files.isDirectory(jar)) {

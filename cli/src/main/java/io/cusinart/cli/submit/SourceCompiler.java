@@ -62,7 +62,7 @@ final class SourceCompiler {
     }
     JavaFileObject unit =
         SimpleJavaFileObject.forSource(
-            source.toAbsolutePath().toUri(),
+            URI.create(source.toUri().toString().replaceFirst("(?i)\\.java$", ".java")),
             TextInput.decode(source.toString(), Files.readAllBytes(source)));
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
       files.setLocationFromPaths(

@@ -4,9 +4,9 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.ProgramFailure;
-import io.cusinart.cli.options.TemporaryDirectory;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.code.BuildClassLoader;
@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -82,7 +83,7 @@ public final class SubmitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!Files.isRegularFile(file) || !(isSource() || file.toString().endsWith(".jar"))) {
+    if (!Files.isRegularFile(file) || !(isSource() || hasExtension(".jar"))) {
       throw new IllegalArgumentException(
           "FILE must be a .java file or a jar, but %s %s"
               .formatted(file, Files.exists(file) ? "is neither" : "does not exist"));
@@ -91,7 +92,8 @@ public final class SubmitCommand implements Callable<Integer> {
     try {
       Path classes =
           isSource()
-              ? Files.createDirectory(TemporaryDirectory.create().resolve("classes"))
+              ? Files.createDirectory(
+                  TemporaryDirectory.deleteOnExit(TemporaryDirectory.create()).resolve("classes"))
               : file.toAbsolutePath();
       if (isSource()
           && !SourceCompiler.compile(
@@ -112,7 +114,11 @@ public final class SubmitCommand implements Callable<Integer> {
   }
 
   private boolean isSource() {
-    return file.toString().endsWith(".java");
+    return hasExtension(".java");
+  }
+
+  private boolean hasExtension(String extension) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(extension);
   }
 
   private void configureConnection() {
@@ -147,7 +153,7 @@ public final class SubmitCommand implements Callable<Integer> {
             .toList();
       }
     }
-    String named = "." + String.valueOf(file.getFileName()).replaceFirst("\\.java$", "");
+    String named = "." + String.valueOf(file.getFileName()).replaceFirst("(?i)\\.java$", "");
     try (Stream<Path> files = Files.walk(classes)) {
       return files
           .map(each -> classes.relativize(each).toString())

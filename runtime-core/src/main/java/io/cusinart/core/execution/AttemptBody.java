@@ -64,7 +64,8 @@ final class AttemptBody {
    */
   Reply run() {
     try {
-      return openScope().orElseGet(this::runInScope);
+      Optional<Reply> refusal = openScope();
+      return refusal.isPresent() ? refusal.get() : runInScope();
     } finally {
       TaskScope.Build build = build();
       if (build != null) {

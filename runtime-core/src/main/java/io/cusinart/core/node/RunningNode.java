@@ -1,5 +1,6 @@
 package io.cusinart.core.node;
 
+import com.typesafe.config.Config;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
@@ -125,14 +126,14 @@ public final class RunningNode implements AutoCloseable {
 
   private static RunningNode startInLoader(
       NodeSettings requested,
-      Extensions extensions,
+      Extensions given,
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
     ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
+    Config config = given.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart"));
     // Read now, so that an invalid value fails before the node has joined.
-    var _ =
-        CodeSettings.from(
-            extensions.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart")));
+    var _ = CodeSettings.from(config);
+    Extensions extensions = given.withPlugins(given.plugins().withConfig(config));
     LiveSettings live = LiveSettings.open(requested, extensions);
     NodeSettings settings = live.now();
     var rejoinState =

@@ -359,7 +359,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   private Behavior<Command> onExecutorGone(
       ActorRef<TaskExecutor.Command> executor, long incarnation) {
     if (executors.unwatch(incarnation, executor)) {
-      getContext().getLog().info("Executor [{}] is gone", executor.path());
+      getContext().getLog().debug("Executor [{}] is gone", executor.path());
       routes.removeExecutor(incarnation);
       channelSupervisor.ifPresent(
           each -> each.tell(new ChannelSupervisor.CloseChannel(incarnation)));

@@ -159,10 +159,6 @@ public final class BuildLoader {
   /** Unloads the builds that are not in use, and deletes temporary files. */
   public void close() {
     unloadIdle(Duration.ZERO);
-    try {
-      store.close();
-    } catch (IOException failed) {
-      LOG.warn("The temporary files of shipped builds were not deleted: [{}]", failed.toString());
-    }
+    store.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.execution.TaskRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,7 +106,7 @@ final class CodeStore {
       Path opened =
           configured.isPresent()
               ? Files.createDirectories(configured.get())
-              : Files.createTempDirectory("cusinart-code-");
+              : TemporaryDirectory.create();
       for (Path file : list(opened)) {
         if (!file.toString().endsWith(JAR)) {
           // The remains of a transfer during which the node was killed.
@@ -199,12 +200,9 @@ final class CodeStore {
   }
 
   /** Deletes a temporary directory. */
-  synchronized void close() throws IOException {
-    if (directory != null && configured.isEmpty() && Files.isDirectory(directory)) {
-      for (Path file : list(directory)) {
-        Files.deleteIfExists(file);
-      }
-      Files.deleteIfExists(directory);
+  synchronized void close() {
+    if (directory != null && configured.isEmpty()) {
+      TemporaryDirectory.delete(directory);
     }
   }
 }

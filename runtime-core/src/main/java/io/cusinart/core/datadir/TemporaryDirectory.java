@@ -1,18 +1,18 @@
-package io.cusinart.cli.options;
+package io.cusinart.core.datadir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A directory that belongs to this process and is deleted when it exits. Its name contains the
- * process id, so that a later process can delete what a killed one has left.
+ * Directories for the temporary files of this process. Their names contain the process id, so that
+ * a later process can delete what a killed one has left.
  */
 public final class TemporaryDirectory {
   private static final Pattern NAME = Pattern.compile("cusinart-tmp-([0-9]{1,18})-.*");
@@ -32,13 +32,11 @@ public final class TemporaryDirectory {
     try (Stream<Path> siblings = Files.list(parent)) {
       siblings.filter(each -> isAbandoned(each, directory)).forEach(TemporaryDirectory::delete);
     }
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> delete(directory), "delete temporary files"));
     return directory;
   }
 
   /** Tests if a file is in such a directory. */
-  static boolean contains(Path file) {
+  public static boolean contains(Path file) {
     Path parent = file.toAbsolutePath().getParent();
     return parent != null && NAME.matcher(String.valueOf(parent.getFileName())).matches();
   }
@@ -54,13 +52,25 @@ public final class TemporaryDirectory {
     }
   }
 
-  private static void delete(Path directory) {
+  /** Returns a directory, which is deleted when this JVM exits, after all its shutdown hooks. */
+  public static Path deleteOnExit(Path directory) {
+    // The JDK deletes the registered files in reverse order, and only after the hooks.
+    Runnable register = () -> filesIn(directory).forEach(file -> file.toFile().deleteOnExit());
+    Runtime.getRuntime().addShutdownHook(new Thread(register, "delete temporary files"));
+    return directory;
+  }
+
+  /** Deletes as much of a directory as possible. */
+  public static void delete(Path directory) {
+    filesIn(directory).reversed().forEach(file -> file.toFile().delete());
+  }
+
+  private static List<Path> filesIn(Path directory) {
     try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
+      return files.toList();
     } catch (IOException | UncheckedIOException _) {
-      // The next process that creates a directory here tries again.
+      // The next process that creates a directory beside this one tries again.
+      return List.of();
     }
   }
 }
