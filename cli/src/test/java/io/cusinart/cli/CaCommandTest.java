@@ -147,7 +147,7 @@ final class CaCommandTest extends CommandFixture {
     assertThat(err).contains("node name must be 1 to 64", "[a b]").hasLineCount(1);
     assertThat(issue("a", "--role", "root")).isEqualTo(2);
     assertError(
-        "cusinart ca issue: --role must be one of node, submit, operate, observe but is [root]");
+        "cusinart ca issue: --role must be one of node, submit, operate, observe, deploy, debug but is [root]");
     assertThat(issue("a", "--days", "3654")).isEqualTo(2);
     assertError("cusinart ca issue: --days must be 1 to 3653 but is 3654");
     for (String bad : List.of("a:1", "*.example", "", "a..b", "http://a")) {

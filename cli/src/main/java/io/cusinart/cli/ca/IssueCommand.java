@@ -40,7 +40,8 @@ final class IssueCommand implements Callable<Integer> {
 
   @Option(
       names = "--role",
-      description = "node, submit, operate or observe; may be repeated. Default: node.")
+      description =
+          "node, submit, operate, observe, deploy or debug; may be repeated. Default: node.")
   private List<String> roles = new ArrayList<>();
 
   @Option(
