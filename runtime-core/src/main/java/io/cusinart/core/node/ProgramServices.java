@@ -46,7 +46,7 @@ final class ProgramServices {
 
   /** Returns the services for tasks. Blocks, because tasks may arrive before they have started. */
   TaskScopes scopes() {
-    return Stages.join(scopes);
+    return scopes.isDone() ? scopes.resultNow() : Stages.join(scopes);
   }
 
   /** Starts the services of a worker or a client. Must be called once. */

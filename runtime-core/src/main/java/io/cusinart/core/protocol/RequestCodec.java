@@ -70,7 +70,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
     TaskCodec.writeElements(out, task.elements());
     TaskCodec.writeBytes(out, task.computation(), task.input());
     TaskCodec.writeDepth(out, task.depth());
-    TaskCodec.writeOrigin(out, task.origin());
+    TaskCodec.writeOrigin(out, task.originOrNone());
   }
 
   @Override
@@ -88,7 +88,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
               in.secondBytes,
               in.elements(),
               in.depth,
-              in.origin);
+              in.origin());
       case CANCEL -> new Request.Cancel(in.key());
       case STATUS_QUERY -> new Request.StatusQuery(in.keys);
       case RECALL -> new Request.Recall(in.key());

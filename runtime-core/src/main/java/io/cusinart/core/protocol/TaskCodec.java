@@ -49,15 +49,10 @@ final class TaskCodec {
   private static final int CPU_POOL = 27;
   private static final int BLOCKING_POOL = 28;
   private static final int PROVEN = 29;
-  private static final int ORIGIN = 30;
-
-  /** Field numbers of an origin, which is a nested message. */
-  private static final class OriginField {
-    private static final int PROGRAM = 1;
-    private static final int BUILD = 2;
-    private static final int OUTPUT = 3;
-    private static final int PARENT = 4;
-  }
+  private static final int PROGRAM = 30;
+  private static final int BUILD = 31;
+  private static final int OUTPUT = 32;
+  private static final int PARENT = 33;
 
   /** Field numbers of a load report, which is a nested message. */
   private static final class LoadField {
@@ -92,7 +87,6 @@ final class TaskCodec {
   List<Integer> cpuPool = List.of();
   List<Integer> blockingPool = List.of();
   @Nullable LoadReport load;
-  @Nullable Origin origin;
   final List<AttemptKey> keys = new ArrayList<>(0);
   private final List<Reply.Flaw> flaws = new ArrayList<>(0);
   private List<Integer> indexes = List.of();
@@ -104,6 +98,10 @@ final class TaskCodec {
   private long sequence;
   private int attempt;
   private long incarnation;
+  private long program;
+  private long build;
+  private boolean output;
+  private @Nullable TaskId parent;
 
   /** Reads a message. */
   static TaskCodec read(ProtobufReader in) {
@@ -142,9 +140,23 @@ final class TaskCodec {
       case BLOCKING_POOL -> blockingPool = in.numbers();
       case PROVEN -> proven = in.flag();
       case LOAD -> load = readLoad(in.nested());
-      case ORIGIN -> origin = readOrigin(in.nested());
+      case PROGRAM, BUILD, OUTPUT, PARENT -> readOriginField(field, in);
       default -> in.skip();
     }
+  }
+
+  private void readOriginField(int field, ProtobufReader in) {
+    switch (field) {
+      case PROGRAM -> program = in.fixed();
+      case BUILD -> build = in.fixed();
+      case OUTPUT -> output = in.flag();
+      default -> parent = readKey(in.nested()).task();
+    }
+  }
+
+  /** Returns the origin of a task, or null if it has none. */
+  @Nullable Origin origin() {
+    return build == 0 && parent == null ? null : new Origin(program, build, output, parent);
   }
 
   private void readKeyField(int field, ProtobufReader in) {
@@ -291,37 +303,12 @@ final class TaskCodec {
     out.number(DEPTH, depth);
   }
 
-  static void writeOrigin(ProtobufWriter out, @Nullable Origin origin) {
-    if (origin != null) {
-      out.nested(ORIGIN, nested -> writeOriginFields(nested, origin));
-    }
-  }
-
-  private static void writeOriginFields(ProtobufWriter out, Origin origin) {
-    out.fixed(OriginField.PROGRAM, origin.program())
-        .fixed(OriginField.BUILD, origin.build())
-        .flag(OriginField.OUTPUT, origin.output());
+  static void writeOrigin(ProtobufWriter out, Origin origin) {
+    out.fixed(PROGRAM, origin.program()).fixed(BUILD, origin.build()).flag(OUTPUT, origin.output());
     TaskId parent = origin.parent();
     if (parent != null) {
-      out.nested(OriginField.PARENT, nested -> writeKey(nested, new AttemptKey(parent, 0, 0)));
+      out.nested(PARENT, nested -> writeKey(nested, new AttemptKey(parent, 0, 0)));
     }
-  }
-
-  private static Origin readOrigin(ProtobufReader in) {
-    long program = 0;
-    long build = 0;
-    boolean output = false;
-    TaskId parent = null;
-    for (int field = in.next(); field != 0; field = in.next()) {
-      switch (field) {
-        case OriginField.PROGRAM -> program = in.fixed();
-        case OriginField.BUILD -> build = in.fixed();
-        case OriginField.OUTPUT -> output = in.flag();
-        case OriginField.PARENT -> parent = readKey(in.nested()).task();
-        default -> in.skip();
-      }
-    }
-    return new Origin(program, build, output, parent);
   }
 
   static ProtobufWriter writeIdentity(ProtobufWriter out, long identity) {
