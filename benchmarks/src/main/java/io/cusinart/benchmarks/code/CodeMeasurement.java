@@ -2,6 +2,7 @@ package io.cusinart.benchmarks.code;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Stages;
+import io.cusinart.api.TaskContext;
 import io.cusinart.benchmarks.cluster.BenchCluster;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
@@ -79,6 +80,8 @@ public final class CodeMeasurement {
   }
 
   private void measureReloads(int reloads) throws IOException {
+    // The first task of a cluster is slow with any build.
+    var _ = broadcast((Integer input, TaskContext _) -> input);
     out.accept(
         String.format(Locale.ROOT, "the first build on new workers adds %.0f ms", addedMillis(0)));
     out.accept(
