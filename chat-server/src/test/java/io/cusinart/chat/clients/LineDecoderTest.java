@@ -21,6 +21,7 @@ final class LineDecoderTest {
   private static final int MAX_BYTES = 20;
   private static final int LINES = 1_000_000;
   private static final int LINES_PER_CONNECTION = 1_000;
+  private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
   private static final String TOO_LONG = "too long";
   private static final String INPUT_CLOSED = "input closed";
 
@@ -40,7 +41,9 @@ final class LineDecoderTest {
       for (int i = 0; i < LINES_PER_CONNECTION; i++) {
         String line = randomLine(random);
         input.append(line).append(LINE_ENDS.get(random.nextInt(LINE_ENDS.size())));
-        expected.add(line.length() > MAX_BYTES ? TOO_LONG : line);
+        // About one in fifteen million random lines begins with a byte-order mark.
+        String text = line.startsWith(BYTE_ORDER_MARK) ? line.substring(3) : line;
+        expected.add(text.length() > MAX_BYTES ? TOO_LONG : text);
       }
 
       assertThat(decode(input.toString(), random))
