@@ -152,7 +152,7 @@ public final class ReplayCommand implements Callable<Integer> {
       return ExitStatus.DONE;
     } catch (RuntimeFailure.Invalid invalid) {
       throw invalid;
-    } catch (Throwable thrown) { // everything that the user's code throws is the outcome
+    } catch (Exception thrown) { // from the task's body; the JVM prints an Error itself
       ProgramFailure.print(thrown, err);
       return ExitStatus.FAILED;
     }
