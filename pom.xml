@@ -26,6 +26,7 @@
     <module>sharding</module>
     <module>healing</module>
     <module>kvs-sample</module>
+    <module>http</module>
     <module>samples</module>
     <module>cli</module>
     <module>dist</module>

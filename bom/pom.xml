@@ -24,6 +24,8 @@
     <kryo.version>5.6.2</kryo.version>
     <lz4.version>1.13.0</lz4.version>
     <zstd.version>1.5.7-6</zstd.version>
+    <vertx.version>5.2.3</vertx.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <!-- 2.2.0 takes many seconds for a syntax error that is followed by many empty lines. -->
     <tomlj.version>1.1.1</tomlj.version>
   </properties>
@@ -75,6 +77,11 @@
         <artifactId>kvs-sample</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
+        <artifactId>http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- Whole families, because their modules work together in one version only. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>
@@ -121,6 +128,47 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
+      </dependency>
+      <!-- Without the libraries for gRPC's JSON encoding, which is not served. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-server</artifactId>
+        <version>${vertx.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java-util</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-client</artifactId>
+        <version>${vertx.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.protobuf</groupId>
+            <artifactId>protobuf-java-util</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tomlj</groupId>

@@ -92,6 +92,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(KernelServices.class, this);
     registry.provideBuiltIn(Configurators.class, rejoinState.live().configurators());
     registry.provideBuiltIn(NodeControl.class, control());
+    rejoinState.identity().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
   }
 
   /** Starts the plugins of the node. Blocks. */
