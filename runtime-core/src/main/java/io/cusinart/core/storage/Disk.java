@@ -1,6 +1,8 @@
 package io.cusinart.core.storage;
 
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
@@ -24,6 +26,19 @@ public interface Disk extends AutoCloseable {
    * @throws java.nio.file.NoSuchFileException if the file was deleted
    */
   void read(String name, long position, ByteBuffer target) throws IOException;
+
+  /** Returns the length of a file; 0 if there is none. */
+  default long length(String name) throws IOException {
+    return names().contains(name) ? read(name).length : 0;
+  }
+
+  /**
+   * Returns a read-only view of a whole file, which is valid until the arena is closed. A real disk
+   * maps the file into memory.
+   */
+  default MemorySegment map(String name, Arena arena) throws IOException {
+    return MemorySegment.ofArray(read(name)).asReadOnly();
+  }
 
   /** Writes into a file, which is created if necessary. */
   void write(String name, long position, ByteBuffer bytes) throws IOException;

@@ -70,7 +70,11 @@ public final class DiskDirectory implements Disk {
 
   @Override
   public void read(String name, long position, ByteBuffer target) throws IOException {
-    try (FileChannel file = FileChannel.open(path.resolve(name), StandardOpenOption.READ)) {
+    read(path.resolve(name), position, target);
+  }
+
+  static void read(Path path, long position, ByteBuffer target) throws IOException {
+    try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
       long next = position;
       for (int count; target.hasRemaining() && (count = file.read(target, next)) >= 0; ) {
         next += count;
@@ -80,7 +84,10 @@ public final class DiskDirectory implements Disk {
 
   @Override
   public void write(String name, long position, ByteBuffer bytes) throws IOException {
-    FileChannel file = channel(name);
+    write(channel(name), position, bytes);
+  }
+
+  static void write(FileChannel file, long position, ByteBuffer bytes) throws IOException {
     ByteBuffer left = bytes.duplicate();
     while (left.hasRemaining()) {
       file.write(left, position + left.position() - bytes.position());
@@ -155,7 +162,7 @@ public final class DiskDirectory implements Disk {
     return Objects.requireNonNull(path.toAbsolutePath().getParent(), "not a root directory");
   }
 
-  private static void force(Path directory) throws IOException {
+  static void force(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The files of one service below the data directory of a node. The logs are in the directory {@code
  * logs}, which is created when the first one is opened. Thread-safe.
  */
-public final class NodeStorage implements Storage, AutoCloseable {
+public final class NodeStorage implements Storage, DiskAccess, AutoCloseable {
 
   private static final String LOGS = "logs";
   private static final String LOCK = "logs.lock";
@@ -104,6 +104,11 @@ public final class NodeStorage implements Storage, AutoCloseable {
   @Override
   public Set<String> logs() {
     return store().names();
+  }
+
+  @Override
+  public Disk disk(String name) {
+    return new FileTree(pathOf(name));
   }
 
   /** Returns the reason why the logs cannot be written now, if there is one. Never blocks. */

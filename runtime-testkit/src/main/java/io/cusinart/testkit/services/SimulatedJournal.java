@@ -22,6 +22,7 @@ final class SimulatedJournal {
   private final Map<String, byte[]> smallFiles = new LinkedHashMap<>();
   private final Map<String, LogEntries> durable = new LinkedHashMap<>();
   private final Queue<Consumer<Map<String, LogEntries>>> unsynced = new ArrayDeque<>();
+  private final Map<String, SimulatedFileTree> trees = new LinkedHashMap<>();
   private long writtenCount;
   private long durableCount;
   private long lastSyncNanos;
@@ -37,6 +38,10 @@ final class SimulatedJournal {
     var logs = new LinkedHashMap<String, LogEntries>();
     durable.forEach((name, log) -> logs.put(name, log.copy()));
     return logs;
+  }
+
+  SimulatedFileTree tree(String name) {
+    return trees.computeIfAbsent(name, _ -> new SimulatedFileTree(disk));
   }
 
   Optional<byte[]> readFile(String name) {
@@ -90,6 +95,7 @@ final class SimulatedJournal {
   void crash() {
     applyUpTo(durableCount + simulation.random().nextInt(unsynced.size() + 1));
     unsynced.clear();
+    trees.values().forEach(each -> each.crash(simulation.random()));
     durableCount = writtenCount;
     lastSyncNanos = 0;
     finalFailure = null;

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.Storage;
+import io.cusinart.core.storage.Disk;
+import io.cusinart.core.storage.DiskAccess;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The files of one service, as one process uses them. Not thread-safe. */
-final class SimulatedStorage implements Storage {
+final class SimulatedStorage implements Storage, DiskAccess {
 
   private final SimulatedJournal journal;
   private final SimulatedProcess process;
@@ -62,6 +64,11 @@ final class SimulatedStorage implements Storage {
   public Set<String> logs() {
     process.requireRunning();
     return Set.copyOf(logs.keySet());
+  }
+
+  @Override
+  public Disk disk(String name) {
+    return journal.tree(name);
   }
 
   /** Applies an operation for this process now and for later ones when it is durable. */
