@@ -242,13 +242,22 @@ public final class KvsClient implements AutoCloseable {
       Bytes key, long version, Duration timeout, long startNanos) {
     return get(key)
         .thenCompose(value -> {
-          long waited = store.scheduler().nanoTime() - startNanos;
-          if (value.map(KvsValue::version).orElse(0L) != version || waited >= timeout.toNanos()) {
+          Duration left = timeout.minusNanos(store.scheduler().nanoTime() - startNanos);
+          if (versionOf(value) != version || !left.isPositive()) {
             return CompletableFuture.completedStage(value);
           }
-          return KvsWatch.nextRound()
+          // Without a revision, the changes are the present value and its revision.
+          return KvsWatch.read(this, key, KvsWatch.START)
+              .thenCompose(now ->
+                  now.values().stream().allMatch(each -> versionOf(each) == version)
+                      ? KvsWatch.awaitChange(this, key, now.revision(), left)
+                      : CompletableFuture.<Void>completedStage(null))
               .thenCompose(_ -> awaitChange(key, version, timeout, startNanos));
         });
+  }
+
+  private static long versionOf(Optional<KvsValue> value) {
+    return value.map(KvsValue::version).orElse(0L);
   }
 
   /**

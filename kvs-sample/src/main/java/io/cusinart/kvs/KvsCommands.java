@@ -30,8 +30,8 @@ final class KvsCommands implements Admin.Handler {
   private static final Set<String> CHANGES = Set.of("put", "cas", "delete", "restore");
   private static final Duration MAX_WATCH = Duration.ofSeconds(30);
 
-  /** Rounds of a watch after which the tool gets a reply without changes: 5 s. */
-  private static final int WATCH_ROUNDS = 100;
+  /** Time after which the tool gets a reply without changes. */
+  private static final Duration IDLE_REPLY = Duration.ofSeconds(5);
 
   private final KvsClient client;
   private final KvsBackup backup;
@@ -57,7 +57,7 @@ final class KvsCommands implements Admin.Handler {
               awaitChanges(
                   bytes(parameters, "key"),
                   parameters.path("revision").asLong(KvsWatch.START),
-                  WATCH_ROUNDS);
+                  System.nanoTime() + IDLE_REPLY.toNanos());
           case "put" -> put(parameters);
           case "cas" -> compareAndSet(parameters);
           case "delete" ->
@@ -126,12 +126,13 @@ final class KvsCommands implements Admin.Handler {
         .thenApply(KvsCommands::describe);
   }
 
-  private CompletionStage<ObjectNode> awaitChanges(Bytes key, long revision, int rounds) {
+  private CompletionStage<ObjectNode> awaitChanges(Bytes key, long revision, long deadlineNanos) {
     return KvsWatch.read(client, key, revision)
         .thenCompose(changes -> {
-          if (changes.values().isEmpty() && rounds > 0) {
-            return KvsWatch.nextRound()
-                .thenCompose(_ -> awaitChanges(key, changes.revision(), rounds - 1));
+          var left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+          if (changes.values().isEmpty() && left.isPositive()) {
+            return KvsWatch.awaitChange(client, key, changes.revision(), left)
+                .thenCompose(_ -> awaitChanges(key, changes.revision(), deadlineNanos));
           }
           ObjectNode reply = JSON.createObjectNode().put("revision", changes.revision());
           if (changes.gap()) {

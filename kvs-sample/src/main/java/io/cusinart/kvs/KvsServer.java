@@ -17,6 +17,7 @@ import io.cusinart.kvs.store.StoreStateMachine;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.internal.client.ClusterWallClock;
 import io.cusinart.sharding.replication.RaftShards;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch on a key, which asks the leader of its shard for the changes every 50 ms. Thread-safe.
+ * A watch on a key, which the leader of its shard wakes when the key has changed. Thread-safe.
  *
  * <p>A shard remembers its latest 4,096 changes, up to 1 MiB. A watch that is further behind goes
  * on with the present value, and counts a {@linkplain #gaps gap}.
@@ -29,6 +29,7 @@ public final class KvsWatch implements AutoCloseable {
   static final long START = -1;
 
   private static final Logger LOG = LoggerFactory.getLogger(KvsWatch.class);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(2);
   private static final long INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
 
   /**
@@ -74,8 +75,21 @@ public final class KvsWatch implements AutoCloseable {
         });
   }
 
+  /**
+   * Completes when a key may have changed after a revision, and at the latest after 2 s. Falls back
+   * to polling while the shard has no leader that can be watched.
+   */
+  static CompletionStage<Void> awaitChange(
+      KvsClient client, Bytes key, long revision, Duration timeout) {
+    return client
+        .store()
+        .awaitChange(key, revision, timeout.compareTo(MAX_WAIT) < 0 ? timeout : MAX_WAIT)
+        .<Void>thenApply(_ -> null)
+        .exceptionallyCompose(_ -> nextRound());
+  }
+
   /** Completes when all watches of this JVM ask again, so that those of a shard share requests. */
-  static CompletionStage<Void> nextRound() {
+  private static CompletionStage<Void> nextRound() {
     long delay = INTERVAL_NANOS - Math.floorMod(System.nanoTime(), INTERVAL_NANOS);
     return CompletableFuture.runAsync(
         () -> {},
@@ -86,7 +100,9 @@ public final class KvsWatch implements AutoCloseable {
     try {
       while (!ended.isDone()) {
         poll().forEach(this::deliver);
-        nextRound().toCompletableFuture().join();
+        (revision == START ? nextRound() : awaitChange(client, key, revision, MAX_WAIT))
+            .toCompletableFuture()
+            .join();
       }
     } catch (RuntimeException failure) {
       if (ended.completeExceptionally(failure)) {

@@ -19,7 +19,7 @@ final class KvsArchitectureTest {
         .resideInAPackage(KVS + ".store")
         .and()
         .haveNameNotMatching(
-            ".*\\.(StoreClient|BatchAccumulator|KeyScan|SnapshotCodec|StoreStateMachine|InProcessShards|TestScheduler|\\w+Test)(\\$.*)?")
+            ".*\\.(StoreClient|BatchAccumulator|KeyWatches|KeyScan|SnapshotCodec|StoreStateMachine|InProcessShards|TestScheduler|\\w+Test)(\\$.*)?")
         .should(PureCode.bePure())
         .check(Code.MAIN);
   }

@@ -1,6 +1,7 @@
 package io.cusinart.sharding;
 
 import io.cusinart.api.RuntimeFailure;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -32,6 +33,20 @@ public interface ReplicatedShards extends AutoCloseable {
 
   /** Answers a query from a state that includes all commands that ended before the call. */
   CompletionStage<byte[]> query(int shard, byte[] query);
+
+  /**
+   * Waits for the answer of {@link ReplicatedStateMachine#watch}: that of the local replica of a
+   * {@link DiskStateMachine}, or else that of the leader. The result is empty if there was none in
+   * time, or if the replica has lost its leader or loaded a snapshot; the caller then sends a query
+   * or watches again. Fails with {@link RuntimeFailure.Unavailable} if no replica accepts the
+   * watch, as those of earlier releases do not.
+   *
+   * @param wait at most one minute
+   */
+  default CompletionStage<byte[]> watch(int shard, byte[] query, Duration wait) {
+    return CompletableFuture.failedStage(
+        new RuntimeFailure.Unavailable("these shards have no watches", wait));
+  }
 
   /**
    * Returns the highest version of the service's commands that all replicas are known to

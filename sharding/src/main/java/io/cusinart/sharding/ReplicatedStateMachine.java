@@ -1,9 +1,12 @@
 package io.cusinart.sharding;
 
+import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A deterministic state machine that a group of nodes replicates: each of them applies the same
@@ -31,6 +34,17 @@ public interface ReplicatedStateMachine {
    * @param timeMillis time of the group, at least that of the last command
    */
   byte[] query(byte[] query, long timeMillis);
+
+  /**
+   * Answers a query as soon as there is something new for it, with at least one byte. The stage may
+   * complete on any thread. It is cancelled when its caller no longer waits, and the state machine
+   * should then drop it. The replica may be behind the others, so the answer must not claim that
+   * something is absent. After {@link RuntimeFailure.Corrupt} another replica is asked.
+   */
+  default CompletionStage<byte[]> watch(byte[] query) {
+    return CompletableFuture.failedStage(
+        new RuntimeFailure.Invalid("the state machine does not implement watch; use query"));
+  }
 
   /**
    * Returns a command that is due at this time although no client sent it, such as the removal of

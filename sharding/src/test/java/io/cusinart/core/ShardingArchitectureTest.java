@@ -23,6 +23,7 @@ final class ShardingArchitectureTest {
           ".internal.storage",
           ".internal.protocol",
           ".internal.directory",
+          ".internal.files",
           ".internal.replica",
           ".internal.client",
           ".replication",

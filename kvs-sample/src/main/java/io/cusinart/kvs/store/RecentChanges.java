@@ -44,6 +44,27 @@ final class RecentChanges {
     return revisions >= 0 && revisions <= changes.size();
   }
 
+  /** Returns whether that many of the latest revisions are known, and will be for a while. */
+  boolean coversEasily(long revisions) {
+    // A history that is at its limit in bytes has fewer changes.
+    long capacity = bytes > MAX_BYTES / 2 ? changes.size() : MAX_CHANGES;
+    return covers(revisions) && revisions <= capacity / 4;
+  }
+
+  /** Returns the keys of the latest revisions; empty if one of them removed all keys. */
+  Optional<List<Bytes>> keysOf(long revisions) {
+    var keys = new ArrayList<Bytes>();
+    Iterator<Change> latestFirst = changes.descendingIterator();
+    for (long i = 0; i < revisions; i++) {
+      StoredEntry entry = latestFirst.next().entry();
+      if (entry == null) {
+        return Optional.empty();
+      }
+      keys.add(Bytes.of(entry.key));
+    }
+    return Optional.of(keys);
+  }
+
   /** Returns the entries that a key got in the latest revisions, in order; empty for a removal. */
   List<Optional<StoredEntry>> changesOf(Bytes key, long revisions) {
     long hash = StoredEntry.hashOf(key.array());

@@ -191,6 +191,16 @@ public final class StoreClient {
     return reply.whenCompleteAsync((_, _) -> underWay.remove(token), callbacks);
   }
 
+  /**
+   * Completes when a key may have changed after a revision of its shard, or after a time. Fails if
+   * the shard's leader cannot be watched, as that of an earlier release.
+   */
+  public CompletionStage<?> awaitChange(Bytes key, long revision, Duration wait) {
+    return shards
+        .watch(shardOf(key), KeyWatches.encode(key, revision), wait)
+        .whenCompleteAsync((_, _) -> {}, callbacks);
+  }
+
   /** Ends the calls that are under way and refuses further ones. The shards stay open. */
   public void close() {
     closed = true;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,6 +41,7 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
   private long lastCommandMillis;
   private volatile int size;
   private volatile long bytes;
+  private KeyWatches watches = new KeyWatches();
   private Keyspace keys = new Keyspace();
   private BatchProcessor processor = new BatchProcessor(keys);
 
@@ -68,6 +70,7 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
     StoreRequest request = BatchCodec.decodeRequest(command);
     BatchReply reply = processor.apply(request, new ShardTime(timeMillis, request.wallMillis()));
     publishSize();
+    watches.onApplied(keys);
     return BatchCodec.encode(reply);
   }
 
@@ -101,6 +104,11 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
   }
 
   @Override
+  public CompletionStage<byte[]> watch(byte[] query) {
+    return watches.add(query, keys);
+  }
+
+  @Override
   public Optional<byte[]> dueCommand(long timeMillis) {
     boolean silent =
         keys.hasRelativeExpiry() && timeMillis - lastCommandMillis >= MAX_SILENCE_MILLIS;
@@ -122,5 +130,6 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
     keys = SnapshotCodec.read(snapshot);
     publishSize();
     processor = new BatchProcessor(keys);
+    watches = new KeyWatches();
   }
 }

@@ -29,6 +29,9 @@ final class FollowerProgress {
 
   long answeredRound;
 
+  /** The commit index in the latest message that let the member apply entries. */
+  long sentCommit;
+
   /** First round whose refusals count; earlier messages were given up. */
   long firstRound = 1;
 

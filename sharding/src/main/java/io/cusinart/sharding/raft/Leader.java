@@ -224,6 +224,17 @@ final class Leader {
     }
   }
 
+  /** Sends a heartbeat to the idle followers that have entries whose commit they do not know. */
+  void announceCommit() {
+    for (FollowerProgress each : followers.values()) {
+      if (each.inFlight() == 0
+          && each.nextIndex > log.baseIndex()
+          && each.sentCommit < Math.min(state.commitIndex, each.matchIndex)) {
+        sendHeartbeat(each);
+      }
+    }
+  }
+
   /** Gives up the messages under way to a member, because a connection to it was lost. */
   void resendTo(long member) {
     FollowerProgress follower = followers.get(member);
@@ -261,6 +272,7 @@ final class Leader {
 
   private void sendAfter(long previous, List<LogEntry> entries, FollowerProgress follower) {
     long previousTerm = previous == 0 ? 0 : log.termAt(previous);
+    follower.sentCommit = Math.min(state.commitIndex, previous + entries.size());
     host.send(
         follower.member,
         new AppendEntries(

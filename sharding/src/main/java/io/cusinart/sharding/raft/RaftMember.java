@@ -461,6 +461,13 @@ public final class RaftMember {
     }
   }
 
+  /** Lets idle followers apply what is committed now, instead of at the next heartbeat. */
+  public void announceCommit() {
+    if (leader != null) {
+      leader.announceCommit();
+    }
+  }
+
   /** Lets another voter take over. Returns false if it lacks entries or this member leads not. */
   public boolean transferLeadership(long to) {
     return leader != null && leader.transferTo(to);

@@ -10,6 +10,7 @@ import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.internal.directory.ShardTable;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -135,6 +136,11 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
   @Override
   public CompletionStage<byte[]> query(int shard, byte[] query) {
     return node.clientOf(shard).query(query);
+  }
+
+  @Override
+  public CompletionStage<byte[]> watch(int shard, byte[] query, Duration wait) {
+    return node.reads().watch(Objects.checkIndex(shard, count()), query, wait);
   }
 
   @Override

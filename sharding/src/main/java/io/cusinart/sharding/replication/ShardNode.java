@@ -3,6 +3,7 @@ package io.cusinart.sharding.replication;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
@@ -10,6 +11,7 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.internal.client.ReplicaReads;
 import io.cusinart.sharding.internal.client.ShardClient;
 import io.cusinart.sharding.internal.client.ShardRouter;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
@@ -20,6 +22,7 @@ import io.cusinart.sharding.internal.directory.ShardTable;
 import io.cusinart.sharding.internal.directory.StoreCensus;
 import io.cusinart.sharding.internal.directory.TableAgreement;
 import io.cusinart.sharding.internal.directory.VersionGate;
+import io.cusinart.sharding.internal.protocol.ReadRequest;
 import io.cusinart.sharding.internal.protocol.ShardRequest;
 import io.cusinart.sharding.internal.replica.LocalReplicas;
 import io.cusinart.sharding.internal.replica.ReplicaContext;
@@ -72,6 +75,7 @@ final class ShardNode {
   private final ShardAssignment assignment;
   private final LocalReplicas replicas;
   private final ShardRouter router;
+  private final ReplicaReads reads;
   private final ShardKeeper keeper;
   private final ShardInspector inspector;
   private final ShardRecovery recovery;
@@ -115,7 +119,7 @@ final class ShardNode {
             ReplicaHost.of(node),
             node.scheduler(),
             node.metrics(),
-            this::sendRaft,
+            new ReplicaNetwork(),
             this::onChange);
     this.agreement = new TableAgreement(node, settings.space(), disk.logs());
     store.ifPresent(agreement::adopt);
@@ -129,6 +133,7 @@ final class ShardNode {
     this.inspector = new ShardInspector(context, directory, assignment, replicas);
     this.recovery = new ShardRecovery(context, directory, inspector, replicas);
     this.router = new ShardRouter(context, agreement, registry, directory, replicas);
+    this.reads = new ReplicaReads(name, router, directory, replicas);
     this.handover =
         new ShardHandover(name, agreement, directory, assignment, inspector, this::onChange);
     this.catchUp =
@@ -147,11 +152,11 @@ final class ShardNode {
       var _ = stop();
       throw wrong.get();
     }
-    registrations.add(
-        node.addHealthCheck(inspector.checkName(), () -> inspector.findIssue(catchUp.findDelay())));
+    registrations.add(node.addHealthCheck(inspector.checkName(), this::findIssue));
     registrations.add(node.beforeRemoval(handover));
     replicas.openStored();
     registrations.add(router.register(node.peers()));
+    registrations.add(reads.register(node.peers()));
     registrations.add(
         new ShardCommands(inspector, recovery).register(node.admin(), context.name()));
     registrations.add(node.membership().onChange(this::onMembership));
@@ -174,8 +179,30 @@ final class ShardNode {
     return replaced;
   }
 
-  private void sendRaft(long to, ShardRequest.Raft message) {
-    router.sendRaft(to, message);
+  private Optional<HealthIssue> findIssue() {
+    Optional<HealthIssue> issue = inspector.findIssue(catchUp.findDelay());
+    return issue
+        .filter(HealthIssue::blocking)
+        .or(() ->
+            replicas.findFileProblem().map(text -> HealthIssue.warns(inspector.checkName(), text)))
+        .or(() -> issue);
+  }
+
+  private final class ReplicaNetwork implements ReplicaContext.Network {
+
+    @Override
+    public void send(long to, ShardRequest.Raft message) {
+      router.sendRaft(to, message);
+    }
+
+    @Override
+    public CompletionStage<byte[]> fetch(long from, ReadRequest.Fetch part) {
+      return reads.fetch(from, part);
+    }
+  }
+
+  ReplicaReads reads() {
+    return reads;
   }
 
   VersionGate versions() {
@@ -320,6 +347,7 @@ final class ShardNode {
         closing.get()
             || context.disk().failure().isPresent()
             || context.disk().isSlow()
+            || !replicas.hasSpace()
             || router.findWrongSetting().isPresent();
     return impaired ? Availability.IMPAIRED : Availability.SERVING;
   }

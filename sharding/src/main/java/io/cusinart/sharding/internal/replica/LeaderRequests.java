@@ -92,6 +92,7 @@ final class LeaderRequests {
     switch (request) {
       case ReplicaMessage.Propose(Command command, var reply) -> addCommand(command, reply);
       case ReplicaMessage.Query(byte[] query, var reply) -> addQuery(query, reply);
+      case ReplicaMessage.Watch _ -> throw new IllegalArgumentException("needs no leader");
       case ReplicaMessage.Execute(Command command, var reply) -> {
         PassiveStateMachine.Proposer proposer =
             update -> mailbox.apply(new ReplicaMessage.Propose(command.withData(update), reply));

@@ -90,6 +90,16 @@ public final class LocalReplicas {
             .findFirst());
   }
 
+  /** Returns a problem with the files of a replica, if there is one. */
+  public Optional<String> findFileProblem() {
+    return all().stream().flatMap(each -> each.files().findProblem().stream()).findFirst();
+  }
+
+  /** Returns false while the disk is nearly full for a replica that keeps its state there. */
+  public boolean hasSpace() {
+    return all().stream().allMatch(each -> each.files().hasSpace());
+  }
+
   /** Returns the replicas that wait for an operator, in the order of their shards. */
   public List<ReplicaFault> faults() {
     return all().stream()
@@ -152,7 +162,7 @@ public final class LocalReplicas {
         openLater(shard);
       } else if (mustClose(replica)) {
         running.remove(shard);
-        var _ = replica.close().thenRun(() -> release(shard, replica.obsolete()));
+        var _ = replica.close().thenRun(() -> release(shard, replica));
       }
     }
   }
@@ -179,7 +189,8 @@ public final class LocalReplicas {
    * Lets the next replica open the files once they are durable. Snapshots are deleted before
    * entries: after a crash in between, a log without its snapshot is noticed and deleted too.
    */
-  private void release(int shard, OptionalLong obsolete) {
+  private void release(int shard, ShardReplica replica) {
+    OptionalLong obsolete = replica.obsolete();
     context
         .disk()
         .sync(failed ->
@@ -188,6 +199,7 @@ public final class LocalReplicas {
                 .execute(() -> {
                   failed.ifPresent(context.disk()::onFailure);
                   if (obsolete.isPresent() && failed.isEmpty() && !closed) {
+                    replica.stored.deleteDirectory();
                     new RaftJournal(context.disk().logs(), shard)
                         .deleteEntries(obsolete.getAsLong());
                     wanted.remove(shard);

@@ -9,6 +9,8 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.settings.ProgramClassLoader;
 import java.time.Duration;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -36,6 +38,8 @@ final class ReplicaActors implements ReplicaHost {
   private static final Duration TICK = Duration.ofMillis(90);
   private static final Duration SPAWN_TIMEOUT = Duration.ofMinutes(1);
   private static final long STOP_TIMEOUT_SECONDS = 1;
+  private static final int FILE_THREADS = 12;
+  private static final long IDLE_SECONDS = 5;
 
   /** The protocol of the parent of all replicas. */
   private sealed interface Command {}
@@ -49,11 +53,30 @@ final class ReplicaActors implements ReplicaHost {
   private final ClassLoader loader = ProgramClassLoader.ofCaller();
   private final Scheduler scheduler;
   private final AtomicLong spawned = new AtomicLong();
+  private final ThreadPoolExecutor fileThreads = newFileThreads();
   private @Nullable ActorSystem<Command> system;
   private volatile boolean ended;
 
   private ReplicaActors(Scheduler scheduler) {
     this.scheduler = scheduler;
+  }
+
+  /** Creates threads that end when they are idle. Their callers limit what is queued. */
+  private static ThreadPoolExecutor newFileThreads() {
+    var threads =
+        new ThreadPoolExecutor(
+            FILE_THREADS,
+            FILE_THREADS,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform()
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .name("cusinart-replica-files-", 1)
+                .factory());
+    threads.allowCoreThreadTimeOut(true);
+    return threads;
   }
 
   /** Returns the instance that all services of a node share. */
@@ -144,6 +167,11 @@ final class ReplicaActors implements ReplicaHost {
             .toCompletableFuture()
             .join();
     return actor::tell;
+  }
+
+  @Override
+  public void executeBlocking(Runnable action) {
+    fileThreads.execute(action);
   }
 
   @Override

@@ -3,8 +3,10 @@ package io.cusinart.sharding.internal.replica;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.internal.protocol.ReadRequest;
 import io.cusinart.sharding.internal.protocol.ShardRequest;
 import io.cusinart.sharding.internal.storage.ReplicaDisk;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The parts of a node that all its replicas of one service share. Immutable.
@@ -23,8 +25,10 @@ public record ReplicaContext(
     Runnable onLeaderChange) {
 
   /** Sends messages to other members, or drops them. */
-  @FunctionalInterface
   public interface Network {
     void send(long to, ShardRequest.Raft message);
+
+    /** Reads a part of a file from another member. */
+    CompletionStage<byte[]> fetch(long from, ReadRequest.Fetch part);
   }
 }

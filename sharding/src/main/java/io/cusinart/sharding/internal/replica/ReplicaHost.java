@@ -21,6 +21,9 @@ public interface ReplicaHost {
    */
   Consumer<ReplicaMessage> spawn(String name, Consumer<ReplicaMessage> replica);
 
+  /** Runs an action that waits for the disk. */
+  void executeBlocking(Runnable action);
+
   /** Returns whether this host sends the regular ticks by itself. */
   boolean sendsTicks();
 }

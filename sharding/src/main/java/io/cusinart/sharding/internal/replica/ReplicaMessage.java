@@ -2,6 +2,7 @@ package io.cusinart.sharding.internal.replica;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.sharding.internal.directory.PartitionTable;
+import io.cusinart.sharding.internal.protocol.ReadRequest;
 import io.cusinart.sharding.internal.protocol.ShardReply;
 import io.cusinart.sharding.internal.protocol.ShardRequest;
 import io.cusinart.sharding.internal.storage.CommandBatch;
@@ -31,7 +32,7 @@ public sealed interface ReplicaMessage {
   /** A message of another member of the group. */
   record FromPeer(ShardRequest.Raft request) implements ReplicaMessage {}
 
-  /** A request of a client, which only the leader accepts. */
+  /** A request of a client, which only the leader accepts unless it is a watch. */
   sealed interface Request extends ReplicaMessage {
     CompletableFuture<ShardReply> reply();
   }
@@ -47,6 +48,9 @@ public sealed interface ReplicaMessage {
   /** A linearizable read. */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Query(byte[] query, CompletableFuture<ShardReply> reply) implements Request {}
+
+  /** A watch, which a follower may accept too. */
+  record Watch(ReadRequest.Watch watch, CompletableFuture<ShardReply> reply) implements Request {}
 
   /** The end of an fsync, with the step of the Raft member that has waited for it. */
   record Synced(Optional<RuntimeFailure> failure, Runnable next) implements ReplicaMessage {}

@@ -1,16 +1,23 @@
 package io.cusinart.sharding.internal.replica;
 
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.sharding.DiskStateMachine;
 import io.cusinart.sharding.ReplicatedStateMachine;
+import io.cusinart.sharding.internal.files.FileSource;
+import io.cusinart.sharding.internal.files.ReplicatedFiles;
+import io.cusinart.sharding.internal.files.StateFiles;
 import io.cusinart.sharding.internal.protocol.ShardReply;
 import io.cusinart.sharding.internal.storage.CommandBatch;
 import io.cusinart.sharding.internal.storage.RaftJournal;
 import io.cusinart.sharding.internal.storage.SnapshotStore;
 import io.cusinart.sharding.raft.LogEntry;
 import io.cusinart.sharding.raft.RaftMember;
+import io.cusinart.sharding.raft.RaftMessage;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaState {
 
   private static final int REPLAY_BYTES = 256 * 1_024;
+  private static final long MIN_QUEUED_BYTES = 1L << 20;
+  private static final long MAX_QUEUED_BYTES = 16L << 20;
 
   private final ReplicaContext context;
   private final Supplier<ReplicatedStateMachine> machines;
@@ -31,6 +40,7 @@ final class ReplicaState {
   private final SnapshotStore snapshots;
   private final CompactionPolicy compaction;
   private final SessionStateMachine machine;
+  private final StateFiles files;
 
   private long appliedIndex;
   private long appliedTerm;
@@ -55,19 +65,67 @@ final class ReplicaState {
 
   private long snapshotCommandBytes;
 
+  /**
+   * Creates an empty state. Blocks.
+   *
+   * @param onFatal called on any thread if the files of the state cannot be made durable
+   */
   ReplicaState(
       ReplicaContext context,
-      RaftJournal journal,
-      SnapshotStore snapshots,
-      Supplier<ReplicatedStateMachine> machines) {
+      ReplicaFiles stored,
+      Supplier<ReplicatedStateMachine> machines,
+      FileSource source,
+      Consumer<RuntimeException> onFatal) {
     this.context = context;
     this.machines = machines;
-    this.journal = journal;
-    this.snapshots = snapshots;
+    this.journal = stored.journal();
+    this.snapshots = stored.snapshots();
     this.compaction =
         new CompactionPolicy(
             context.settings(), Runtime.getRuntime().maxMemory(), context.disk().isVolatile());
-    this.machine = new SessionStateMachine(machines.get());
+    ReplicatedStateMachine empty = machines.get();
+    this.files =
+        empty instanceof DiskStateMachine
+            ? new ReplicatedFiles(hostOf(context, stored), source, onFatal)
+            : StateFiles.NONE;
+    files.reset(empty);
+    this.machine = new SessionStateMachine(empty);
+  }
+
+  private static ReplicatedFiles.Host hostOf(ReplicaContext context, ReplicaFiles stored) {
+    long share = Runtime.getRuntime().maxMemory() / 16 / context.settings().space().shards();
+    return new ReplicatedFiles.Host(
+        stored
+            .directory()
+            .orElseThrow(() -> new RuntimeFailure.Invalid("this node's storage has no files")),
+        context.host()::executeBlocking,
+        context.scheduler(),
+        Math.clamp(share, MIN_QUEUED_BYTES, MAX_QUEUED_BYTES),
+        context.disk().isVolatile());
+  }
+
+  /** Returns the files of the state. Thread-safe. */
+  StateFiles files() {
+    return files;
+  }
+
+  boolean isOnDisk() {
+    return files instanceof ReplicatedFiles;
+  }
+
+  /** Returns a message without its entries while too many writes are queued. They come again. */
+  RaftMessage admit(RaftMessage message) {
+    return message instanceof RaftMessage.AppendEntries append
+            && !append.entries().isEmpty()
+            && files.isOverloaded()
+        ? new RaftMessage.AppendEntries(append.term(), append.from(), 0, 0, 0, 0, List.of())
+        : message;
+  }
+
+  /** Returns false while commands must wait for a snapshot or for the files. */
+  boolean mayPropose(RaftMember raft, SnapshotTransfer transfer) {
+    return !(transfer.isWriting() && compaction.outrunsSnapshot())
+        && (!isOnDisk() || files.mayPropose(raft.isSendingSnapshot()));
   }
 
   SessionStateMachine machine() {
@@ -153,7 +211,9 @@ final class ReplicaState {
   }
 
   private void reset() {
-    machine.reset(machines.get());
+    ReplicatedStateMachine empty = machines.get();
+    files.reset(empty);
+    machine.reset(empty);
     appliedIndex = 0;
     failure = null;
     skipTerm = 0;
@@ -197,6 +257,7 @@ final class ReplicaState {
 
   private void load(SnapshotMetadata snapshot) {
     try (var content = snapshots.open(snapshot)) {
+      files.restore(content);
       machine.restore(content);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
@@ -213,6 +274,7 @@ final class ReplicaState {
 
   /** Cuts the log, and starts a snapshot if one is due. */
   void compact(RaftMember raft, SnapshotTransfer transfer) {
+    files.tick(appliedIndex);
     if (failure != null) {
       return;
     }
@@ -227,7 +289,9 @@ final class ReplicaState {
       snapshotCommandBytes = 0;
     }
     if (!writing
-        && compaction.isSnapshotDue(raft.isSendingSnapshot(), journal.takeTruncationRequest())) {
+        && (compaction.isSnapshotDue(raft.isSendingSnapshot(), journal.takeTruncationRequest())
+            || (appliedIndex > (latest == null ? 0 : latest.index())
+                && files.wantsSnapshot(raft.isSendingSnapshot())))) {
       onSnapshot();
       context.disk().onWritten();
       transfer.write(

@@ -145,6 +145,14 @@ public final class SessionStateMachine {
     }
   }
 
+  CompletionStage<byte[]> watch(byte[] query) {
+    try {
+      return machine.watch(query);
+    } catch (RuntimeException thrown) {
+      return CompletableFuture.failedStage(thrown);
+    }
+  }
+
   Command prepare(Command command) {
     return command.session() == CommandBatch.NEW_SESSION
         ? command

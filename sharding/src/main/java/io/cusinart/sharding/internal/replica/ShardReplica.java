@@ -7,6 +7,8 @@ import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.internal.directory.Epochs;
 import io.cusinart.sharding.internal.directory.PartitionTable;
 import io.cusinart.sharding.internal.directory.ShardTable;
+import io.cusinart.sharding.internal.files.StateFiles;
+import io.cusinart.sharding.internal.protocol.ReadRequest;
 import io.cusinart.sharding.internal.protocol.ShardReply;
 import io.cusinart.sharding.internal.protocol.ShardRequest;
 import io.cusinart.sharding.internal.replica.ReplicaMessage.ChangeMembers;
@@ -26,11 +28,8 @@ import io.cusinart.sharding.internal.replica.ReplicaMessage.Synced;
 import io.cusinart.sharding.internal.replica.ReplicaMessage.TransferLeadership;
 import io.cusinart.sharding.internal.storage.CommandBatch;
 import io.cusinart.sharding.internal.storage.CommandBatch.Command;
-import io.cusinart.sharding.internal.storage.RaftJournal;
-import io.cusinart.sharding.internal.storage.SnapshotStore;
 import io.cusinart.sharding.raft.GroupConfiguration;
 import io.cusinart.sharding.raft.LogEntry;
-import io.cusinart.sharding.raft.RaftHost;
 import io.cusinart.sharding.raft.RaftMember;
 import io.cusinart.sharding.raft.RaftMessage;
 import io.cusinart.sharding.raft.RaftMessage.InstallSnapshot;
@@ -44,7 +43,6 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,22 +52,20 @@ import org.jspecify.annotations.Nullable;
  * machine. It changes only in {@link #handle}, which its {@link ReplicaHost} calls with one message
  * at a time, and which never waits for a write. The other methods are thread-safe.
  */
-public final class ShardReplica implements RaftHost {
+public final class ShardReplica extends JournaledHost {
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   private final int shard;
   private final long member;
-  private final ReplicaContext context;
   private final Consumer<ReplicaMessage> mailbox;
-  private final RaftJournal journal;
-  private final SnapshotStore snapshots;
   private final SnapshotTransfer transfer;
   private final ReplicaState state;
   private final ReplicaReporter reporter;
   private final GroupClock clock;
   private final RaftMember raft;
   private final LeaderRequests requests;
+  private final ReplicaWatches watches;
   private final ReplicaMetrics metrics;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -96,23 +92,21 @@ public final class ShardReplica implements RaftHost {
       ReplicaContext context,
       ShardTable table,
       Supplier<ReplicatedStateMachine> machines) {
+    super(context, ReplicaFiles.open(context, table, shard, member));
     this.shard = shard;
     this.member = member;
-    this.context = context;
-    var files = ReplicaFiles.open(context, table, shard, member);
-    this.snapshots = files.snapshots();
-    this.journal = files.journal();
     GroupConfiguration initial = table.initialMembersOf(shard);
-    this.transfer =
-        new SnapshotTransfer(
-            snapshots, context.scheduler()::execute, failed -> tell(new SnapshotFailed(failed)));
-    this.state = new ReplicaState(context, journal, snapshots, machines);
+    Consumer<RuntimeException> onFatal = failed -> tell(new SnapshotFailed(failed));
+    var source = new GroupFileSource(context.network(), shard, member, this::status);
+    this.state = new ReplicaState(context, stored, machines, source, onFatal);
+    this.transfer = new SnapshotTransfer(snapshots, context.scheduler()::execute, onFatal, files());
     this.reporter = new ReplicaReporter(context.name(), shard);
     this.clock = new GroupClock(context.scheduler());
     this.raft =
         new RaftMember(
             member, initial, this, RaftSettings.DEFAULT, new Random(member + shard), nowMillis());
     this.requests = new LeaderRequests(raft, state.machine(), clock, context.settings().batching());
+    this.watches = new ReplicaWatches(raft, state.machine(), state.isOnDisk());
     this.metrics = new ReplicaMetrics(context, shard, this::status);
     guard(() -> {
       journal.recover(raft, snapshots.latest());
@@ -121,12 +115,12 @@ public final class ShardReplica implements RaftHost {
     this.mailbox = context.host().spawn(context.name() + "-" + shard, this::handle);
   }
 
-  private long nowMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(context.scheduler().nanoTime());
-  }
-
   public long member() {
     return member;
+  }
+
+  public StateFiles files() {
+    return state.files();
   }
 
   /** Returns the state of the replica at its latest tick or change of the leader. */
@@ -243,6 +237,7 @@ public final class ShardReplica implements RaftHost {
     stateBytes = Math.max(stateBytes, journal.lastCommandIndex() > measuredIndex ? 1 : 0);
     status = isSuperseded() ? ReplicaStatus.stoppedAt(raft.lastPosition()) : ReplicaStatus.NONE;
     requests.onLeadershipLost(RaftMember.NOBODY);
+    watches.endAll();
     context.onLeaderChange().run();
   }
 
@@ -276,6 +271,7 @@ public final class ShardReplica implements RaftHost {
     }
     guard(() -> stop(closedFailure()));
     metrics.close();
+    files().close();
     journal.close();
     snapshots.close();
     obsolete.ifPresent(_ -> snapshots.delete());
@@ -290,7 +286,8 @@ public final class ShardReplica implements RaftHost {
     RaftMessage message = request.message();
     if (Epochs.startOf(message.term()) <= raft.term()) {
       clock.onReceived(request, raft.term());
-      raft.receive(message);
+      raft.receive(state.admit(message));
+      watches.onReceived(message, nowMillis());
       stopIfFailedAlone(request);
     } else if (request.isFromLeader()) {
       yieldToEpoch(message.term());
@@ -312,6 +309,7 @@ public final class ShardReplica implements RaftHost {
   private void tick() {
     raft.tick(nowMillis());
     requests.addDueCommand();
+    watches.tick(nowMillis());
     state.proposeSkipIfDue(raft);
     state.compact(raft, transfer);
     updateStatus();
@@ -353,6 +351,10 @@ public final class ShardReplica implements RaftHost {
     return ask(new Query(query, new CompletableFuture<>()));
   }
 
+  public CompletionStage<ShardReply> watch(ReadRequest.Watch watch) {
+    return ask(new ReplicaMessage.Watch(watch, new CompletableFuture<>()));
+  }
+
   private CompletionStage<ShardReply> ask(ReplicaMessage.Request request) {
     tell(request);
     if (closing) {
@@ -366,7 +368,10 @@ public final class ShardReplica implements RaftHost {
   private void onRequest(ReplicaMessage.Request request) {
     CompletableFuture<ShardReply> reply = request.reply();
     CommandFailure failed = state.failure();
-    if (raft.isLeader() && failed == null) {
+    if (request instanceof ReplicaMessage.Watch watch && failed == null && failure == null) {
+      watches.accept(watch, nowMillis());
+      return;
+    } else if (raft.isLeader() && failed == null) {
       guard(() -> requests.accept(request, this::ask));
     }
     if (failure != null) {
@@ -384,7 +389,10 @@ public final class ShardReplica implements RaftHost {
     if (raft.isLeader() && !state.mayLead()) {
       raft.tick(nowMillis()); // Steps down.
     }
-    requests.flush(!(transfer.isWriting() && state.compaction().outrunsSnapshot()));
+    requests.flush(state.mayPropose(raft, transfer));
+    if (state.isOnDisk()) {
+      raft.announceCommit(); // Followers answer watches.
+    }
     if (raft.leaderId() != status.leader() || requests.leads() != status.leads()) {
       updateStatus();
     }
@@ -418,33 +426,8 @@ public final class ShardReplica implements RaftHost {
   }
 
   @Override
-  public void saveTerm(long term, long votedFor) {
-    journal.saveTerm(term, votedFor);
-  }
-
-  @Override
-  public void append(long firstIndex, List<LogEntry> entries) {
-    journal.append(firstIndex, entries, context.scheduler().currentTimeMillis());
-  }
-
-  @Override
   public long maxCachedBytes() {
     return state.compaction().maxCachedBytes();
-  }
-
-  @Override
-  public List<LogEntry> read(long firstIndex, int maxBytes) {
-    return journal.read(firstIndex, maxBytes);
-  }
-
-  @Override
-  public void truncateFrom(long index) {
-    journal.truncateFrom(index);
-  }
-
-  @Override
-  public void truncateThrough(long index) {
-    journal.truncateThrough(index);
   }
 
   @Override
@@ -452,7 +435,7 @@ public final class ShardReplica implements RaftHost {
     context.disk().onWritten();
     journal.sync(failed -> {
       failed.ifPresent(context.disk()::onFailure);
-      tell(new Synced(failed, then));
+      files().afterBacklog(() -> tell(new Synced(failed, then)));
     });
   }
 
@@ -480,18 +463,14 @@ public final class ShardReplica implements RaftHost {
   }
 
   @Override
-  public @Nullable SnapshotMetadata latestSnapshot() {
-    return snapshots.latest();
-  }
-
-  @Override
   public void receiveSnapshot(SnapshotMetadata snapshot, long offset, byte[] data) {
     context.disk().onWritten();
-    transfer.receive(snapshot, offset, data, () -> tell(new SnapshotReceived()));
+    transfer.receive(snapshot, offset, data, this::tell);
   }
 
   @Override
   public void restore(SnapshotMetadata snapshot) {
+    watches.endAll();
     state.restore(snapshot);
   }
 }

@@ -37,6 +37,11 @@ record SimulatedReplicaHost(Scheduler scheduler) implements ReplicaHost {
   }
 
   @Override
+  public void executeBlocking(Runnable action) {
+    scheduler.execute(action);
+  }
+
+  @Override
   public boolean sendsTicks() {
     return false;
   }

@@ -1,12 +1,16 @@
 package io.cusinart.sharding.internal.replica;
 
+import io.cusinart.core.services.PeerClient;
 import io.cusinart.sharding.ReplicatedStateMachine;
+import io.cusinart.sharding.internal.files.ReplicatedFiles;
+import io.cusinart.sharding.internal.files.StateFiles;
 import io.cusinart.sharding.internal.storage.SnapshotStore;
 import io.cusinart.sharding.internal.storage.SnapshotWriter;
 import io.cusinart.sharding.raft.RaftMessage.InstallSnapshot;
 import io.cusinart.sharding.raft.SnapshotMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,7 @@ public final class SnapshotTransfer {
   private final SnapshotStore store;
   private final Executor threads;
   private final Consumer<RuntimeException> onFailure;
+  private final StateFiles files;
   private volatile boolean writing;
   private SnapshotStore.@Nullable Writer incoming;
 
@@ -35,6 +40,16 @@ public final class SnapshotTransfer {
    */
   public SnapshotTransfer(
       SnapshotStore store, Executor threads, Consumer<RuntimeException> onFailure) {
+    this(store, threads, onFailure, StateFiles.NONE);
+  }
+
+  /** Creates the transfer of snapshots that also list these files. */
+  SnapshotTransfer(
+      SnapshotStore store,
+      Executor threads,
+      Consumer<RuntimeException> onFailure,
+      StateFiles files) {
+    this.files = files;
     this.onFailure = onFailure;
     this.store = store;
     this.threads = threads;
@@ -52,18 +67,37 @@ public final class SnapshotTransfer {
   public void write(SnapshotMetadata position, ReplicatedStateMachine.Snapshot content) {
     writing = true;
     SnapshotStore.Writer target = store.begin();
-    threads.execute(() -> {
-      try {
-        var parts = new SnapshotWriter(target);
-        content.writeTo(parts);
-        parts.finish();
-        target.finish(withSize(position, target.sizeBytes()), _ -> writing = false);
-      } catch (IOException | RuntimeException failed) {
-        LOG.warn("A snapshot was not written, so its log stays longer: {}", failed.toString());
-        target.abandon();
-        writing = false;
-      }
-    });
+    StateFiles.Checkpoint checkpoint = files.checkpoint();
+    Consumer<Boolean> onEnded =
+        durable -> {
+          checkpoint.onEnded(durable);
+          writing = false;
+        };
+    Consumer<Throwable> giveUp =
+        failed -> {
+          LOG.warn("A snapshot was not written, so its log stays longer: {}", failed.toString());
+          target.abandon();
+          onEnded.accept(false);
+        };
+    Runnable write =
+        () -> {
+          try {
+            var parts = new SnapshotWriter(target);
+            checkpoint.writeTo(parts);
+            content.writeTo(parts);
+            parts.finish();
+            target.finish(
+                withSize(position, target.sizeBytes()), failed -> onEnded.accept(failed.isEmpty()));
+          } catch (IOException | RuntimeException failed) {
+            giveUp.accept(failed);
+          }
+        };
+    var _ =
+        checkpoint
+            .force()
+            .whenComplete((_, failed) ->
+                threads.execute(
+                    failed == null ? write : () -> giveUp.accept(PeerClient.causeOf(failed))));
   }
 
   private static SnapshotMetadata withSize(SnapshotMetadata position, long sizeBytes) {
@@ -105,8 +139,11 @@ public final class SnapshotTransfer {
     }
   }
 
-  /** Adds a part that has arrived. Runs {@code then} when the whole snapshot is durable. */
-  void receive(SnapshotMetadata snapshot, long offset, byte[] data, Runnable then) {
+  /**
+   * Adds a part that has arrived. Tells the replica when the snapshot and its files are durable.
+   */
+  void receive(
+      SnapshotMetadata snapshot, long offset, byte[] data, Consumer<ReplicaMessage> replica) {
     if (offset == 0) {
       if (incoming != null) {
         incoming.abandon();
@@ -118,9 +155,30 @@ public final class SnapshotTransfer {
       throw new UncheckedIOException(new IOException("a snapshot without its first part"));
     }
     target.append(data, data.length);
+    files.receive(offset, data);
     if (target.sizeBytes() == snapshot.sizeBytes()) {
+      Runnable finish = () -> finish(snapshot, target, replica);
+      if (files instanceof ReplicatedFiles) {
+        files.copy(
+            snapshot.index(),
+            snapshot.configuration().members(),
+            () -> replica.accept(new ReplicaMessage.Synced(Optional.empty(), finish)));
+      } else {
+        finish.run();
+      }
+    }
+  }
+
+  /** Completes a snapshot, unless a newer one has begun to arrive while its files were copied. */
+  private void finish(
+      SnapshotMetadata snapshot, SnapshotStore.Writer target, Consumer<ReplicaMessage> replica) {
+    if (target.equals(incoming)) {
       incoming = null;
-      target.finish(snapshot, failure -> failure.ifPresentOrElse(onFailure, then));
+      target.finish(
+          snapshot,
+          failure ->
+              failure.ifPresentOrElse(
+                  onFailure, () -> replica.accept(new ReplicaMessage.SnapshotReceived())));
     }
   }
 }

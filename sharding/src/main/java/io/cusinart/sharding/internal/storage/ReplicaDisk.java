@@ -5,6 +5,8 @@ import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.services.Storage;
+import io.cusinart.core.storage.Disk;
+import io.cusinart.core.storage.DiskAccess;
 import io.cusinart.sharding.raft.RaftSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,6 +56,11 @@ public final class ReplicaDisk {
 
   public Storage snapshots() {
     return snapshots;
+  }
+
+  /** Returns the directory of a replica's large files; empty if the storage has none. */
+  public Optional<Disk> files(String name) {
+    return logs instanceof DiskAccess access ? Optional.of(access.disk(name)) : Optional.empty();
   }
 
   public boolean isVolatile() {

@@ -67,6 +67,11 @@ public final class SnapshotStore {
     IntStream.range(0, SLOTS).filter(slot -> slot != latestSlot).forEach(this::clear);
   }
 
+  /** Returns the name of the directory with the files that these snapshots may list. */
+  public String directoryName() {
+    return "shard-" + shard + suffix;
+  }
+
   public static String nameOf(int shard, int slot) {
     return "snapshot-" + shard + "-" + slot;
   }

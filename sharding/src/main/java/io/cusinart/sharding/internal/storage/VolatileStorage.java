@@ -3,6 +3,9 @@ package io.cusinart.sharding.internal.storage;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.Storage;
+import io.cusinart.core.storage.Disk;
+import io.cusinart.core.storage.DiskAccess;
+import io.cusinart.core.storage.MemoryDisk;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,15 +13,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * Logs in memory, for nodes without a data directory. When such a node starts again, it is a new
  * member with an empty disk. Thread-safe.
  */
-public final class VolatileStorage implements Storage {
+public final class VolatileStorage implements Storage, DiskAccess {
 
   private final Map<String, VolatileLog> logs = new ConcurrentHashMap<>();
+  private final Map<String, Disk> disks = new ConcurrentHashMap<>();
+
+  /** The space of all disks together: a quarter of the heap. */
+  private final AtomicLong freeBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
 
   @Override
   public Path directory() {
@@ -43,6 +51,11 @@ public final class VolatileStorage implements Storage {
   @Override
   public Set<String> logs() {
     return Set.copyOf(logs.keySet());
+  }
+
+  @Override
+  public Disk disk(String name) {
+    return disks.computeIfAbsent(name, _ -> new MemoryDisk(freeBytes));
   }
 
   private static final class VolatileLog implements AppendLog {

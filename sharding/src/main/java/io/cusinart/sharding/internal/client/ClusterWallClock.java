@@ -1,21 +1,21 @@
-package io.cusinart.kvs;
+package io.cusinart.sharding.internal.client;
 
 import io.cusinart.core.services.KernelServices;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * The wall clock for absolute expiry times. A clock that is ahead of most other servers is set
- * back, so that it does not delete keys. One that is behind is not advanced: the measured
- * difference may be out of date, and expiry cannot be undone. Thread-safe.
+ * The wall clock for expiry times. A clock that is ahead of most other servers is set back, so that
+ * it does not delete data. One that is behind is not advanced: the measured difference may be out
+ * of date, and expiry cannot be undone. Thread-safe.
  */
-final class ClusterWallClock implements LongSupplier {
+public final class ClusterWallClock implements LongSupplier {
 
   private static final Duration TOLERANCE = Duration.ofSeconds(1);
 
   private final KernelServices node;
 
-  ClusterWallClock(KernelServices node) {
+  public ClusterWallClock(KernelServices node) {
     this.node = node;
   }
 
