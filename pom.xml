@@ -27,6 +27,7 @@
     <module>healing</module>
     <module>kvs-sample</module>
     <module>http</module>
+    <module>commit-log</module>
     <module>samples</module>
     <module>cli</module>
     <module>dist</module>

@@ -82,6 +82,11 @@
         <artifactId>http</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
+        <artifactId>commit-log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- Whole families, because their modules work together in one version only. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>

@@ -139,7 +139,9 @@ exec_java() { # MAIN-CLASS ARGUMENT...
 # Runs the command. The directory must be the launcher's alone, because a training empties it.
 exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
   local cache=command.aot tuning=(-XX:TieredStopAtLevel=1)
-  case ${2:-} in
+  local command=${2:-}
+  [[ $command:${3:-} != log:serve ]] || command=node
+  case $command in
     node | chat | kvs-server)
       cache=node.aot
       # A node needs the optimizing compiler, but late: it takes a third of a start's processor time.

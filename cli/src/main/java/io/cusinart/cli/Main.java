@@ -20,6 +20,7 @@ import io.cusinart.cli.console.CtlCommand;
 import io.cusinart.cli.demo.DemoCommand;
 import io.cusinart.cli.drill.DrillCommand;
 import io.cusinart.cli.kvs.KvsCommand;
+import io.cusinart.cli.log.LogCommand;
 import io.cusinart.cli.node.ChatCommand;
 import io.cusinart.cli.node.KvsServerCommand;
 import io.cusinart.cli.node.NodeCommand;
@@ -79,6 +80,7 @@ public final class Main implements Runnable {
           ChatCommand.class,
           KvsServerCommand.class,
           KvsCommand.class,
+          LogCommand.class,
           ShardsCommand.class,
           DrainCommand.class,
           HealCommand.class,
@@ -89,6 +91,9 @@ public final class Main implements Runnable {
   /** Commands that run a node in this process, and with it the code of users. */
   private static final Set<String> NODE_COMMANDS = Set.of("node", "chat", "kvs-server");
 
+  /** Commands whose subcommand {@code serve} runs a node. */
+  private static final Set<String> SERVING_COMMANDS = Set.of("log");
+
   /** Commands that run the program of a user in this process. */
   private static final Set<String> PROGRAM_COMMANDS = Set.of("submit", "replay");
 
@@ -98,12 +103,10 @@ public final class Main implements Runnable {
   public static void main(String[] args) {
     // Formats numbers in messages as English text does. Programs that run in a node keep the locale
     // of the system.
-    if (args.length > 0
-        && !NODE_COMMANDS.contains(args[0])
-        && !PROGRAM_COMMANDS.contains(args[0])) {
+    if (args.length > 0 && !runsNode(args) && !PROGRAM_COMMANDS.contains(args[0])) {
       Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     }
-    if (args.length > 0 && NODE_COMMANDS.contains(args[0])) {
+    if (args.length > 0 && runsNode(args)) {
       TaskStreams.install();
     }
     // Logging must be initialized before another thread logs: otherwise Logback replays the first
@@ -112,6 +115,14 @@ public final class Main implements Runnable {
     var out = new PrintWriter(System.out, true, Terminals.readable(System.out.charset()));
     var err = new PrintWriter(System.err, true, Terminals.readable(System.err.charset()));
     System.exit(run(args, out, err));
+  }
+
+  /**
+   * Returns true for the commands that run a node, which include the {@code serve} of a service.
+   */
+  private static boolean runsNode(String[] args) {
+    return NODE_COMMANDS.contains(args[0])
+        || (args.length > 1 && args[1].equals("serve") && SERVING_COMMANDS.contains(args[0]));
   }
 
   static int run(String[] args, PrintWriter out, PrintWriter err) {

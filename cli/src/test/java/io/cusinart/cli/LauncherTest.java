@@ -81,6 +81,8 @@ final class LauncherTest {
             "chat-server",
             "sharding",
             "kvs-sample",
+            "http",
+            "commit-log",
             "samples",
             "cli")) {
       Files.createDirectories(checkout.resolve(module).resolve("src/main"));

@@ -1,15 +1,11 @@
 package io.cusinart.cli.node;
 
-import io.cusinart.core.joining.FormerMemberSeeds;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.KvsPlugin;
 import io.cusinart.kvs.KvsSettings;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,12 +22,6 @@ import picocli.CommandLine.Spec;
         "Runs a server of a replicated key-value store for Redis clients. The servers of a cluster"
             + " have one store.")
 public final class KvsServerCommand implements Callable<Integer> {
-
-  /** Difference between the port for Redis clients and that for other nodes, as Redis has it. */
-  private static final int NODE_PORT_OFFSET = 10_000;
-
-  private static final int MAX_PORT = 65_535;
-  private static final Path DATA = Path.of("cusinart-kvs");
 
   @Option(
       names = "--resp-port",
@@ -78,30 +68,15 @@ public final class KvsServerCommand implements Callable<Integer> {
           "--memory keeps nothing in --data [%s]; leave out one of them".formatted(data));
     }
     KvsSettings settings = kvsSettings();
-    NodeSettings node = nodeSettings(settings);
-    String directory = node.kernel().data().directory();
-    println(directory.isBlank() ? "Data is in memory only" : "Data is in " + directory);
-    if (name == null
-        && Path.of(directory).startsWith(DATA)
-        && Files.notExists(Path.of(directory))) {
-      reportOtherDirectories();
-    }
+    var identity = new ServerIdentity("kvs", settings.access().port(), name, nodePort, data);
+    NodeSettings node = identity.settings(options, memory);
+    identity.printDirectory(node, spec.commandLine().getOut());
     var store = new KvsPlugin(settings);
     NodeProcess process =
         options.start(
             node, Optional.of(new NodeProcess.OwnPlugin(store, store::close)), spec.commandLine());
     process.portOf("kvs").ifPresent(port -> println("Listening on port " + port));
     return process.awaitEnd();
-  }
-
-  /** Points to earlier data, since the default name changes with the host's name and the port. */
-  private void reportOtherDirectories() {
-    String[] others = DATA.toFile().list();
-    if (others != null && others.length > 0) {
-      println(
-          "This directory is new. To continue with earlier data, give its name as --name: "
-              + Stream.of(others).sorted().collect(Collectors.joining(", ")));
-    }
   }
 
   private void println(String line) {
@@ -111,31 +86,5 @@ public final class KvsServerCommand implements Callable<Integer> {
   private KvsSettings kvsSettings() {
     KvsSettings settings = options.config().kvs();
     return respPort == null ? settings : settings.withPort(respPort);
-  }
-
-  /** Returns the settings of the node. Options take precedence over the configuration file. */
-  private NodeSettings nodeSettings(KvsSettings kvs) {
-    int port = kvs.access().port();
-    String node = name == null ? DefaultNodeName.of("kvs", port) : name;
-    NodeSettings settings = options.settings(node);
-    settings = settings.withPort(nodePort == null ? nodePort(settings.port(), port) : nodePort);
-    return FormerMemberSeeds.addTo(settings.withData(directory(settings, node)));
-  }
-
-  private static int nodePort(int configured, int port) {
-    int usual = port + NODE_PORT_OFFSET;
-    return configured != 0 || port == 0 || usual > MAX_PORT ? configured : usual;
-  }
-
-  /** Returns the data directory; empty if the data is kept in memory. */
-  private String directory(NodeSettings settings, String node) {
-    if (memory) {
-      return "";
-    }
-    String configured = settings.kernel().data().directory();
-    if (data != null) {
-      return data.toString();
-    }
-    return configured.isBlank() ? DATA.resolve(node).toString() : configured;
   }
 }

@@ -2,6 +2,7 @@ package io.cusinart.cli.options;
 
 import ch.qos.logback.classic.LoggerContext;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.chat.ChatSettings;
 import io.cusinart.cli.logging.LogSettings;
 import io.cusinart.cli.logging.StandardLogging;
@@ -63,8 +64,13 @@ public final class ConfigOption {
     return values;
   }
 
+  /** Replaces one of the {@link #values} by that of a command's option. */
+  public void override(String key, Object value) {
+    values = values().withValue(key, ConfigValueFactory.fromAnyRef(value));
+  }
+
   /** Validates the settings of a plugin, and reports an error with its line in the file. */
-  void check(NodePlugin plugin) {
+  public void check(NodePlugin plugin) {
     if (file == null) {
       plugin.checkSettings(values());
     } else {

@@ -11,6 +11,7 @@ import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.Cusinart;
 import io.cusinart.healing.SelfHealingCluster;
 import io.cusinart.kvs.KvsClient;
+import io.cusinart.log.CommitLogs;
 import io.cusinart.sharding.entity.Entities;
 import io.cusinart.state.ReplicatedState;
 import java.io.IOException;
@@ -38,6 +39,7 @@ final class SourceCompiler {
           ReplicatedState.class,
           Entities.class,
           KvsClient.class,
+          CommitLogs.class,
           ChatServer.class,
           SelfHealingCluster.class,
           Logger.class,

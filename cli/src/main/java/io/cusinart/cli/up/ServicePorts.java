@@ -97,6 +97,7 @@ public final class ServicePorts implements NodeCommandFactory {
     }
     ports.keySet().stream()
         .map(entry -> entry.replaceFirst(".* cusinart\\.([^.]*).*", "$1"))
+        .map(section -> PluginCatalog.serviceOf(section, services))
         .distinct()
         .filter(service -> !services.contains(service))
         .forEach(service ->

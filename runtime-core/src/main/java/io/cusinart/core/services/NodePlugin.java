@@ -12,8 +12,8 @@ import java.util.Set;
  *
  * <p>The plugin's settings are a section below {@code cusinart} in the {@code reference.conf} of
  * its jar, and {@link KernelServices#config} returns their values. If the section has the name of
- * the plugin, {@code cusinart up} and {@code Cusinart.local} give each of its settings named {@code
- * port} a different value on each node.
+ * the plugin, optionally followed by {@code -service}, {@code cusinart up} and {@code
+ * Cusinart.local} give each of its settings named {@code port} a different value on each node.
  */
 @FunctionalInterface
 public interface NodePlugin {

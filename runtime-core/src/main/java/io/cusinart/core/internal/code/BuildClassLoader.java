@@ -28,6 +28,7 @@ public final class BuildClassLoader extends URLClassLoader {
           "io.cusinart.core.",
           "io.cusinart.healing.",
           "io.cusinart.kvs.",
+          "io.cusinart.log.",
           "io.cusinart.sharding.",
           "io.cusinart.state.",
           "com.fasterxml.jackson.annotation.",

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 /** The plugins that a node knows, and the rules for which of them start. Immutable. */
 public final class PluginCatalog {
 
+  /** Ends the name of a section where the name of its service is taken, as by {@code log}. */
+  private static final String SECTION_SUFFIX = "-service";
+
   /** The modules that provide well-known types, for nodes that lack them. */
   private static final Map<String, String> MODULES =
       Map.of(
@@ -115,9 +118,15 @@ public final class PluginCatalog {
         .toList();
   }
 
+  /** Returns the service that a section below {@code cusinart} belongs to. */
+  public static String serviceOf(String section, Collection<String> enabled) {
+    return enabled.contains(section) ? section : section.replaceFirst(SECTION_SUFFIX + "$", "");
+  }
+
   /** Returns the full keys of the settings named {@code port} in the section of a service. */
   public static List<String> portSettings(String service, Config config) {
-    String section = "cusinart." + service;
+    String suffixed = "cusinart." + service + SECTION_SUFFIX;
+    String section = config.hasPath(suffixed) ? suffixed : "cusinart." + service;
     if (!config.hasPath(section) || !(config.getValue(section) instanceof ConfigObject)) {
       return List.of();
     }

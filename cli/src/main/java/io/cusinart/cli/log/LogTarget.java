@@ -1,0 +1,151 @@
+package io.cusinart.cli.log;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.up.ClusterFile;
+import io.cusinart.cli.up.NodeStatus;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.log.internal.client.LogConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that select a node and a log, and the requests to that node's port. */
+final class LogTarget implements AutoCloseable {
+
+  private static final String DEFAULT_NODE = "127.0.0.1:18080";
+  private static final Path UP_DIRECTORY = Path.of("cusinart-data");
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
+  private static final Duration RETRY_PERIOD = Duration.ofSeconds(30);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+  private static final JsonMapper JSON = JsonMapper.builder().build();
+
+  @Option(
+      names = "--at",
+      paramLabel = "HOST:PORT",
+      description =
+          "Node port of a server. Default: a node of the `up` in this directory, or "
+              + DEFAULT_NODE
+              + ".")
+  private @Nullable String at;
+
+  @Option(names = "--log", paramLabel = "NAME", description = "Name of the log. Default: default.")
+  private @Nullable String log;
+
+  @Option(names = "--json", description = "Prints JSON, as the HTTP interface does.")
+  private boolean json;
+
+  @Mixin private TlsOption tls = new TlsOption();
+
+  private @Nullable OperatorClient node;
+  private boolean answered;
+
+  static ObjectNode object() {
+    return JSON.createObjectNode();
+  }
+
+  boolean json() {
+    return json;
+  }
+
+  String log() {
+    return Objects.requireNonNullElse(log, "default");
+  }
+
+  /** Returns the path of the log, for a command that must not act on the default by accident. */
+  List<String> namedPath() {
+    if (log == null) {
+      throw new IllegalArgumentException("the name of the log is missing; add --log NAME");
+    }
+    return path();
+  }
+
+  List<String> path(String... below) {
+    return Stream.concat(Stream.of("logs", log()), Stream.of(below)).toList();
+  }
+
+  private String address() {
+    if (at != null || !Files.exists(UP_DIRECTORY.resolve(ClusterFile.NAME))) {
+      return Objects.requireNonNullElse(at, DEFAULT_NODE);
+    }
+    ClusterFile cluster = ClusterFile.read(UP_DIRECTORY);
+    return cluster.nodes().stream()
+        .filter(each ->
+            each.state() == NodeStatus.State.UP && ProcessHandle.of(cluster.pid()).isPresent())
+        .map(NodeStatus::nodeEndpoint)
+        .findFirst()
+        .orElse(DEFAULT_NODE);
+  }
+
+  JsonNode get(List<String> path, Map<String, String> parameters) {
+    ObjectNode request = object();
+    parameters.forEach(request.putObject("parameters")::put);
+    return send("get", path, request);
+  }
+
+  /** Sends a request with the HTTP method {@code post}, {@code put} or {@code delete}. */
+  JsonNode change(String method, List<String> path, ObjectNode body) {
+    return send(method, path, object().set("body", body));
+  }
+
+  private JsonNode send(String method, List<String> path, ObjectNode request) {
+    path.forEach(request.putArray("path")::add);
+    if (node == null) {
+      node = OperatorClient.of(address(), tls.applyTo(NodeSettings.defaults()));
+    }
+    String reply =
+        method.equals("get")
+            ? node.query(LogConnection.NAME, method, request.toString(), TIMEOUT)
+            : node.change(LogConnection.NAME, method, request.toString(), TIMEOUT);
+    answered = true;
+    try {
+      return JSON.readTree(reply);
+    } catch (JsonProcessingException _) {
+      throw new RuntimeFailure.Invalid(
+          "the node has replied with invalid JSON; use the `cusinart` of its version");
+    }
+  }
+
+  /**
+   * Repeats an idempotent request for up to 30 s, or for ever, unless no node has ever answered.
+   * Fails with {@link RuntimeFailure.Indeterminate} if any attempt did.
+   */
+  JsonNode retry(boolean forever, Supplier<JsonNode> request) {
+    long start = System.nanoTime();
+    RuntimeFailure uncertain = null;
+    while (true) {
+      try {
+        return request.get();
+      } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failure) {
+        uncertain = failure instanceof RuntimeFailure.Indeterminate ? failure : uncertain;
+        if (!answered || (!forever && System.nanoTime() - start > RETRY_PERIOD.toNanos())) {
+          throw Objects.requireNonNullElse(uncertain, failure);
+        }
+        close();
+        LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    if (node != null) {
+      node.close();
+      node = null;
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.cusinart.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.log.internal.client.AppendRequest;
+import io.cusinart.log.internal.client.LogCursor;
+import io.cusinart.log.internal.proto.StateProto.Result;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sequence of records, numbered from 0 by their offsets. Thread-safe. See {@link CommitLogs} for
+ * failures.
+ *
+ * <p>An append completes when a majority of the replicas has it on disk. Appends of one thread keep
+ * their order, unless one fails. They are sent in batches, so a caller need not wait for each; it
+ * is blocked while 8 MiB are in flight.
+ */
+public final class CommitLog {
+
+  private static final Duration MAX_WAIT = Duration.ofDays(365);
+
+  private final CommitLogs logs;
+  private final String name;
+
+  CommitLog(CommitLogs logs, String name) {
+    this.logs = logs;
+    this.name = requireNonNull(name, "name");
+  }
+
+  /** Returns the name of the log. */
+  public String name() {
+    return name;
+  }
+
+  /** Appends a record, and returns its offset. Key and value may be null. */
+  public CompletionStage<Long> append(byte @Nullable [] key, byte @Nullable [] value) {
+    return append(List.of(CommitLogRecord.of(key, value)));
+  }
+
+  /** Appends a record whose key and value are these texts in UTF-8, and returns its offset. */
+  public CompletionStage<Long> append(String key, String value) {
+    return append(key.getBytes(UTF_8), value.getBytes(UTF_8));
+  }
+
+  /** Appends up to 4 MiB of records, all or none, and returns the offset of the first. */
+  public CompletionStage<Long> append(List<CommitLogRecord> records) {
+    return append("", 0, records);
+  }
+
+  /**
+   * Appends records idempotently: a repetition of one of the producer's last five requests appends
+   * nothing, and returns the earlier offset.
+   *
+   * @param producer a name of at most 128 bytes that only this sender uses
+   * @param sequence the number of records that the producer has appended to this log before
+   */
+  public CompletionStage<Long> append(
+      String producer, long sequence, List<CommitLogRecord> records) {
+    return logs.call(_ -> {
+      var request = new AppendRequest();
+      records.forEach(each -> request.add(RecordConversion.toMessage(each)));
+      return logs.append(request.build(name, producer, sequence)).thenApply(Result::getOffset);
+    });
+  }
+
+  /**
+   * Reads consecutive records: at most {@code max} and about 1 MiB, and none only at the end of the
+   * log. Fails with {@link RuntimeFailure.Invalid} if the offset is before the oldest record or
+   * past the end, and with {@link RuntimeFailure.Corrupt} if no replica has an intact copy.
+   */
+  public CompletionStage<List<CommitLogRecord>> read(long from, int max) {
+    return read(from, max, Duration.ZERO);
+  }
+
+  /** Like {@link #read(long, int)}, but at the end of the log waits this long for a record. */
+  public CompletionStage<List<CommitLogRecord>> read(long from, int max, Duration wait) {
+    if (from < 0 || max < 1 || wait.isNegative()) {
+      throw new IllegalArgumentException(
+          "from %s and wait %s must not be negative, and max %s must be positive"
+              .formatted(from, wait, max));
+    }
+    Duration limited = wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT;
+    return logs.call(client ->
+            client.cursor(name, OptionalLong.of(from)).next(max, LogCursor.MAX_PAGE_BYTES, limited))
+        .thenApply(RecordConversion::recordsOf);
+  }
+
+  /** Describes the log, including all appends that have completed. */
+  public CompletionStage<LogDescription> describe() {
+    return logs.call(client -> client.describe(name)).thenApply(LogDescription::of);
+  }
+
+  /** Returns a consumer group of this log. A new one begins at the oldest record. */
+  public ConsumerGroup group(String group) {
+    return new ConsumerGroup(this, group, Optional.empty(), Optional.empty(), Options.DEFAULT);
+  }
+
+  CommitLogs logs() {
+    return logs;
+  }
+}

@@ -1,0 +1,107 @@
+package io.cusinart.log;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.Options;
+import io.cusinart.log.internal.proto.StateProto.GroupChange;
+import io.cusinart.log.internal.proto.StateProto.GroupStatus;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A named position in a log, which the log keeps for its consumers. Immutable: the methods that
+ * configure the processing return a copy.
+ */
+public final class ConsumerGroup {
+
+  /**
+   * The position of a group.
+   *
+   * @param offset the next record to consume
+   * @param lag the number of records from there to the end of the log
+   * @param expired the number of records that retention has deleted before they were consumed
+   */
+  public record Position(long offset, long lag, long expired) {}
+
+  final CommitLog log;
+  final String name;
+  final Optional<CommitLog> results;
+  final Optional<CommitLog> failures;
+  final Options options;
+
+  ConsumerGroup(
+      CommitLog log,
+      String name,
+      Optional<CommitLog> results,
+      Optional<CommitLog> failures,
+      Options options) {
+    this.log = log;
+    this.name = requireNonNull(name, "name");
+    this.results = results;
+    this.failures = failures;
+    this.options = requireNonNull(options, "options");
+  }
+
+  /** Returns the position of the group. */
+  public CompletionStage<Position> position() {
+    return log.logs()
+        .call(client -> client.describeGroup(log.name(), name))
+        .thenApply(ConsumerGroup::positionOf);
+  }
+
+  /** Sets the next record to consume. Fails while a processor holds the group's lease. */
+  public CompletionStage<Position> commit(long offset) {
+    return log.logs()
+        .call(client ->
+            client.changeGroup(log.name(), name, GroupChange.newBuilder().setCommit(offset)))
+        .thenApply(ConsumerGroup::positionOf);
+  }
+
+  private static Position positionOf(GroupStatus status) {
+    return new Position(status.getOffset(), status.getLag(), status.getExpired());
+  }
+
+  /**
+   * Returns a copy whose processor appends the results to a log, in the order of their inputs. A
+   * result is a {@code byte[]}, a {@code String}, a {@link CommitLogRecord}, or null for none. It
+   * gets the header {@code source-offset}, and the first two kinds get the key of their input.
+   */
+  public ConsumerGroup resultsTo(CommitLog target) {
+    return new ConsumerGroup(log, name, Optional.of(requireOther(target)), failures, options);
+  }
+
+  /**
+   * Returns a copy whose processor appends the records that fail to a log and continues, instead of
+   * stopping. They get the headers {@code source-offset} and {@code error}.
+   */
+  public ConsumerGroup failuresTo(CommitLog target) {
+    return new ConsumerGroup(log, name, results, Optional.of(requireOther(target)), options);
+  }
+
+  private CommitLog requireOther(CommitLog target) {
+    if (target.name().equals(log.name())) {
+      throw new IllegalArgumentException(
+          "[%s] is the log that is processed; use another for its output".formatted(log.name()));
+    }
+    return target;
+  }
+
+  /** Returns a copy whose processor runs its tasks with these options. */
+  public ConsumerGroup withOptions(Options tasks) {
+    return new ConsumerGroup(log, name, results, failures, tasks);
+  }
+
+  /**
+   * Starts to run a computation on the cluster for each record from the group's position on, and
+   * for all later ones. It runs at least once for each record, and for many records concurrently.
+   */
+  public LogProcessor process(
+      ExecutionEngine engine, DistributedComputation<CommitLogRecord, ?> computation) {
+    var processor = new LogProcessor(this, new PageRun<>(this, engine, computation));
+    log.logs().add(processor);
+    processor.start();
+    return processor;
+  }
+}

@@ -1,0 +1,264 @@
+package io.cusinart.log;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.log.internal.client.AppendRequest;
+import io.cusinart.log.internal.client.LogClient;
+import io.cusinart.log.internal.client.LogCursor;
+import io.cusinart.log.internal.machine.LogFailure;
+import io.cusinart.log.internal.machine.LogFailure.Code;
+import io.cusinart.log.internal.proto.StateProto.Operation;
+import io.cusinart.log.internal.segment.RecordPage;
+import io.cusinart.log.v1.LogProto;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a computation for each record of a log, at least once: it reads a page, runs its records on
+ * the cluster, appends the results in order, and commits. Thread-safe.
+ *
+ * <p>Of several processors of one group, one works and the others stand by. It waits while the log
+ * or the cluster is unavailable, and stops when it is closed or a record fails without a log for
+ * failures.
+ */
+public final class LogProcessor implements AutoCloseable {
+
+  static final Duration PAUSE = Duration.ofMillis(500);
+
+  private static final Logger LOG = LoggerFactory.getLogger(LogProcessor.class);
+  private static final int PAGE_RECORDS = 1_000;
+  private static final Duration READ_WAIT = Duration.ofSeconds(5);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+  private final ConsumerGroup group;
+  private final PageRun<?> pages;
+  private final LogClient client;
+  private final GroupLease lease;
+  private final Thread thread;
+  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private final AtomicLong expired = new AtomicLong();
+
+  /** Completes at the next commit. */
+  private volatile CompletableFuture<Boolean> progress = new CompletableFuture<>();
+
+  private volatile boolean closed;
+
+  // Used by the processor's thread only.
+  private final String producer = UUID.randomUUID().toString();
+  private final Map<String, Long> sequences = new HashMap<>();
+
+  LogProcessor(ConsumerGroup group, PageRun<?> pages) {
+    this.group = group;
+    this.pages = pages;
+    this.client = group.log.logs().client();
+    this.lease = new GroupLease(group);
+    this.thread = Thread.ofVirtual().name("log-processor-" + group.name).unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run() {
+    Throwable failure = null;
+    try {
+      while (!closed) {
+        OptionalLong offset = retry(lease::acquire);
+        if (offset.isPresent()) {
+          processFrom(offset.getAsLong());
+        }
+        Thread.sleep(PAUSE);
+      }
+    } catch (InterruptedException | RuntimeException | Error thrown) {
+      failure = thrown instanceof LogFailure known ? known.toRuntimeFailure() : thrown;
+    }
+    var _ = Thread.interrupted();
+    var _ = awaitAtMost(lease.release(), STOP_TIMEOUT);
+    if (closed || failure == null) {
+      stopped.complete(null);
+    } else {
+      LOG.warn("The processor of group [{}] has stopped: {}", group.name, failure.toString());
+      stopped.completeExceptionally(failure);
+    }
+    progress.complete(true);
+  }
+
+  /** Processes pages for as long as this processor holds the lease. */
+  private void processFrom(long start) throws InterruptedException {
+    LogCursor cursor = client.cursor(group.log.name(), OptionalLong.of(start));
+    while (!closed && lease.isHeld()) {
+      LogCursor current = cursor;
+      RecordPage page;
+      try {
+        page =
+            retry(
+                () -> Stages.join(current.next(PAGE_RECORDS, LogCursor.MAX_PAGE_BYTES, READ_WAIT)));
+      } catch (LogFailure failed) {
+        cursor = skipExpired(failed, current.offset());
+        continue;
+      }
+      if (page.count() > 0) {
+        process(RecordConversion.recordsOf(page));
+      }
+    }
+  }
+
+  /** Continues at the oldest record if retention has passed the group. */
+  private LogCursor skipExpired(LogFailure failed, long offset) throws InterruptedException {
+    long first =
+        failed.code() == Code.OUT_OF_RANGE
+            ? retry(() -> Stages.join(client.describe(group.log.name()))).getFirst()
+            : offset;
+    if (first <= offset) {
+      throw failed;
+    }
+    LOG.warn(
+        "Retention has deleted offsets {} to {} of [{}] before group [{}] processed them",
+        offset,
+        first - 1,
+        group.log.name(),
+        group.name);
+    expired.addAndGet(first - offset);
+    commit(first);
+    return client.cursor(group.log.name(), OptionalLong.of(first));
+  }
+
+  private void process(List<CommitLogRecord> page) throws InterruptedException {
+    PageRun.Output output = pages.run(page);
+    if (lease.isHeld()) {
+      appendAll(group.results, output.results());
+      appendAll(group.failures, output.failures());
+      commit(output.next());
+    }
+    if (output.fatal().isPresent()) {
+      throw output.fatal().get();
+    }
+  }
+
+  /** Appends as an idempotent producer, so that a repeated request adds no duplicates. */
+  private void appendAll(Optional<CommitLog> target, List<LogProto.Record> records)
+      throws InterruptedException {
+    for (int from = 0, to; from < records.size(); from = to) {
+      var request = new AppendRequest();
+      int bytes = 0;
+      for (to = from; to < records.size() && bytes < AppendRequest.MAX_VALUE_BYTES; to++) {
+        request.add(records.get(to));
+        bytes += records.get(to).getSerializedSize();
+      }
+      String name = target.orElseThrow().name();
+      long sequence = sequences.getOrDefault(name, 0L);
+      Operation append = request.build(name, producer, sequence);
+      var _ = retry(() -> Stages.join(client.execute(append)));
+      sequences.put(name, sequence + to - from);
+    }
+  }
+
+  private void commit(long offset) throws InterruptedException {
+    if (retry(() -> lease.commit(offset))) {
+      CompletableFuture<Boolean> reached = progress;
+      progress = new CompletableFuture<>();
+      reached.complete(true);
+    }
+  }
+
+  /** Repeats an idempotent call for as long as the log is unavailable and this processor runs. */
+  private <T> T retry(Supplier<T> call) throws InterruptedException {
+    for (boolean first = true; ; first = false) {
+      try {
+        return call.get();
+      } catch (LogFailure | RuntimeFailure thrown) {
+        LogFailure failed = LogFailure.of(thrown);
+        if (!failed.isTransient() || closed || stopped.isDone()) {
+          throw failed;
+        }
+        if (first) {
+          LOG.warn("Group [{}] waits for its logs: {}", group.name, failed.getMessage());
+        }
+        Thread.sleep(PAUSE);
+      }
+    }
+  }
+
+  private static boolean awaitAtMost(CompletionStage<?> stage, Duration timeout) {
+    return stage
+        .handle((_, _) -> true)
+        .toCompletableFuture()
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /**
+   * Waits until the group has reached the present end of the log, which includes the appends that
+   * this node has in flight. The processor keeps running. Blocks.
+   *
+   * @throws RuntimeFailure if the processor stops before that
+   * @throws CancellationException if the calling thread is interrupted
+   */
+  public void awaitEnd() {
+    String log = group.log.name();
+    try {
+      // A command, unlike a query, is ordered after this node's appends.
+      Operation describe = LogClient.on(log).setDescribe(true).build();
+      long end = retry(() -> Stages.join(client.execute(describe))).getLogs(0).getNext();
+      while (true) {
+        CompletableFuture<Boolean> next = progress;
+        boolean wasStopped = stopped.isDone();
+        if (retry(() -> Stages.join(client.describeGroup(log, group.name))).getOffset() >= end) {
+          return;
+        }
+        if (wasStopped) {
+          Stages.join(stopped);
+          throw new RuntimeFailure.Invalid(
+              "the processor of group [%s] was closed before the end of [%s]"
+                  .formatted(group.name, log));
+        }
+        // The commits of another processor are only noticed by asking.
+        Stages.join(next.copy().completeOnTimeout(true, PAUSE.toMillis(), TimeUnit.MILLISECONDS));
+      }
+    } catch (LogFailure failed) {
+      throw failed.toRuntimeFailure();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("the waiting thread was interrupted");
+    }
+  }
+
+  /** Completes when the processor is closed, and fails if it stops by itself. */
+  public CompletionStage<Void> whenStopped() {
+    return stopped.minimalCompletionStage();
+  }
+
+  /** Returns false while this processor stands by, and after it has stopped. */
+  public boolean isActive() {
+    return lease.isHeld();
+  }
+
+  /** Returns the number of records that it has skipped because retention had deleted them. */
+  public long expired() {
+    return expired.get();
+  }
+
+  /**
+   * Stops the processor, cancels its tasks and gives up its lease. Their records are processed
+   * again by the next one. Blocks for at most 4 s.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+    var _ = awaitAtMost(stopped, STOP_TIMEOUT.multipliedBy(2));
+  }
+}

@@ -1,0 +1,188 @@
+package io.cusinart.log.internal.machine;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import io.cusinart.log.internal.machine.LogFailure.Code;
+import io.cusinart.log.internal.proto.StateProto.Operation;
+import io.cusinart.log.internal.proto.StateProto.Operations;
+import io.cusinart.log.internal.proto.StateProto.Read;
+import io.cusinart.log.internal.proto.StateProto.Result;
+import io.cusinart.log.internal.proto.StateProto.Results;
+import io.cusinart.log.internal.proto.StateProto.SavedShard;
+import io.cusinart.log.internal.segment.LogSegment;
+import io.cusinart.sharding.DiskStateMachine;
+import io.cusinart.sharding.ShardFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logs of one shard as a replicated state machine. Commands and queries are {@link Operations},
+ * replies are {@link Results}, and a watch is a {@link Read}. Not thread-safe.
+ *
+ * <p>The leader adds its wall clock to each command, and decides on retention by it. So replicas
+ * write the same bytes and delete the same segments.
+ */
+public final class LogStateMachine implements DiskStateMachine {
+
+  /** The name of the log that always exists. */
+  public static final String DEFAULT_LOG = "default";
+
+  private static final long RETENTION_INTERVAL_MILLIS = 500;
+
+  private final LongSupplier wallClock;
+  private final long minFreeBytes;
+  private volatile @Nullable Opened opened;
+  private long retentionDueMillis;
+
+  private record Opened(ShardFiles files, LogTable table, WaitingReads reads) {
+    Opened(ShardFiles files, LogTable table) {
+      this(files, table, new WaitingReads(table));
+    }
+  }
+
+  /**
+   * Creates an empty shard.
+   *
+   * @param minFreeBytes free disk space below which this node refuses appends as the leader
+   */
+  public LogStateMachine(LongSupplier wallClock, long minFreeBytes) {
+    this.wallClock = wallClock;
+    this.minFreeBytes = minFreeBytes;
+  }
+
+  @Override
+  public void open(ShardFiles files) {
+    opened = new Opened(files, new LogTable(files));
+  }
+
+  private Opened state() {
+    return requireNonNull(opened, "the shard has no files");
+  }
+
+  @Override
+  public long minFreeBytes() {
+    return minFreeBytes;
+  }
+
+  /** Decodes a message whose byte fields refer to the array. */
+  public static <T> T parse(Parser<T> parser, byte[] bytes) {
+    try {
+      CodedInputStream source = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+      source.enableAliasing(true);
+      return parser.parseFrom(source);
+    } catch (InvalidProtocolBufferException malformed) {
+      throw Code.INVALID_ARGUMENT.failure("the message is malformed: %s", malformed.getMessage());
+    }
+  }
+
+  /** Adds the clock. While the disk is nearly full, replaces each append by a short refusal. */
+  @Override
+  public byte[] prepare(byte[] command) {
+    Operations.Builder added = Operations.newBuilder().setWallMillis(wallClock.getAsLong());
+    if (state().files.hasSpace()) {
+      // Concatenated messages are merged when they are parsed.
+      return UnsafeByteOperations.unsafeWrap(command)
+          .concat(added.build().toByteString())
+          .toByteArray();
+    }
+    String refusal =
+        "the disk of the log's leader has less than %s MiB free; delete a log, lower its retention or add space"
+            .formatted(minFreeBytes >> 20);
+    for (Operation each : operationsOf(command).getOperationsList()) {
+      added.addOperations(each.hasAppend() ? each.toBuilder().setRefusal(refusal).build() : each);
+    }
+    return added.build().toByteArray();
+  }
+
+  /** Takes a malformed command for one without operations, since an exception stops the shard. */
+  private static Operations operationsOf(byte[] command) {
+    try {
+      return parse(Operations.parser(), command);
+    } catch (LogFailure _) {
+      return Operations.getDefaultInstance();
+    }
+  }
+
+  @Override
+  public byte[] apply(byte[] command, long timeMillis) {
+    Operations operations = operationsOf(command);
+    Results.Builder results = Results.newBuilder();
+    var changed = new HashSet<String>();
+    Result last = Result.getDefaultInstance();
+    for (Operation each : operations.getOperationsList()) {
+      if (!each.getChained() || last.getCode() == 0) {
+        last = resultOf(() -> state().table.apply(each, timeMillis, operations.getWallMillis()));
+      }
+      results.addResults(last);
+      changed.add(each.getLog());
+    }
+    changed.forEach(state().reads::onChanged);
+    return results.build().toByteArray();
+  }
+
+  @Override
+  public byte[] query(byte[] query, long timeMillis) {
+    Results.Builder results = Results.newBuilder();
+    for (Operation each : operationsOf(query).getOperationsList()) {
+      results.addResults(resultOf(() -> state().table.query(each, timeMillis)));
+    }
+    return results.build().toByteArray();
+  }
+
+  private static Result resultOf(Supplier<Result> operation) {
+    try {
+      return operation.get();
+    } catch (LogFailure refused) {
+      return refused.toResult();
+    }
+  }
+
+  @Override
+  public CompletionStage<byte[]> watch(byte[] query) {
+    return state().reads.add(parse(Read.parser(), query));
+  }
+
+  @Override
+  public Optional<byte[]> dueCommand(long timeMillis) {
+    if (timeMillis < retentionDueMillis) {
+      return Optional.empty();
+    }
+    retentionDueMillis = timeMillis + RETENTION_INTERVAL_MILLIS;
+    List<Operation> trims = state().table.dueTrims(wallClock.getAsLong());
+    return trims.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Operations.newBuilder().addAllOperations(trims).build().toByteArray());
+  }
+
+  @Override
+  public long sizeBytes() {
+    return state().table.heapBytes();
+  }
+
+  @Override
+  public Snapshot snapshot() {
+    return state().table.save()::writeTo;
+  }
+
+  @Override
+  public void restore(InputStream snapshot) throws IOException {
+    ShardFiles files = state().files;
+    opened = new Opened(files, LogTable.restore(files, SavedShard.parseFrom(snapshot)));
+  }
+
+  @Override
+  public Optional<byte[]> rebuild(String file, long length) throws IOException {
+    return LogSegment.rebuildIndex(state().files, file, length);
+  }
+}

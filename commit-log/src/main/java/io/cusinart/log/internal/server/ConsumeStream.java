@@ -1,0 +1,73 @@
+package io.cusinart.log.internal.server;
+
+import io.cusinart.log.internal.client.LogClient;
+import io.cusinart.log.internal.client.LogCursor;
+import io.cusinart.log.internal.segment.RecordPage;
+import io.cusinart.log.v1.LogProto.ConsumeRequest;
+import io.cusinart.log.v1.LogProto.ConsumeResponse;
+import java.time.Duration;
+import java.util.OptionalLong;
+
+/**
+ * A stream of records that follows its log. The next page is read only when the client has taken
+ * the previous one. Used on the event loop of its port only.
+ */
+final class ConsumeStream {
+
+  /** Time after which an idle stream checks whether its client is still there and permitted. */
+  private static final Duration WAIT = Duration.ofSeconds(5);
+
+  private static final int SINGLE_RECORDS_PER_PAGE = 2_000;
+
+  private final GrpcCall call;
+  private final ConsumeRequest request;
+  private final LogCursor cursor;
+  private final AccessList.Caller caller;
+  private final PageBudget budget;
+
+  ConsumeStream(
+      GrpcCall call,
+      ConsumeRequest request,
+      LogClient client,
+      AccessList.Caller caller,
+      PageBudget budget) {
+    this.call = call;
+    this.request = request;
+    this.cursor = client.cursor(request.getLog(), OptionalLong.of(request.getOffset()));
+    this.caller = caller;
+    this.budget = budget;
+  }
+
+  /** Returns the most records that a response may have. */
+  static int maxOf(ConsumeRequest request) {
+    return (int) Math.min(Integer.toUnsignedLong(request.getMax()), LogCursor.MAX_PAGE_RECORDS);
+  }
+
+  void start() {
+    requirePermission();
+    call.whenEnded(budget.add()::close);
+    call.onShutdown(() -> call.fail(GrpcCalls.stopping()));
+    call.open();
+    readNext();
+  }
+
+  private void requirePermission() {
+    caller.require(AccessList.Action.CONSUME, LogClient.on(request.getLog()).getLog());
+  }
+
+  private void readNext() {
+    int max = request.getMax() == 0 ? SINGLE_RECORDS_PER_PAGE : maxOf(request);
+    call.after(cursor.next(max, budget.pageBytes(), WAIT), this::send);
+  }
+
+  private void send(RecordPage page) {
+    requirePermission();
+    if (request.getMax() == 0) {
+      page.records()
+          .forEach(each -> call.send(ConsumeResponse.newBuilder().setRecord(each).build()));
+    } else if (page.count() > 0) {
+      call.send(page.response());
+    }
+    call.whenWritable(this::readNext);
+  }
+}

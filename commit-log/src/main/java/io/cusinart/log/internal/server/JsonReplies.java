@@ -1,0 +1,91 @@
+package io.cusinart.log.internal.server;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cusinart.log.internal.proto.StateProto.GroupStatus;
+import io.cusinart.log.internal.proto.StateProto.LogStatus;
+import io.cusinart.log.internal.segment.RecordPage;
+import io.cusinart.log.v1.LogProto;
+import io.cusinart.log.v1.LogProto.GetServersResponse;
+import java.util.stream.Stream;
+
+/** The JSON of replies: the names of the protobuf fields, base64, and plain numbers. Stateless. */
+public final class JsonReplies {
+
+  private JsonReplies() {}
+
+  static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  /** Returns a record as it was sent, with its offset. */
+  public static ObjectNode of(LogProto.Record record) {
+    ObjectNode json = object();
+    if (record.getNullValue()) {
+      json.putNull("value").put("null_value", true);
+    } else {
+      json.put("value", record.getValue().toByteArray());
+    }
+    json.put("offset", record.getOffset());
+    if (record.hasKey()) {
+      json.put("key", record.getKey().toByteArray());
+    }
+    for (LogProto.Header each : record.getHeadersList()) {
+      ObjectNode header = json.withArrayProperty("headers").addObject().put("name", each.getName());
+      if (each.hasValue()) {
+        header.put("value", each.getValue().toByteArray());
+      }
+    }
+    return record.getTimestamp() == 0 ? json : json.put("timestamp", record.getTimestamp());
+  }
+
+  static ObjectNode of(RecordPage page, long next) {
+    ObjectNode json = object();
+    var records = json.putArray("records");
+    page.records().forEach(each -> records.add(of(each)));
+    return json.put("next", next);
+  }
+
+  static ObjectNode of(LogStatus log) {
+    return object()
+        .put("name", log.getName())
+        .put("segmentBytes", log.getSettings().getSegmentBytes())
+        .put("retainBytes", log.getSettings().getRetainBytes())
+        .put("retainMillis", log.getSettings().getRetainMillis())
+        .put("first", log.getFirst())
+        .put("next", log.getNext())
+        .put("bytes", log.getBytes());
+  }
+
+  static ObjectNode of(Stream<LogStatus> logs) {
+    ObjectNode json = object();
+    var list = json.putArray("logs");
+    logs.forEachOrdered(log -> {
+      ObjectNode described = of(log);
+      var groups = described.putArray("groups");
+      for (GroupStatus each : log.getGroupsList()) {
+        groups.addObject().put("name", each.getName()).setAll(of(each));
+      }
+      list.add(described);
+    });
+    return json;
+  }
+
+  static ObjectNode of(GroupStatus group) {
+    ObjectNode json = object().put("offset", group.getOffset()).put("lag", group.getLag());
+    return group.getExpired() == 0 ? json : json.put("expired", group.getExpired());
+  }
+
+  static ObjectNode of(GetServersResponse response) {
+    ObjectNode json = object();
+    var servers = json.putArray("servers");
+    for (LogProto.Server each : response.getServersList()) {
+      servers
+          .addObject()
+          .put("id", each.getId())
+          .put("rpc_addr", each.getRpcAddr())
+          .put("is_leader", each.getIsLeader());
+    }
+    return json;
+  }
+}

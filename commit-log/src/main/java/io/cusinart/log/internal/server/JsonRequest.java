@@ -1,0 +1,211 @@
+package io.cusinart.log.internal.server;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.cusinart.core.services.HealthIssue;
+import io.cusinart.log.internal.client.AppendRequest;
+import io.cusinart.log.internal.machine.LogFailure;
+import io.cusinart.log.internal.machine.LogFailure.Code;
+import io.cusinart.log.internal.proto.StateProto.Operation;
+import io.cusinart.log.v1.LogProto;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A JSON object from a client, whose fields are found whatever their case. Its methods throw a
+ * {@link LogFailure} that names the field. Immutable.
+ */
+record JsonRequest(JsonNode fields) {
+
+  /** Limits the memory that the tree of one body takes. */
+  private static final int MAX_TOKENS = 500_000;
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+                  .build())
+          .build();
+
+  private static final Set<String> RECORD_FIELDS =
+      Set.of("value", "offset", "key", "headers", "timestamp", "null_value", "nullvalue");
+
+  /** Parses a body in UTF-8, UTF-16 or UTF-32. */
+  static JsonRequest parse(byte[] body) {
+    try (JsonParser source = JSON.createParser(body)) {
+      JsonNode tree = JSON.readTree(source);
+      if (tree == null) {
+        throw Code.INVALID_ARGUMENT.failure("the body is empty; send a JSON object");
+      }
+      if (source.nextToken() != null) {
+        throw Code.INVALID_ARGUMENT.failure(
+            "the body goes on after its first JSON value; put several records into \"records\"");
+      }
+      return object("the body", tree);
+    } catch (StreamConstraintsException _) {
+      throw Code.RESOURCE_EXHAUSTED.failure(
+          "the body has more than %d JSON tokens, or is nested too deeply; send it in parts",
+          MAX_TOKENS);
+    } catch (IOException malformed) {
+      String reason =
+          malformed instanceof JsonProcessingException json
+              ? json.getOriginalMessage()
+                  .replaceFirst("(?s) ?\\((start marker|for \\w+ starting) at .*", "")
+              : malformed.getMessage();
+      throw Code.INVALID_ARGUMENT.failure(
+          "the body is not JSON in UTF-8: %s", HealthIssue.oneLine(String.valueOf(reason), 200));
+    }
+  }
+
+  private static JsonRequest object(String name, JsonNode value) {
+    if (!value.isObject()) {
+      throw wrongType(name, "an object", value);
+    }
+    return new JsonRequest(value);
+  }
+
+  private static LogFailure wrongType(String name, String expected, JsonNode value) {
+    return Code.INVALID_ARGUMENT.failure(
+        "%s must be %s but is %s", name, expected, HealthIssue.oneLine(value.toString(), 60));
+  }
+
+  private Optional<JsonNode> find(String name) {
+    JsonNode exact = fields.get(name);
+    if (exact != null) {
+      return Optional.of(exact);
+    }
+    for (Map.Entry<String, JsonNode> each : fields.properties()) {
+      if (each.getKey().equalsIgnoreCase(name)) {
+        return Optional.of(each.getValue());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<JsonNode> get(String name) {
+    return find(name).filter(each -> !each.isNull());
+  }
+
+  /** Refuses other fields, where ignoring a misspelt one would do harm. */
+  JsonRequest only(String... names) {
+    for (Map.Entry<String, JsonNode> each : fields.properties()) {
+      if (Stream.of(names).noneMatch(each.getKey()::equalsIgnoreCase)) {
+        throw unknown(each.getKey(), List.of(names));
+      }
+    }
+    return this;
+  }
+
+  private static LogFailure unknown(String field, List<String> known) {
+    return Code.INVALID_ARGUMENT.failure(
+        "the field [%s] is unknown; use %s",
+        HealthIssue.oneLine(field, 60), String.join(", ", known));
+  }
+
+  /** Returns a number that is not negative. */
+  Optional<Long> number(String name) {
+    return get(name)
+        .map(value -> numberOf(name, value.isTextual() ? value.asText() : value.toString()));
+  }
+
+  static long numberOf(String name, String text) {
+    if (!text.matches("[0-9]{1,19}") || new BigInteger(text).bitLength() >= Long.SIZE) {
+      throw Code.INVALID_ARGUMENT.failure(
+          "%s must be a whole number from 0 to %d but is [%s]",
+          name, Long.MAX_VALUE, HealthIssue.oneLine(text, 60));
+    }
+    return Long.parseLong(text);
+  }
+
+  String text(String name) {
+    JsonNode value = get(name).orElse(JSON.getNodeFactory().textNode(""));
+    if (!value.isTextual()) {
+      throw wrongType(name, "a string", value);
+    }
+    return value.asText();
+  }
+
+  /** Decodes base64 in either alphabet, with or without padding and line breaks. */
+  private Optional<ByteString> bytes(String name) {
+    return get(name)
+        .map(_ -> {
+          String text = text(name).replace("\n", "").replace("\r", "");
+          try {
+            return UnsafeByteOperations.unsafeWrap(
+                Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
+          } catch (IllegalArgumentException malformed) {
+            throw Code.INVALID_ARGUMENT.failure(
+                "%s must be base64 but is [%s] (%s); encode it, for example with `base64 -w0`",
+                name, HealthIssue.oneLine(text, 40), malformed.getMessage());
+          }
+        });
+  }
+
+  private Stream<JsonRequest> objects(String name) {
+    JsonNode list = get(name).orElseGet(JSON::createArrayNode);
+    if (!list.isArray()) {
+      throw wrongType(name, "an array", list);
+    }
+    return list.valueStream().map(each -> object("each of " + name, each));
+  }
+
+  /** Reads a {@code ProduceRequest} for a log. */
+  Operation toAppend(String log) {
+    var request = new AppendRequest();
+    get("record").ifPresent(each -> request.add(object("record", each).toRecord()));
+    objects("records").forEachOrdered(each -> request.add(each.toRecord()));
+    return request.build(log, text("producer"), number("sequence").orElse(0L));
+  }
+
+  private LogProto.Record toRecord() {
+    LogProto.Record.Builder record = LogProto.Record.newBuilder();
+    Optional<JsonNode> value = find("value");
+    if (value.isEmpty()) {
+      requireKnownFields();
+    }
+    Optional<JsonNode> flag = get("null_value").or(() -> get("nullValue"));
+    if (flag.isPresent() && !flag.get().isBoolean()) {
+      throw wrongType("null_value", "true or false", flag.get());
+    }
+    record.setNullValue(
+        value.filter(JsonNode::isNull).isPresent() || flag.filter(JsonNode::asBoolean).isPresent());
+    bytes("value").ifPresent(record::setValue);
+    bytes("key").ifPresent(record::setKey);
+    get("timestamp")
+        .map(each ->
+            each.isInt() || each.isLong() ? each.asLong() : numberOf("timestamp", each.asText()))
+        .ifPresent(record::setTimestamp);
+    objects("headers")
+        .forEachOrdered(each -> {
+          LogProto.Header.Builder header = record.addHeadersBuilder().setName(each.text("name"));
+          each.only("name", "value").bytes("value").ifPresent(header::setValue);
+        });
+    return record.build();
+  }
+
+  /** Keeps a record whose value has a misspelt name from being stored empty. */
+  private void requireKnownFields() {
+    for (Map.Entry<String, JsonNode> each : fields.properties()) {
+      if (!RECORD_FIELDS.contains(each.getKey().toLowerCase(Locale.ROOT))) {
+        throw unknown(each.getKey(), List.of("value", "key", "headers", "timestamp"));
+      }
+    }
+  }
+}
