@@ -42,6 +42,14 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>commit-log</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-grpc-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>peers-common</artifactId>
     </dependency>
     <dependency>
@@ -120,6 +128,8 @@
                     <include>io.cusinart:chat-server</include>
                     <include>io.cusinart:sharding</include>
                     <include>io.cusinart:kvs-sample</include>
+                    <include>io.cusinart:http</include>
+                    <include>io.cusinart:commit-log</include>
                     <include>io.cusinart:peers-common</include>
                   </includes>
                 </bannedDependencies>

@@ -138,6 +138,13 @@
         <groupId>io.vertx</groupId>
         <artifactId>vertx-core</artifactId>
         <version>${vertx.version}</version>
+        <exclusions>
+          <!-- Vert.x also works with the Jackson 2 of the other modules. -->
+          <exclusion>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- Without the libraries for gRPC's JSON encoding, which is not served. -->
       <dependency>

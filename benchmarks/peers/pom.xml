@@ -20,6 +20,7 @@
     <module>ignite</module>
     <module>pekko</module>
     <module>ratis</module>
+    <module>kafka</module>
   </modules>
 
   <properties>
@@ -32,6 +33,7 @@
     <jboss.logging.version>3.6.1.Final</jboss.logging.version>
     <ignite.version>2.18.0</ignite.version>
     <ratis.version>3.3.0</ratis.version>
+    <kafka.version>4.3.1</kafka.version>
     <!-- Raw Pekko is of the version that ours stands on. -->
   </properties>
 

@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
       JournalCommand.class,
       RaftBenchCommand.class,
       KvsBenchCommand.class,
+      LogBenchCommand.class,
       ChatBenchCommand.class
     })
 public final class Main implements Runnable {

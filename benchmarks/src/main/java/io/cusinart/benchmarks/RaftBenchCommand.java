@@ -112,7 +112,7 @@ final class RaftBenchCommand implements Callable<Integer> {
     }
   }
 
-  private static void requireRange(String option, int value, int least, int most) {
+  static void requireRange(String option, int value, int least, int most) {
     if (value < least || value > most) {
       throw new IllegalArgumentException(
           "%s must be %d to %d but is %d".formatted(option, least, most, value));

@@ -1,6 +1,7 @@
 package io.cusinart.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +35,12 @@ public record CommitLogRecord(
   @SuppressWarnings("ArrayRecordComponent") // Compared by content.
   public record Header(String name, byte @Nullable [] value) {
 
+    /** Checks that there is a name. */
+    public Header(String name, byte @Nullable [] value) {
+      this.name = requireNonNull(name, "name");
+      this.value = value;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Header that
@@ -53,8 +60,17 @@ public record CommitLogRecord(
   }
 
   /** Copies the list. */
-  public CommitLogRecord {
-    headers = List.copyOf(headers);
+  public CommitLogRecord(
+      long offset,
+      byte @Nullable [] key,
+      byte @Nullable [] value,
+      List<Header> headers,
+      long timestamp) {
+    this.offset = offset;
+    this.key = key;
+    this.value = value;
+    this.headers = List.copyOf(headers);
+    this.timestamp = timestamp;
   }
 
   /** Creates a record to append. */

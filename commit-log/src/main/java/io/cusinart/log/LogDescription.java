@@ -19,7 +19,7 @@ public record LogDescription(String name, long first, long next, long bytes, Ret
         status.getName(),
         status.getFirst(),
         status.getNext(),
-        status.getBytes(),
+        status.getSizeBytes(),
         new Retention(settings.getRetainBytes(), Duration.ofMillis(settings.getRetainMillis())));
   }
 }

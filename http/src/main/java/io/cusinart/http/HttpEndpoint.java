@@ -99,7 +99,7 @@ public final class HttpEndpoint implements AutoCloseable {
     if (failure.isPresent()) {
       var _ = await(vertx.close(), GRACE_PERIOD);
       throw new RuntimeFailure.Invalid(
-          "port %d on %s cannot be bound (%s); stop the program that uses it, or choose another with --port or %s.port"
+          "port %s on %s cannot be bound (%s); stop the program that uses it, or choose another with --port or %s.port"
               .formatted(port, host, failure.get().getMessage(), section));
     }
     return new HttpEndpoint(vertx, server, new InetSocketAddress(local, server.actualPort()));

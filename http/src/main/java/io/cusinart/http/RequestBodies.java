@@ -59,7 +59,8 @@ public final class RequestBodies {
     request
         .handler(reading::add)
         .exceptionHandler(reading.result::tryFail)
-        .endHandler(_ -> reading.result.tryComplete(reading.body.getBytes()));
+        .endHandler(
+            _ -> reading.result.tryComplete(reading.body.getBytes(0, reading.body.length())));
     return reading
         .result
         .future()
@@ -82,12 +83,12 @@ public final class RequestBodies {
       if (body.length() + part.length() > maxBodyBytes) {
         result.fail(
             new Refused(
-                413, "the body has more than %d bytes; send it in parts".formatted(maxBodyBytes)));
+                413, "the body has more than %s bytes; send it in parts".formatted(maxBodyBytes)));
       } else if (totalBytes + part.length() > maxTotalBytes) {
         result.fail(
             new Refused(
                 503,
-                "requests of %d MiB are being received, the limit; try again"
+                "requests of %s MiB are being received, the limit; try again"
                     .formatted(totalBytes >> 20)));
       } else {
         totalBytes += part.length();
@@ -97,7 +98,7 @@ public final class RequestBodies {
 
     void onTimeout() {
       result.tryFail(
-          new Refused(408, "the body did not arrive within %d s".formatted(TIMEOUT.toSeconds())));
+          new Refused(408, "the body did not arrive within %s s".formatted(TIMEOUT.toSeconds())));
     }
   }
 }

@@ -13,6 +13,7 @@ import io.cusinart.kvs.store.StoreClient;
 import io.cusinart.kvs.store.StoreStateMachine;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.internal.client.ClusterWallClock;
 import io.cusinart.sharding.replication.RaftShards;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;

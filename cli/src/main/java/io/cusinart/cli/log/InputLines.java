@@ -21,6 +21,7 @@ final class InputLines {
   private final Charset charset;
   private final int maxChars;
   private long number;
+  private boolean afterCarriageReturn;
 
   InputLines(InputStream in, int maxChars) throws IOException {
     var buffered = new BufferedInputStream(in);
@@ -31,13 +32,20 @@ final class InputLines {
     this.maxChars = maxChars;
   }
 
-  /** Returns true if more input has arrived. */
+  /** Returns true if a part of the next line has arrived. */
   boolean isReady() throws IOException {
+    if (afterCarriageReturn && source.ready()) {
+      source.mark(1);
+      if (source.read() != '\n') {
+        source.reset();
+      }
+      afterCarriageReturn = false;
+    }
     return source.ready();
   }
 
   /**
-   * Reads a line that ends with LF, with CR LF or with the input.
+   * Reads a line that ends with LF, CR LF, CR or with the input.
    *
    * @throws RuntimeFailure.Invalid if it is too long or is not text
    */
@@ -45,12 +53,19 @@ final class InputLines {
     var line = new StringBuilder();
     int next;
     try {
-      while ((next = source.read()) >= 0 && next != '\n' && line.length() <= maxChars) {
+      next = source.read();
+      if (afterCarriageReturn && next == '\n') {
+        next = source.read();
+      }
+      for (;
+          next >= 0 && next != '\n' && next != '\r' && line.length() <= maxChars;
+          next = source.read()) {
         line.append((char) next);
       }
+      afterCarriageReturn = next == '\r';
     } catch (CharacterCodingException _) {
       throw new RuntimeFailure.Invalid(
-          "stdin is not valid %s text after line %d; convert it, for example with iconv, or use --binary"
+          "stdin is not valid %s text after line %s; convert it, for example with iconv, or use --binary"
               .formatted(charset, number));
     }
     if (number++ == 0 && !line.isEmpty() && line.charAt(0) == '\uFEFF') {
@@ -58,13 +73,9 @@ final class InputLines {
     }
     if (line.length() > maxChars) {
       throw new RuntimeFailure.Invalid(
-          "line %d has more than %d characters; send it by HTTP or gRPC"
+          "line %s has more than %s characters; send it by HTTP or gRPC"
               .formatted(number, maxChars));
     }
-    if (next < 0 && line.isEmpty()) {
-      return Optional.empty();
-    }
-    boolean carriageReturn = !line.isEmpty() && line.charAt(line.length() - 1) == '\r';
-    return Optional.of(line.substring(0, line.length() - (carriageReturn ? 1 : 0)));
+    return next < 0 && line.isEmpty() ? Optional.empty() : Optional.of(line.toString());
   }
 }

@@ -75,7 +75,7 @@ public final class LogCommand implements Runnable {
     try (target) {
       JsonNode log = target.change("delete", target.namedPath(), LogTarget.object());
       long records = log.path("next").asLong() - log.path("first").asLong();
-      print(target, log, () -> out().printf("deleted %s with %d records%n", target.log(), records));
+      print(target, log, () -> out().printf("deleted %s with %s records%n", target.log(), records));
     }
   }
 

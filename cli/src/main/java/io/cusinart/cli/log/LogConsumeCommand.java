@@ -90,7 +90,7 @@ final class LogConsumeCommand implements Callable<Integer> {
       spec.commandLine()
           .getErr()
           .printf(
-              "retention has deleted offsets %d to %d before they were read%n", offset, oldest - 1);
+              "retention has deleted offsets %s to %s before they were read%n", offset, oldest - 1);
       return LogTarget.object().put("next", oldest);
     }
   }

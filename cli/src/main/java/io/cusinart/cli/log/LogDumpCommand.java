@@ -58,7 +58,7 @@ final class LogDumpCommand implements Callable<Integer>, SegmentDump.Listener {
         flush();
         spec.commandLine()
             .getErr()
-            .printf("%s: %d records, %d damaged places%n", each, records, damages);
+            .printf("%s: %s records, %s damaged places%n", each, records, damages);
         intact &= damages == 0;
       }
     } catch (IOException unreadable) {

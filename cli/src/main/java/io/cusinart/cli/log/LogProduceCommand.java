@@ -79,7 +79,7 @@ final class LogProduceCommand implements Callable<Integer> {
       add(System.in.readNBytes(MAX_VALUE_BYTES + 1));
     } else if (values.isEmpty()) {
       var lines = new InputLines(System.in, MAX_VALUE_BYTES);
-      for (Optional<String> line; (line = lines.next()).isPresent(); ) {
+      for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
         add(line.get().getBytes(UTF_8));
         if (!lines.isReady()) {
           flush();
@@ -91,7 +91,7 @@ final class LogProduceCommand implements Callable<Integer> {
   private void add(byte[] value) {
     if (value.length > MAX_VALUE_BYTES) {
       throw new RuntimeFailure.Invalid(
-          "a value has more than %d bytes, the limit of this command; send it by HTTP or gRPC"
+          "a value has more than %s bytes, the limit of this command; send it by HTTP or gRPC"
               .formatted(MAX_VALUE_BYTES));
     }
     int bytes =

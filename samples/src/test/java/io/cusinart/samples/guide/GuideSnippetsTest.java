@@ -30,6 +30,7 @@ class GuideSnippetsTest {
           "samples/src/test/java/io/cusinart/samples/greeting",
           "ddata-state/src/test/java/io/cusinart/state/guide",
           "kvs-sample/src/test/java/io/cusinart/kvs/guide",
+          "commit-log/src/test/java/io/cusinart/log/guide",
           "sharding/src/test/java/io/cusinart/sharding/guide");
 
   private static final Pattern MARKER = Pattern.compile("<!-- snippet: (\\S+)#(\\S+) -->");

@@ -39,7 +39,7 @@ record NamedLog(String name, long number, Log log, Producers producers, Groups g
         .setSettings(log.settings())
         .setFirst(log.first())
         .setNext(log.next())
-        .setBytes(log.sizeBytes());
+        .setSizeBytes(log.sizeBytes());
   }
 
   /** Appends all records of a request or none, and returns the offset of the first. */

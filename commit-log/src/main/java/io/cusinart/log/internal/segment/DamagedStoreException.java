@@ -8,6 +8,6 @@ final class DamagedStoreException extends IOException {
   private static final long serialVersionUID = 1L;
 
   DamagedStoreException(long position, String problem) {
-    super("the batch at byte %d %s".formatted(position, problem));
+    super("the batch at byte %s %s".formatted(position, problem));
   }
 }

@@ -104,7 +104,7 @@ public record LogSegment(
     } catch (IOException damaged) {
       files.repair(storeName);
       throw new RuntimeFailure.Corrupt(
-          "offset %d cannot be read from %s: %s; restore the file, or continue at offset %d"
+          "offset %s cannot be read from %s: %s; restore the file, or continue at offset %s"
               .formatted(
                   wanted.getOffset(),
                   storeName,

@@ -63,7 +63,7 @@ public record RecordBatch(long base, int count, long appendMillis, ByteBuffer re
     byte version = fields.get();
     if (version != VERSION) {
       throw new DamagedStoreException(
-          position, "has version %d, but this release reads %d".formatted(version, VERSION));
+          position, "has version %s, but this release reads %s".formatted(version, VERSION));
     }
     return new RecordBatch(fields.getLong(), fields.getInt(), fields.getLong(), records);
   }

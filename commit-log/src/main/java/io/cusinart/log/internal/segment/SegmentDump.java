@@ -87,7 +87,7 @@ public final class SegmentDump {
 
   private void read(Path file, Store store, long base, Path index) throws IOException {
     if (next >= 0 && next != base) {
-      listener.onDamage("%s: the segment before it ends at offset %d".formatted(file, next));
+      listener.onDamage("%s: the segment before it ends at offset %s".formatted(file, next));
     }
     boolean plain = isPlain(store, base);
     next = base;
@@ -95,7 +95,7 @@ public final class SegmentDump {
       try {
         position += plain ? readPlain(store, position) : readBatch(store, position);
       } catch (DamagedStoreException damaged) {
-        listener.onDamage("%s, offset %d: %s".formatted(file, next, damaged.getMessage()));
+        listener.onDamage("%s, offset %s: %s".formatted(file, next, damaged.getMessage()));
         Optional<Index.Entry> after = findAfter(index, position, store.length());
         next = after.map(each -> base + each.relativeOffset()).orElse(-1L);
         position = after.map(Index.Entry::position).orElse(store.length());

@@ -34,7 +34,7 @@ final class Store {
     RecordBatch batch = RecordBatch.decode(frameAt(position, RecordBatch.MAX_BYTES), position);
     if (batch.base() != base) {
       throw new DamagedStoreException(
-          position, "begins with offset %d instead of %d".formatted(batch.base(), base));
+          position, "begins with offset %s instead of %s".formatted(batch.base(), base));
     }
     return batch;
   }

@@ -108,7 +108,7 @@ final class GrpcCall {
   }
 
   private static byte[] bytesOf(GrpcMessage message) {
-    byte[] bytes = message.payload().getBytes();
+    byte[] bytes = message.payload().getBytes(0, message.payload().length());
     if (!message.isCompressed()) {
       return bytes;
     }

@@ -54,7 +54,7 @@ public final class JsonReplies {
         .put("retainMillis", log.getSettings().getRetainMillis())
         .put("first", log.getFirst())
         .put("next", log.getNext())
-        .put("bytes", log.getBytes());
+        .put("bytes", log.getSizeBytes());
   }
 
   static ObjectNode of(Stream<LogStatus> logs) {

@@ -53,7 +53,8 @@ final class LogGauges implements Registration {
       next.put(new Series("first_offset", "Offset of the oldest record.", labels), log.getFirst());
       next.put(new Series("next_offset", "Offset of the next record.", labels), log.getNext());
       next.put(
-          new Series("size_bytes", "Size on the disk of each replica.", labels), log.getBytes());
+          new Series("size_bytes", "Size on the disk of each replica.", labels),
+          log.getSizeBytes());
       for (GroupStatus group : log.getGroupsList()) {
         next.put(
             new Series(

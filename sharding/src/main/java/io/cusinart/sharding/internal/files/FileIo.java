@@ -9,7 +9,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.NoSuchFileException;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -87,7 +86,9 @@ final class FileIo {
     synchronized (writeLock) {
       for (QueuedFile file : table.unwritten()) {
         long length = table.lengthOf(file);
-        for (Optional<FileTable.Write> next; (next = table.nextWrite(file, length)).isPresent(); ) {
+        for (var next = table.nextWrite(file, length);
+            next.isPresent();
+            next = table.nextWrite(file, length)) {
           write(file.name(), next.get().position(), join(next.get().parts()));
           table.onWritten(next.get());
         }

@@ -51,7 +51,7 @@ record FileManifest(List<Entry> entries) {
     int version = body.read();
     if (version != VERSION) {
       throw new IOException(
-          "a snapshot lists its files in version %d, but this release reads version %d; upgrade this node"
+          "a snapshot lists its files in version %s, but this release reads version %s; upgrade this node"
               .formatted(version, VERSION));
     }
     var entries = new ArrayList<Entry>();

@@ -304,7 +304,7 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
     List<String> damaged = repairs.damaged();
     if (!damaged.isEmpty()) {
       return Optional.of(
-          "%d files are damaged, such as %s/%s; start a node with an intact copy, or restore them from a backup"
+          "%s files are damaged, such as %s/%s; start a node with an intact copy, or restore them from a backup"
               .formatted(damaged.size(), host.disk, damaged.getFirst()));
     }
     Optional<String> failed = writer.problem().or(catchUp::problem);
@@ -315,7 +315,7 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
     return hasSpace()
         ? Optional.empty()
         : Optional.of(
-            "%s has %d MiB free, less than the %d MiB that must stay free; delete data or add space"
+            "%s has %s MiB free, less than the %s MiB that must stay free; delete data or add space"
                 .formatted(host.disk, Math.max(0, writer.freeBytes()) >> 20, minFreeBytes >> 20));
   }
 

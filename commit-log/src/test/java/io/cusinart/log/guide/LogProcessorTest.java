@@ -1,0 +1,199 @@
+package io.cusinart.log.guide;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.log.CommitLog;
+import io.cusinart.log.CommitLogRecord;
+import io.cusinart.log.CommitLogs;
+import io.cusinart.log.ConsumerGroup;
+import io.cusinart.log.LogProcessor;
+import io.cusinart.log.Retention;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+
+/** The Java API on two real nodes, with the code of the guide. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class LogProcessorTest {
+
+  private final LocalCluster cluster = Cusinart.local(2);
+  private final Cusinart node = cluster.nodes().getFirst();
+
+  @AfterAll
+  void stopCluster() {
+    cluster.close();
+  }
+
+  @BeforeAll
+  void awaitService() {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptionsInstanceOf(RuntimeFailure.class)
+        .until(() -> !cluster.service(CommitLogs.class).list().isEmpty());
+  }
+
+  private static String invoice(String order) {
+    return order
+        + " = "
+        + Stream.of(order.split(" x ", -1)).mapToLong(Long::parseLong).reduce(1, (a, b) -> a * b);
+  }
+
+  private static List<CommitLogRecord> readAll(CommitLog log, long from) {
+    var all = new ArrayList<CommitLogRecord>();
+    for (boolean more = true; more; ) {
+      more = all.addAll(Stages.join(log.read(from + all.size(), 500)));
+    }
+    return all;
+  }
+
+  @Test
+  void guideAppendsAndReads() {
+    // tag::append
+    try (var logs = CommitLogs.open(node.services())) {
+      CommitLog events = logs.create("events", Retention.ofAge(Duration.ofDays(7)));
+      long offset = Stages.join(events.append("ada", "signed in"));
+      List<CommitLogRecord> page = Stages.join(events.read(offset, 100));
+      System.out.println(page.getFirst().text());
+    }
+    // end::append
+    DistributedComputation<String, String> first =
+        (name, task) ->
+            Stages.join(task.service(CommitLogs.class).get(name).read(0, 1)).getFirst().text();
+    assertThat(cluster.engine().submit(first, "events").join()).isEqualTo("signed in");
+  }
+
+  @Test
+  void guideProcessesOrders() {
+    // tag::process
+    try (var logs = CommitLogs.open(node.services())) {
+      CommitLog orders = logs.create("orders");
+      orders.append("ada", "3 x 250");
+      orders.append("bob", "many x 100");
+
+      LogProcessor billing =
+          orders
+              .group("billing")
+              .resultsTo(logs.create("invoices"))
+              .failuresTo(logs.create("failed"))
+              .process(node.engine(), (record, task) -> invoice(record.text()));
+      billing.awaitEnd();
+    }
+    // end::process
+    CommitLogs logs = cluster.service(CommitLogs.class);
+    assertThat(readAll(logs.get("invoices"), 0))
+        .containsExactly(
+            CommitLogRecord.of("ada".getBytes(UTF_8), "3 x 250 = 750".getBytes(UTF_8))
+                .withHeader("source-offset", "0"));
+    assertThat(readAll(logs.get("failed"), 0))
+        .singleElement()
+        .satisfies(each ->
+            assertThat(each.header("error").orElseThrow()).contains("NumberFormatException"));
+    assertThat(Stages.join(logs.get("orders").group("billing").position()))
+        .isEqualTo(new ConsumerGroup.Position(2, 0, 0));
+  }
+
+  @Test
+  void standbyContinuesWhereTheActiveProcessorStoppedAndResultsKeepTheirOrder() {
+    try (var logs = CommitLogs.open(node.services());
+        var others = CommitLogs.open(cluster.nodes().getLast().services())) {
+      CommitLog numbers = logs.create("numbers");
+      CommitLog copies = logs.create("copies");
+      LogProcessor active =
+          numbers.group("g").resultsTo(copies).process(node.engine(), (record, _) -> record.text());
+      IntStream.range(0, 2_500).forEach(i -> numbers.append("", "" + i));
+      active.awaitEnd();
+      LogProcessor standby =
+          others
+              .get("numbers")
+              .group("g")
+              .resultsTo(copies)
+              .process(node.engine(), (record, _) -> record.text());
+      assertThatThrownBy(() -> Stages.join(numbers.group("g").commit(0)))
+          .hasMessageContaining("lease");
+
+      active.close();
+      Stages.join(numbers.append("", "2500"));
+      standby.awaitEnd();
+
+      assertThat(readAll(copies, 0).stream().map(CommitLogRecord::text).toList())
+          .isEqualTo(IntStream.rangeClosed(0, 2_500).mapToObj(Integer::toString).toList());
+    }
+  }
+
+  @Test
+  void failureWithoutALogForItStopsTheProcessorAtItsRecord() {
+    try (var logs = CommitLogs.open(node.services())) {
+      CommitLog input = logs.create("input");
+      input.append(Stream.of("1", "x", "3").map(CommitLogRecord::of).toList());
+      ConsumerGroup group = input.group("g").resultsTo(logs.create("output"));
+
+      LogProcessor processor = group.process(node.engine(), (record, _) -> invoice(record.text()));
+
+      assertThatThrownBy(processor::awaitEnd)
+          .isInstanceOf(RuntimeFailure.Invalid.class)
+          .hasMessageContaining("at offset 1");
+      assertThat(Stages.join(group.position()).offset()).isOne();
+      assertThat(readAll(logs.get("output"), 0)).hasSize(1);
+    }
+  }
+
+  /** nats-server#2083 */
+  @Test
+  void processorReportsExpiredRecordsAndGoesOn() {
+    try (var logs = CommitLogs.open(node.services())) {
+      CommitLog log = logs.create("expiring");
+      Stages.join(log.group("g").commit(0));
+      Stages.join(log.append(List.of(CommitLogRecord.of("a"), CommitLogRecord.of("b"))));
+      logs.create("expiring", Retention.ofAge(Duration.ofMillis(1)));
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> Stages.join(log.describe()).first() == 2);
+      logs.create("expiring", Retention.UNLIMITED).append("", "c");
+
+      LogProcessor processor =
+          log.group("g")
+              .resultsTo(logs.create("rest"))
+              .process(node.engine(), (record, _) -> record.text());
+      processor.awaitEnd();
+
+      assertThat(processor.expired()).isEqualTo(2);
+      assertThat(readAll(logs.get("rest"), 0))
+          .extracting(CommitLogRecord::text)
+          .containsExactly("c");
+    }
+  }
+
+  @Test
+  void mistakesAreReportedAsInvalid() {
+    try (var logs = CommitLogs.open(node.services())) {
+      CommitLog log = logs.create("mistakes");
+      List<Runnable> mistakes =
+          List.of(
+              () -> logs.create("a/b"),
+              () -> logs.delete("none"),
+              () -> Stages.join(log.append(null, new byte[(1 << 20) + 1])),
+              () -> Stages.join(log.read(1, 1)),
+              () -> logs.get("none").group("g").process(node.engine(), (_, _) -> "").awaitEnd());
+
+      assertThat(mistakes)
+          .allSatisfy(
+              each -> assertThatThrownBy(each::run).isInstanceOf(RuntimeFailure.Invalid.class));
+    }
+  }
+}
