@@ -18,6 +18,9 @@ final class LocalCondition {
   /** Sizes are rounded to so many bits, so that not every write causes a report. */
   private static final int SIGNIFICANT_BITS = 6;
 
+  /** Copied bytes are reported in steps of 256 MiB. */
+  private static final int COPIED_UNIT_BITS = 28;
+
   private LocalCondition() {}
 
   /** Returns the condition of this node. */
@@ -26,7 +29,8 @@ final class LocalCondition {
       long heapBytes,
       ReplicaDisk disk,
       MemberDirectory directory,
-      LocalReplicas replicas) {
+      LocalReplicas replicas,
+      long copiedBytes) {
     boolean sound = disk.failure().isEmpty() && replicas.failure().isEmpty();
     Content content = sound ? Content.EMPTY : Content.UNKNOWN;
     var sizes = new ArrayList<Long>();
@@ -49,7 +53,8 @@ final class LocalCondition {
         disk.isVolatile() ? heapBytes / 2 : heapBytes,
         round(free),
         sizes,
-        damaged);
+        damaged,
+        copiedBytes >> COPIED_UNIT_BITS << COPIED_UNIT_BITS);
   }
 
   private static Content contentOf(@Nullable ShardReplica replica) {

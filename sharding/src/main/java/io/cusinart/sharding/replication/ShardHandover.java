@@ -140,11 +140,24 @@ final class ShardHandover implements Handover {
         directory.hasMetWorkers() && directory.isKnownToMembers(MemberCondition::removing);
     int held = heldShards().size();
     if (held > 0) {
-      return Optional.of("shards of %s left to hand over: %s".formatted(name, held));
+      return Optional.of(
+          "shards of %s left to hand over: %s%s".formatted(name, held, describeCopies()));
     }
     return announced
         ? Optional.empty()
         : Optional.of("the other members of %s have not confirmed the removal".formatted(name));
+  }
+
+  /** Shows the progress of large files, whose copy may take longer than a handover may stall. */
+  private String describeCopies() {
+    long copied =
+        directory.members().stream()
+            .flatMap(each -> directory.conditionOf(each).stream())
+            .mapToLong(MemberCondition::copiedBytes)
+            .sum();
+    return copied == 0
+        ? ""
+        : "; the nodes have copied %s MiB since they started".formatted(copied >> 20);
   }
 
   @Override

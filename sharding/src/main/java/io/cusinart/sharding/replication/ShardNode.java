@@ -289,7 +289,12 @@ final class ShardNode {
     directory.setAvailability(availability());
     directory.setCondition(
         LocalCondition.measure(
-            handover.isRemoving(), node.maxHeapBytes(), context.disk(), directory, replicas));
+            handover.isRemoving(),
+            node.maxHeapBytes(),
+            context.disk(),
+            directory,
+            replicas,
+            reads.fetchedBytes()));
     versions.update(directory.self(), registry.table(), directory.members());
     directory.exchange(view);
     Optional<ShardTable> first = agreement.agreed();

@@ -7,6 +7,7 @@ import io.cusinart.log.internal.proto.StateProto.Result;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The failure of a request, with its status in gRPC and in HTTP. */
 public final class LogFailure extends RuntimeException {
@@ -38,7 +39,7 @@ public final class LogFailure extends RuntimeException {
 
     /** Creates a failure of this kind, whose message is formatted without the locale. */
     @SuppressWarnings("AnnotateFormatMethod") // The annotation is not among the dependencies.
-    public LogFailure failure(String format, Object... arguments) {
+    public LogFailure failure(String format, @Nullable Object... arguments) {
       return new LogFailure(this, String.format(Locale.ROOT, format, arguments), 0);
     }
   }

@@ -1,5 +1,7 @@
 package io.cusinart.log.internal.server;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.MessageLite;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
@@ -29,7 +31,7 @@ final class GrpcCall {
 
   private final GrpcServerRequest<Buffer, Buffer> request;
   private final GrpcServerResponse<Buffer, Buffer> response;
-  private final Context context = Vertx.currentContext();
+  private final Context context = requireNonNull(Vertx.currentContext());
   private final Consumer<LogFailure> onFailure;
   private final List<Runnable> whenEnded = new ArrayList<>();
   private Runnable onShutdown = () -> {};
@@ -152,7 +154,8 @@ final class GrpcCall {
   void send(ByteBuffer message) {
     Buffer bytes =
         Buffer.buffer(message.remaining())
-            .appendBytes(message.array(), message.position(), message.remaining());
+            .appendBytes(
+                message.array(), message.arrayOffset() + message.position(), message.remaining());
     var _ = response.write(bytes).onFailure(_ -> markEnded());
   }
 

@@ -1,6 +1,7 @@
 package io.cusinart.log.internal.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.core.services.PeerClient;
@@ -39,7 +40,7 @@ final class HttpCalls implements Handler<HttpServerRequest> {
 
   @Override
   public void handle(HttpServerRequest request) {
-    Context context = Vertx.currentContext();
+    Context context = requireNonNull(Vertx.currentContext());
     Executor loop = task -> context.runOnContext(_ -> task.run());
     var _ =
         bodies

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,7 @@ public final class ReplicaReads implements PeerHandler<ReadRequest, ShardReply> 
   private final ShardRouter router;
   private final MemberDirectory directory;
   private final LocalReplicas replicas;
+  private final AtomicLong fetchedBytes = new AtomicLong();
   private volatile @Nullable PeerClient<ReadRequest, ShardReply> peers;
 
   public ReplicaReads(
@@ -107,10 +109,18 @@ public final class ReplicaReads implements PeerHandler<ReadRequest, ShardReply> 
   public CompletionStage<byte[]> fetch(long member, ReadRequest.Fetch part) {
     CompletionStage<ShardReply> reply =
         member == directory.self() ? unavailable() : send(member, part, LIMITS.timeout());
-    return reply.thenCompose(each ->
-        each instanceof ShardReply.Result(byte[] data) && data.length == part.length()
-            ? CompletableFuture.completedStage(data)
-            : unavailable());
+    return reply.thenCompose(each -> {
+      if (each instanceof ShardReply.Result(byte[] data) && data.length == part.length()) {
+        fetchedBytes.addAndGet(data.length);
+        return CompletableFuture.completedStage(data);
+      }
+      return unavailable();
+    });
+  }
+
+  /** Returns the size of all parts of files that this node has fetched. */
+  public long fetchedBytes() {
+    return fetchedBytes.get();
   }
 
   private CompletionStage<ShardReply> send(long member, ReadRequest request, Duration timeout) {

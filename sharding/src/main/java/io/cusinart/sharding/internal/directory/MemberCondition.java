@@ -9,6 +9,7 @@ import java.util.List;
  * @param heapBytes its maximum heap; half of it without a disk, since snapshots take the rest
  * @param shardBytes the approximate size of its replica of each shard
  * @param damaged shards of which it has lost entries by which it still votes
+ * @param copiedBytes the size of the files that it has copied from others since it started
  */
 public record MemberCondition(
     boolean removing,
@@ -16,7 +17,19 @@ public record MemberCondition(
     long heapBytes,
     long freeDiskBytes,
     List<Long> shardBytes,
-    List<Integer> damaged) {
+    List<Integer> damaged,
+    long copiedBytes) {
+
+  /** Creates the condition of a member that has copied no files. */
+  public MemberCondition(
+      boolean removing,
+      Content content,
+      long heapBytes,
+      long freeDiskBytes,
+      List<Long> shardBytes,
+      List<Integer> damaged) {
+    this(removing, content, heapBytes, freeDiskBytes, shardBytes, damaged, 0);
+  }
 
   /** The content of some replicas. That of several together is the greatest. */
   public enum Content {

@@ -72,8 +72,8 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
   private long probedNanos;
   private long gapAtRest;
 
-  /** True until the first snapshot has unlinked what an earlier process may have left. */
-  private boolean unswept = true;
+  /** True until the first snapshot has unlinked what an earlier state may have left. */
+  private boolean unswept;
 
   /**
    * Opens the files. Blocks.
@@ -92,6 +92,7 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
     try {
       for (String each : host.disk.names()) {
         io.unlink(each, name -> !name.endsWith(FileIo.TEMPORARY));
+        unswept = true;
       }
     } catch (IOException failed) {
       throw new UncheckedIOException(host.disk.reasonOf(failed), failed);
@@ -216,7 +217,7 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
         && writer.problem().isEmpty()
         && (table.hasDeleted()
             || (!sending && age >= MAX_UNFORCED_NANOS && table.hasUnforced())
-            || (!sending && unswept && !table.names().isEmpty()));
+            || (!sending && unswept));
   }
 
   // ---- catch-up ----

@@ -62,6 +62,7 @@ final class ReplicaWatches {
             && (raft.commitIndex() >= awaitedIndex || nowMillis - awaitedMillis <= MAX_LAG_MILLIS));
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // A reply is identified by its identity.
   void accept(ReplicaMessage.Watch request, long nowMillis) {
     CompletableFuture<ShardReply> reply = request.reply();
     if (!isCurrent(nowMillis)) {
