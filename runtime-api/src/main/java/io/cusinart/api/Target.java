@@ -1,5 +1,6 @@
 package io.cusinart.api;
 
+import java.util.List;
 import java.util.Optional;
 
 /** The nodes on which a task may run. Immutable. */
@@ -76,5 +77,18 @@ public sealed interface Target {
    */
   static Target ownerOf(String service, String key) {
     return new OwnerOf(OwnerOf.MARK + service + OwnerOf.MARK + key);
+  }
+
+  /**
+   * An input that stands for data on certain nodes. Its task runs on one of them if possible, and
+   * on another node if that would otherwise be idle. Unlike a target, it restricts nothing.
+   */
+  interface Located {
+
+    /** Returns the nodes that have the data; empty if they are unknown. */
+    List<NodeId> holders();
+
+    /** Returns the size of the data, which is the task's input size unless it declares another. */
+    long bytes();
   }
 }

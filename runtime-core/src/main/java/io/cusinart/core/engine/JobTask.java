@@ -1,5 +1,6 @@
 package io.cusinart.core.engine;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
@@ -10,6 +11,7 @@ import io.cusinart.core.task.ResubmissionPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -37,6 +39,7 @@ final class JobTask<O> {
   private final PendingTask entry;
   private final long submittedMillis = System.currentTimeMillis();
   private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+  private volatile Set<NodeId> holders = Set.of();
 
   /**
    * Creates a task without submitting it.
@@ -66,6 +69,13 @@ final class JobTask<O> {
   Runnable submit() {
     engine.submitJobTask(job, this, entry);
     return this::cancel;
+  }
+
+  /** Submits a task that prefers the nodes that have its data. */
+  Runnable submit(Set<NodeId> nodes) {
+    holders = nodes;
+    entry.prefer(nodes);
+    return submit();
   }
 
   private void cancel() {
@@ -137,7 +147,7 @@ final class JobTask<O> {
             inlineComputation,
             (_, outcomes) -> deliver(outcomes.stream().map(last -> merge(first, last)).toList()),
             resubmissions + (first instanceof Outcome.Rejected ? 0 : 1));
-    var _ = cancelled.thenRun(next.submit());
+    var _ = cancelled.thenRun(next.submit(holders));
   }
 
   /** Combines the outcomes of two submissions, without claiming that the input never started. */

@@ -2,6 +2,7 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.jobs.JobReporter;
@@ -14,6 +15,7 @@ import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.submission.TaskGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -41,9 +43,10 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
      * Submits a task and delivers its outcomes, each exactly once, on virtual threads. Returns an
      * action that cancels the task.
      *
+     * @param holders the nodes that have the data of the inputs; empty if they have none
      * @param inputs the inputs of a stream; empty for other jobs, which do not keep them
      */
-    Runnable send(EncodedTask task, List<I> inputs, Consumer<List<O>> sink);
+    Runnable send(EncodedTask task, Set<NodeId> holders, List<I> inputs, Consumer<List<O>> sink);
 
     /** Ends the job. */
     void end(JobReporter.End end);
@@ -60,12 +63,14 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
 
   // State of the batch that is being gathered.
   private ComputationCost cost = ComputationCost.UNKNOWN;
+  private Set<NodeId> holders = Set.of();
   private long largestBytes;
   private int limit = 1;
   private boolean slow;
 
   // Properties of the last input, which may become the first of the next batch.
   private ComputationCost lastCost = ComputationCost.UNKNOWN;
+  private Set<NodeId> lastHolders = Set.of();
   private long lastBytes;
   private boolean lastStartsNextBatch;
   private long capacity;
@@ -84,7 +89,8 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
 
   @Override
   public void add(I input, long newCapacity, long readNanos) {
-    lastCost = work.computation().estimateCost(input);
+    lastCost = LocatedInputs.costOf(work.computation(), input);
+    lastHolders = LocatedInputs.holdersOf(input);
     int before = writer.size();
     try {
       writer.add(input);
@@ -104,7 +110,8 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
       lastStartsNextBatch =
           writer.size() > maxBatchBytes
               || lastBytes > largestBytes
-              || !haveEqualCost(cost, lastCost);
+              || !haveEqualCost(cost, lastCost)
+              || !holders.equals(lastHolders);
     }
   }
 
@@ -119,6 +126,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   private void startBatch() {
     PendingTasks pendingTasks = job.engine().pendingTasks;
     cost = lastCost;
+    holders = lastHolders;
     largestBytes = Math.max(SMALL_BYTES, lastBytes);
     limit =
         // Elements of a batch are not retried after an exception, so a task with retries must
@@ -176,6 +184,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
       size.recordFullBatch();
     }
     ComputationCost batchCost = cost;
+    Set<NodeId> batchHolders = holders;
     Payload inputs;
     if (lastStartsNextBatch) {
       inputs = writer.takeAllButLast();
@@ -196,7 +205,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
             alone ? 0 : count);
     var kept = new ArrayList<>(keptInputs.subList(0, Math.min(count, keptInputs.size())));
     keptInputs.subList(0, kept.size()).clear();
-    return new MapPublisher.SentBatch(count, sender.send(task, kept, sink));
+    return new MapPublisher.SentBatch(count, sender.send(task, batchHolders, kept, sink));
   }
 
   @Override

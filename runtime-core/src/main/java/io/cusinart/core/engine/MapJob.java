@@ -1,6 +1,7 @@
 package io.cusinart.core.engine;
 
 import io.cusinart.api.JobOptions;
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.jobs.JobProgress;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +85,8 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   }
 
   @Override
-  public Runnable send(EncodedTask task, List<I> inputs, Consumer<List<R>> sink) {
+  public Runnable send(
+      EncodedTask task, Set<NodeId> holders, List<I> inputs, Consumer<List<R>> sink) {
     try {
       submitter.engine().requireFits(task);
     } catch (RuntimeFailure.Invalid tooLarge) {
@@ -104,7 +107,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
           }
           sink.accept(shaped);
         };
-    return new JobTask<>(submitter, task, work.encoded(), convert).submit();
+    return new JobTask<>(submitter, task, work.encoded(), convert).submit(holders);
   }
 
   @Override

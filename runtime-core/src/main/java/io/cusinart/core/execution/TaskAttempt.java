@@ -67,6 +67,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private final EndListener listener;
   private final AttemptBody body;
   private final ChildTasks children = new ChildTasks();
+  private final AttemptScopes scopes = new AttemptScopes();
   private final long arrivedNanos = System.nanoTime();
 
   private Phase phase = Phase.QUEUED;
@@ -118,6 +119,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     }
     cpuStartedNanos = measuresCpuTime() ? context.cpuClock().getAsLong() : -1;
     Reply reply = body.run();
+    scopes.close();
     context.heap().onEnded(task.key());
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
@@ -411,7 +413,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public <T> T service(Class<T> type) {
-    Object service = context.services().byType().apply(type);
+    Object service = scopes.viewOf(context.services().byType().apply(type));
     // A view of the state keeps the codec of its creator, whichever thread uses it later.
     return type.cast(
         type == StateManager.class && build() != null

@@ -6,6 +6,7 @@ import io.cusinart.api.Priority;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -91,6 +92,12 @@ public final class HeldTasks<T> {
     TaskFlow flow = requireNonNull(flows.get(ticket.flow()), "the task must be held");
     return new HoldAdmission.Ahead(
         flow.tickets.size() - 1, flow.totalNanos - (double) ticket.predictedNanos());
+  }
+
+  /** Returns the first tasks of the flow of a task, in their order; empty if it has none. */
+  public List<Ticket<T>> frontOf(Ticket<T> ticket, int limit) {
+    TaskFlow flow = flows.get(ticket.flow());
+    return flow == null ? List.of() : flow.tickets.stream().limit(limit).toList();
   }
 
   /** Adds a task. */

@@ -1,7 +1,9 @@
 package io.cusinart.core.scheduling;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.core.scheduling.WorkerWindows.Lane;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
@@ -32,8 +34,20 @@ public final class LateBinding {
    * @param first whether it is the task's turn; otherwise it is only checked for an eligible worker
    * @param workBehind the work that waits behind it, in multiples of its own
    * @param stalledNanos time since its queue last advanced
+   * @param holdersOnly whether it is offered only to the nodes that have its data
    */
-  public record Position(boolean first, double workBehind, long stalledNanos) {
+  public record Position(boolean first, double workBehind, long stalledNanos, boolean holdersOnly) {
+
+    /** Creates the position of a task that any worker may take. */
+    public Position(boolean first, double workBehind, long stalledNanos) {
+      this(first, workBehind, stalledNanos, false);
+    }
+
+    /** Returns this position for an offer to the nodes that have the task's data. */
+    public Position forHolders() {
+      return new Position(first, workBehind, stalledNanos, true);
+    }
+
     /** The position of a task that arrives while no other waits. */
     public static final Position ALONE = new Position(true, 0, 0);
 
@@ -45,8 +59,16 @@ public final class LateBinding {
    * A task to be bound.
    *
    * @param recalled whether it was recalled from a worker's queue, so that it prefers idle workers
+   * @param holders the nodes that have its data, which it prefers; empty if it has none
    */
-  public record Demand(TaskRequest request, Lane lane, Position position, boolean recalled) {}
+  public record Demand(
+      TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders) {
+
+    /** Creates the demand of a task that prefers no node. */
+    public Demand(TaskRequest request, Lane lane, Position position, boolean recalled) {
+      this(request, lane, position, recalled, Set.of());
+    }
+  }
 
   private final WorkerWindows windows;
   private final Outstanding outstanding;
@@ -72,7 +94,7 @@ public final class LateBinding {
   public Optional<Decision> place(
       TaskScheduler scheduler, ClusterView view, Demand demand, RandomGenerator random) {
     TaskRequest request = demand.request();
-    boolean all = scheduler.wantsAll() || demand.recalled();
+    boolean all = scheduler.wantsAll() || demand.recalled() || !demand.holders().isEmpty();
     Candidates drawn = Candidates.draw(view, request, all, random);
     if (drawn.nodes().isEmpty()) {
       return Optional.of(scheduler.noNode(view, request));
@@ -99,6 +121,10 @@ public final class LateBinding {
           free.available(
               node -> windows.pool(node.info().incarnation(), lane.blocking()).idle() > 0);
       free = idle.nodes().isEmpty() ? free : idle;
+    }
+    if (!demand.holders().isEmpty()) {
+      Candidates near = free.available(node -> demand.holders().contains(node.info().id()));
+      free = near.nodes().isEmpty() && !demand.position().holdersOnly() ? free : near;
     }
     if (free.nodes().isEmpty()) {
       return Optional.empty();

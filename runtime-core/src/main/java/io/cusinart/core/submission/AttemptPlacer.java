@@ -89,7 +89,8 @@ final class AttemptPlacer {
         decision = place(view, entry, excluded);
       } else {
         TaskRequest request = requestFor(entry, excluded);
-        var demand = new LateBinding.Demand(request, entry.lane(), position, entry.recalled);
+        var demand =
+            new LateBinding.Demand(request, entry.lane(), position, entry.recalled, entry.holders);
         Optional<Decision> bound =
             binding.place(
                 dependencies.scheduler().get(), view, demand, ThreadLocalRandom.current());

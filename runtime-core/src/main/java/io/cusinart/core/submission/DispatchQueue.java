@@ -3,6 +3,7 @@ package io.cusinart.core.submission;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.ComputationCost;
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Target;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.Exclusions;
@@ -11,6 +12,8 @@ import io.cusinart.core.scheduling.HoldAdmission;
 import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.scheduling.TaskRequest;
 import io.cusinart.core.scheduling.WorkerWindows;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,6 +32,9 @@ final class DispatchQueue {
 
   /** Size up to which an encoded input says nothing about the amount of work. */
   private static final long SMALL_INPUT_BYTES = 256;
+
+  /** Number of waiting tasks of a flow among which a free worker looks for its own data. */
+  private static final int LOCALITY_WINDOW = 256;
 
   private static final Object NO_JOB = new Object();
 
@@ -177,12 +183,36 @@ final class DispatchQueue {
       HeldTasks.Ticket<PendingTask> ticket = next.get().ticket();
       if (isPaused(ticket.task())) {
         round.skip(ticket);
-      } else if (offer.test(next.get())) {
+      } else if (offerToHolders(next.get(), offer) || offer.test(next.get())) {
         offers++;
       } else {
         round.block(ticket);
       }
     }
     requestDrain();
+  }
+
+  /**
+   * Lets a task whose data is on a free worker pass the head of its flow, whose data is not. A
+   * worker gets a task with remote data only if none of the first tasks has local data (as in Dean
+   * and Ghemawat, "MapReduce", OSDI 2004, section 3.4).
+   */
+  private boolean offerToHolders(
+      HeldTasks.Head<PendingTask> head, Predicate<HeldTasks.Head<PendingTask>> offer) {
+    if (head.ticket().task().holders.isEmpty()) {
+      return false;
+    }
+    List<HeldTasks.Ticket<PendingTask>> front;
+    synchronized (held) {
+      front = held.frontOf(head.ticket(), LOCALITY_WINDOW);
+    }
+    var busy = new HashSet<NodeId>();
+    for (HeldTasks.Ticket<PendingTask> each : front) {
+      if (busy.addAll(each.task().holders)
+          && offer.test(new HeldTasks.Head<>(each, head.position().forHolders()))) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
@@ -70,6 +71,9 @@ public final class PendingTask {
 
   /** The job that the task belongs to, if any. Set before submission. */
   @Nullable TaskGroup group;
+
+  /** The nodes that have the data of the input; empty if it has none. Set before submission. */
+  Set<NodeId> holders = Set.of();
 
   /** True if the task is sent even to a worker without capacity. Set before submission. */
   boolean immediate;
@@ -154,6 +158,11 @@ public final class PendingTask {
     group = newGroup;
   }
 
+  /** Lets the task prefer the nodes that have its data. Must be called before submission. */
+  public void prefer(Set<NodeId> nodes) {
+    holders = nodes;
+  }
+
   /** Exempts the task from late binding. Must be called before submission. */
   public void bindImmediately() {
     immediate = true;
@@ -213,6 +222,7 @@ public final class PendingTask {
     for (PendingTask part : more) {
       part.group = group;
       part.depth = depth;
+      part.holders = holders;
       part.recalled = true;
     }
     parts = Stream.concat(parts.stream(), more.stream()).toList();

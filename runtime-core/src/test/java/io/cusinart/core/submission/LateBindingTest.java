@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -318,5 +319,34 @@ final class LateBindingTest {
         .singleElement()
         .asString()
         .contains("DEADLINE_UNREACHABLE", "49 tasks wait");
+  }
+
+  private void submitLocated(String holder) {
+    var cost = ComputationCost.UNKNOWN.withInputBytes(1_000);
+    PendingTask entry =
+        tasks.createTask(
+            EncodedTask.single("x", Payload.EMPTY, Payload.EMPTY, cost, Options.DEFAULT),
+            (outcome, _, _) -> outcomes.add(outcome));
+    entry.prefer(Set.of(new NodeId(holder)));
+    entry.group = group;
+    tasks.submitOrReject(entry);
+  }
+
+  @Test
+  void aFreeWorkerTakesItsOwnDataFirstAndThenThatOfOthers() {
+    workers(A, B);
+    group = new TaskGroup(TaskGroup.Kind.MAP_ALL);
+    List.of("w1", "w1", "gone", "w2", "w2").forEach(this::submitLocated);
+
+    tasks.dispatchHeld();
+    completeLast();
+    completeLast();
+    completeLast();
+
+    long first = sent().getFirst().task().sequence();
+    assertThat(sent()).extracting(AttemptKey::incarnation).containsExactly(A, B, B, B, B);
+    assertThat(sent())
+        .extracting(each -> each.task().sequence() - first)
+        .containsExactly(0L, 3L, 4L, 1L, 2L);
   }
 }
