@@ -28,6 +28,7 @@
     <module>kvs-sample</module>
     <module>http</module>
     <module>commit-log</module>
+    <module>file-store</module>
     <module>samples</module>
     <module>cli</module>
     <module>dist</module>

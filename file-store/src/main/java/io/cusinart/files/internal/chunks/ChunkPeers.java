@@ -1,0 +1,206 @@
+package io.cusinart.files.internal.chunks;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.Metrics;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.Registration;
+import io.cusinart.files.internal.chunks.ChunkProtocol.Answer;
+import io.cusinart.files.internal.chunks.ChunkProtocol.Call;
+import io.cusinart.files.internal.chunks.ChunkProtocol.Status;
+import io.cusinart.files.internal.chunks.ChunkProtocol.Verb;
+import io.cusinart.files.internal.directory.ChunkLocation;
+import io.cusinart.files.internal.directory.RefusedException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Calls the chunk store of any node, this one included, and serves the calls of others.
+ * Thread-safe.
+ *
+ * <p>Calls are served on platform threads: checksums and fsyncs on virtual threads would keep the
+ * Raft replicas from their carriers, and cause elections.
+ */
+public final class ChunkPeers implements AutoCloseable {
+
+  private static final int DISK_THREADS = 8;
+  private static final int MAX_QUEUED_CALLS = 128;
+  private static final int MAX_CALLS_PER_PEER = 16;
+
+  private final Membership membership;
+  private final Optional<ChunkStore> local;
+  private final ThreadPoolExecutor disk;
+  private final PeerClient<Call, Answer> peers;
+  private final Map<PeerId, Semaphore> permits = new ConcurrentHashMap<>();
+  private final Registration onChange;
+  private final Metrics.Counter localBytes;
+  private final Metrics.Counter remoteBytes;
+
+  /** Takes part in the protocol; a client has no local store. */
+  public ChunkPeers(KernelServices node, Optional<ChunkStore> local) {
+    this.membership = node.membership();
+    this.local = local;
+    this.disk = newPool("cusinart-files-disk-", DISK_THREADS, MAX_QUEUED_CALLS);
+    this.localBytes = readCounter(node, "local");
+    this.remoteBytes = readCounter(node, "remote");
+    this.peers = node.peers().register(ChunkProtocol.PROTOCOL, (_, call) -> enqueue(call));
+    this.onChange = membership.onChange(view -> permits.keySet().retainAll(view.others()));
+  }
+
+  /** Creates a pool of platform threads that end when idle, with a bounded queue. */
+  public static ThreadPoolExecutor newPool(String name, int threads, int queued) {
+    var pool =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(queued),
+            Thread.ofPlatform().daemon().name(name, 1).factory());
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  private static Metrics.Counter readCounter(KernelServices node, String source) {
+    return node.metrics()
+        .counter(
+            "cusinart_files_read_bytes_total",
+            "Bytes of chunks that this node has read, from its own disk or from other nodes.",
+            "source",
+            source);
+  }
+
+  private CompletionStage<Answer> enqueue(Call call) {
+    try {
+      return CompletableFuture.supplyAsync(() -> serve(call), disk);
+    } catch (RejectedExecutionException _) {
+      return CompletableFuture.completedStage(failed("its disk is overloaded, or it is stopping"));
+    }
+  }
+
+  private static Answer failed(String reason) {
+    return new Answer(Status.FAILED, ChunkProtocol.NO_BYTES, reason);
+  }
+
+  private Answer serve(Call call) {
+    if (local.isEmpty() || !call.isValid()) {
+      return failed(local.isEmpty() ? "it stores no chunks" : "the request is malformed");
+    }
+    try {
+      return Answer.ok(run(call, local.get()));
+    } catch (RefusedException full) {
+      return Answer.failed(Status.FULL, full);
+    } catch (RuntimeFailure.Corrupt damaged) {
+      return Answer.failed(Status.NO_INTACT_COPY, damaged);
+    } catch (UncheckedIOException failed) {
+      return Answer.failed(Status.FAILED, failed);
+    }
+  }
+
+  private static byte[] run(Call call, ChunkStore store) {
+    var copy = new ChunkStore.Copy(call.id(), ChunkStore.Stage.UPLOADING);
+    switch (call.verb()) {
+      case WRITE -> store.write(copy, call.offset(), call.block());
+      case SEAL -> store.seal(copy, call.offset(), call.block());
+      case READ -> {
+        return store.read(call.id(), call.offset(), call.length());
+      }
+      case VERIFY -> {
+        if (!store.verify(call.id(), call.length())) {
+          throw new RuntimeFailure.Corrupt("its copy is missing or damaged");
+        }
+      }
+    }
+    return ChunkProtocol.NO_BYTES;
+  }
+
+  boolean isSelf(PeerId peer) {
+    return membership.now().self().id().equals(peer.id());
+  }
+
+  /** Returns the members among these nodes: this one first, and suspected ones last. */
+  List<PeerId> membersAmong(List<String> names, long spread) {
+    MembershipView view = membership.now();
+    var found = new ArrayList<>(view.trustedOthers());
+    found.removeIf(each -> !names.contains(each.id().value()));
+    Collections.rotate(found, (int) spread);
+    view.others().stream()
+        .filter(each -> names.contains(each.id().value()) && !found.contains(each))
+        .forEach(found::add);
+    if (local.isPresent() && names.contains(view.self().id().value())) {
+      found.addFirst(view.self());
+    }
+    return found;
+  }
+
+  /**
+   * Calls a node. The stage never fails. Blocks while the local store works, or while the peer has
+   * too many calls in flight.
+   */
+  CompletableFuture<Answer> call(PeerId peer, Call call) {
+    if (isSelf(peer)) {
+      return CompletableFuture.completedFuture(count(serve(call), localBytes));
+    }
+    Semaphore permit = permits.computeIfAbsent(peer, _ -> new Semaphore(MAX_CALLS_PER_PEER, true));
+    try {
+      if (!permit.tryAcquire(ChunkProtocol.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        return CompletableFuture.completedFuture(failed("it does not keep up"));
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new CancellationException("the waiting thread was interrupted");
+    }
+    return peers
+        .call(peer, call)
+        .exceptionally(failed -> Answer.failed(Status.FAILED, PeerClient.causeOf(failed)))
+        .thenApply(answer -> {
+          permit.release();
+          return count(answer, remoteBytes);
+        })
+        .toCompletableFuture();
+  }
+
+  private static Answer count(Answer answer, Metrics.Counter counter) {
+    counter.add(answer.block().length);
+    return answer;
+  }
+
+  /** Returns whether each of these nodes has read its copy of a chunk and found it intact. */
+  public boolean verify(ChunkLocation chunk, List<String> nodes) {
+    var call = new Call(Verb.VERIFY, chunk.id(), 0, chunk.length(), ChunkProtocol.NO_BYTES);
+    List<CompletableFuture<Answer>> answers =
+        membersAmong(nodes, 0).stream().map(each -> call(each, call)).toList();
+    return answers.size() == nodes.size()
+        && answers.stream().allMatch(each -> Stages.join(each).status() == Status.OK);
+  }
+
+  /** Stops serving, and waits for up to 2 s for the calls in progress. */
+  @Override
+  public void close() {
+    onChange.close();
+    peers.close();
+    disk.shutdown();
+    try {
+      boolean _ = disk.awaitTermination(2, TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,166 @@
+package io.cusinart.files.internal.chunks;
+
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.core.services.Registration;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/** The members that run the store, and the exchange of their reports. Thread-safe. */
+public final class StorageNodes implements AutoCloseable {
+
+  /** A report, or none from a client. */
+  record Exchange(List<StorageReport> report) {}
+
+  static final PeerProtocol<Exchange, Exchange> PROTOCOL =
+      PeerProtocol.of(
+          "files-nodes", RecordCodec.of(Exchange.class), RecordCodec.of(Exchange.class));
+
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** The interval while a member has not reported, in the first seconds after a change. */
+  private static final Duration QUICK_INTERVAL = Duration.ofMillis(250);
+
+  private final KernelServices node;
+  private final Map<PeerId, StorageReport> reports = new ConcurrentHashMap<>();
+  private final Supplier<Optional<StorageReport>> measure;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final PeerClient<Exchange, Exchange> peers;
+  private final Registration onChange;
+  private volatile Optional<StorageReport> own;
+  private volatile long changedNanos;
+  private volatile long exchangedNanos;
+  private volatile boolean closed;
+
+  /**
+   * Starts the exchange.
+   *
+   * @param measure returns the report of this node, which a client does not have; may block
+   */
+  public StorageNodes(KernelServices node, Supplier<Optional<StorageReport>> measure) {
+    this.node = node;
+    this.measure = measure;
+    this.own = measure.get();
+    this.peers = node.peers().register(PROTOCOL, this::onExchange);
+    this.onChange = node.membership().onChange(this::onMembers);
+    node.scheduler().execute(this::tick);
+  }
+
+  /** Adds an action for changes of the nodes that may hold copies. It must not block. */
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  private void onMembers(MembershipView view) {
+    reports.keySet().retainAll(view.others());
+    changedNanos = node.scheduler().nanoTime();
+    listeners.forEach(Runnable::run);
+  }
+
+  private CompletionStage<Exchange> onExchange(PeerId from, Exchange received) {
+    record(from, received);
+    return CompletableFuture.supplyAsync(
+        () -> new Exchange(refresh().stream().toList()), node.scheduler()::execute);
+  }
+
+  private void record(PeerId from, Exchange received) {
+    for (StorageReport report : received.report()) {
+      StorageReport old = reports.put(from, report);
+      if (old == null || old.leaving() != report.leaving()) {
+        listeners.forEach(Runnable::run);
+      }
+    }
+  }
+
+  private void tick() {
+    if (closed) {
+      return;
+    }
+    long now = node.scheduler().nanoTime();
+    if (countAwaited() > 0 || now - exchangedNanos >= INTERVAL.toNanos()) {
+      var _ = exchange();
+    }
+    var _ = node.scheduler().after(QUICK_INTERVAL, this::tick);
+  }
+
+  /** Exchanges reports with all workers now. The stage completes when all calls have ended. */
+  public CompletionStage<Void> exchange() {
+    exchangedNanos = node.scheduler().nanoTime();
+    return CompletableFuture.allOf(
+        peers.broadcast(new Exchange(refresh().stream().toList())).entrySet().stream()
+            .map(each ->
+                each.getValue()
+                    .thenAccept(reply -> record(each.getKey(), reply))
+                    .exceptionally(_ -> null)
+                    .toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private synchronized Optional<StorageReport> refresh() {
+    own = measure.get();
+    return own;
+  }
+
+  /** Returns the name of this node. */
+  public String self() {
+    return node.membership().now().self().id().value();
+  }
+
+  /** Returns the members that have reported, this one included. */
+  public List<StorageNode> all() {
+    MembershipView view = node.membership().now();
+    var all = new ArrayList<StorageNode>();
+    for (NodeInfo each : view.nodes()) {
+      PeerId peer = PeerId.of(each);
+      boolean self = peer.equals(view.self());
+      StorageReport report = self ? own.orElse(null) : reports.get(peer);
+      if (report != null && each.state() != NodeState.DOWN) {
+        String zone =
+            each.labels().stream()
+                .filter(it -> it.startsWith("zone="))
+                .sorted()
+                .findFirst()
+                .orElse("");
+        boolean responsive =
+            self || each.state() == NodeState.UP || each.state() == NodeState.JOINING;
+        all.add(new StorageNode(peer, zone, responsive, report));
+      }
+    }
+    return all;
+  }
+
+  /** Returns the number of workers that have not reported and may be about to. */
+  public long countAwaited() {
+    return node.scheduler().nanoTime() - changedNanos >= INTERVAL.toNanos()
+        ? 0
+        : node.membership().now().trustedOthers().stream()
+            .filter(each -> !reports.containsKey(each))
+            .count();
+  }
+
+  /** Returns the number of copies without which a write fails: 2, or 1 in a store of one node. */
+  public int requiredCopies() {
+    return Math.clamp(all().stream().filter(each -> !each.report().leaving()).count(), 1, 2);
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    onChange.close();
+    peers.close();
+  }
+}

@@ -1,0 +1,42 @@
+package io.cusinart.files.internal.chunks;
+
+import java.util.List;
+
+/**
+ * The state of a node's store, which nodes exchange every few seconds. Immutable.
+ *
+ * @param freeBytes space that is left for chunks
+ * @param directoryBytes size of the whole directory in the heap, as this node has last seen it
+ * @param directoryLimit size of the directory from which this node needs writes to be refused
+ * @param leaseMillis the configured lease, which clients follow
+ * @param leaving whether the node hands over its chunks before it is removed
+ * @param findings the result of its latest check of its copies
+ */
+public record StorageReport(
+    long freeBytes,
+    long directoryBytes,
+    long directoryLimit,
+    long leaseMillis,
+    boolean leaving,
+    Findings findings) {
+
+  /**
+   * The result of a node's check.
+   *
+   * @param checked false until the first check after the start has ended
+   * @param missingCopies copies that the node should have, and could not fetch
+   * @param foreignFiles files of a directory that the cluster does not have
+   * @param lostKeys some objects of which a chunk has no intact copy
+   */
+  public record Findings(
+      boolean checked, long missingCopies, long foreignFiles, List<String> lostKeys) {
+
+    /** The findings of a node that has just started. */
+    public static final Findings NONE = new Findings(false, 0, 0, List.of());
+  }
+
+  /** Returns whether the directory has reached this node's limit. */
+  public boolean isDirectoryFull() {
+    return directoryBytes >= directoryLimit;
+  }
+}

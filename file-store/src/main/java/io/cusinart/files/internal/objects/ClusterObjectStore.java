@@ -1,0 +1,310 @@
+package io.cusinart.files.internal.objects;
+
+import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.AttemptScoped;
+import io.cusinart.core.services.Registration;
+import io.cusinart.files.ObjectInfo;
+import io.cusinart.files.ObjectStore;
+import io.cusinart.files.ObjectWriter;
+import io.cusinart.files.Split;
+import io.cusinart.files.internal.directory.ChunkLocation;
+import io.cusinart.files.internal.directory.DirectoryCommand.Content;
+import io.cusinart.files.internal.directory.DirectoryCommand.Delete;
+import io.cusinart.files.internal.directory.DirectoryCommand.DeleteBucket;
+import io.cusinart.files.internal.directory.DirectoryQuery.ListObjects;
+import io.cusinart.files.internal.directory.DirectoryReply.BucketEntry;
+import io.cusinart.files.internal.directory.DirectoryReply.ObjectPage;
+import io.cusinart.files.internal.directory.LocatedObject;
+import io.cusinart.files.internal.directory.ObjectEntry;
+import io.cusinart.files.internal.directory.ObjectNames;
+import io.cusinart.files.internal.directory.RefusedException;
+import io.cusinart.files.internal.directory.WriteCondition;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import java.util.zip.GZIPInputStream;
+
+/** The Java API of a {@link FileStore}, which keeps track of its open streams. Thread-safe. */
+public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Registration {
+
+  private static final int PAGE_OBJECTS = 1_000;
+  private static final int GZIP_BUFFER_BYTES = 64 << 10;
+
+  private final FileStore store;
+  private final Set<Registration> streams = ConcurrentHashMap.newKeySet();
+
+  /** Creates the API of a store, which it does not close. */
+  public ClusterObjectStore(FileStore store) {
+    this.store = store;
+  }
+
+  @Override
+  public Registration openScope() {
+    return new ClusterObjectStore(store);
+  }
+
+  /** Closes the streams that were opened through this object. */
+  @Override
+  public void close() {
+    streams.forEach(Registration::close);
+  }
+
+  private static <T> T call(Supplier<T> operation) {
+    try {
+      return operation.get();
+    } catch (RefusedException refused) {
+      throw refused.toFailure();
+    }
+  }
+
+  private static void run(Runnable operation) {
+    try {
+      operation.run();
+    } catch (RefusedException refused) {
+      throw refused.toFailure();
+    }
+  }
+
+  private static ObjectInfo infoOf(ObjectEntry entry) {
+    var modified = Instant.ofEpochMilli(entry.modifiedMillis());
+    return new ObjectInfo(entry.key(), entry.size(), entry.etag(), modified, entry.version());
+  }
+
+  @Override
+  public void createBucket(String bucket) {
+    run(() -> store.createBucket(bucket));
+  }
+
+  @Override
+  public void deleteBucket(String bucket) {
+    run(() -> store.execute(bucket, new DeleteBucket(bucket)));
+  }
+
+  @Override
+  public List<String> buckets() {
+    return call(store::buckets).stream().map(BucketEntry::name).toList();
+  }
+
+  @Override
+  public Optional<ObjectInfo> stat(String bucket, String key) {
+    return call(() -> store.find(bucket, key, 0, 0)).map(found -> infoOf(found.entry()));
+  }
+
+  @Override
+  public List<ObjectInfo> list(String bucket, String prefix) {
+    var all = new ArrayList<ObjectInfo>();
+    run(() -> forEach(bucket, prefix, false, each -> all.add(infoOf(each.entry()))));
+    return List.copyOf(all);
+  }
+
+  private void forEach(
+      String bucket, String prefix, boolean withChunks, Consumer<LocatedObject> action) {
+    ObjectNames.checkPrefix(prefix);
+    String after = "";
+    do {
+      var query = new ListObjects(bucket, prefix, "", after, PAGE_OBJECTS, withChunks);
+      ObjectPage page = store.query(bucket, query, ObjectPage.class);
+      page.objects().forEach(action);
+      after = page.next();
+    } while (!after.isEmpty());
+  }
+
+  @Override
+  public InputStream open(String bucket, String key) {
+    LocatedObject object = call(() -> store.lookup(bucket, key, 0, Long.MAX_VALUE));
+    return track(new Input(store.read(object, 0, Long.MAX_VALUE)));
+  }
+
+  @Override
+  public InputStream open(Split split) {
+    return open(split, split.offset(), split.offset() + split.length());
+  }
+
+  private Input open(Split split, long from, long to) {
+    LocatedObject object = call(() -> store.lookup(split.bucket(), split.key(), from, to));
+    if (object.entry().version() != split.version()) {
+      throw new RuntimeFailure.Invalid(
+          "[%s] was replaced after its splits were listed; list them again"
+              .formatted(nameOf(split)));
+    }
+    return track(new Input(store.read(object, from, to)));
+  }
+
+  private static String nameOf(Split split) {
+    return split.bucket() + "/" + split.key();
+  }
+
+  private <T extends Registration> T track(T stream) {
+    streams.add(stream);
+    return stream;
+  }
+
+  @Override
+  public ObjectWriter create(String bucket, String key) {
+    run(() -> ObjectNames.checkKey(key));
+    return track(new Output(call(() -> store.write(bucket)), bucket, key));
+  }
+
+  @Override
+  public ObjectInfo put(String bucket, String key, byte[] content) {
+    run(() -> ObjectNames.checkKey(key));
+    try (var output = new Output(call(() -> store.write(bucket)), bucket, key)) {
+      output.write(content, 0, content.length);
+      return output.commit();
+    }
+  }
+
+  @Override
+  public void delete(String bucket, String key) {
+    run(() -> ObjectNames.checkKey(key));
+    run(() -> store.execute(bucket, new Delete(bucket, List.of(key), WriteCondition.NONE)));
+  }
+
+  @Override
+  public int read(String bucket, String key, long offset, ByteBuffer target) {
+    if (offset < 0) {
+      throw new RuntimeFailure.Invalid("the offset must be 0 or more but is " + offset);
+    }
+    long end = offset + Math.min(target.remaining(), Long.MAX_VALUE - offset);
+    LocatedObject object = call(() -> store.lookup(bucket, key, offset, end));
+    if (offset >= object.entry().size()) {
+      return -1;
+    }
+    int before = target.position();
+    try (ContentReader reader = store.read(object, offset, end)) {
+      for (byte[] block = reader.nextBlock(); block.length > 0; block = reader.nextBlock()) {
+        target.put(block);
+      }
+    }
+    return target.position() - before;
+  }
+
+  @Override
+  public ObjectInfo write(String bucket, String key, long offset, ByteBuffer source) {
+    ObjectEntry written = call(new PositionalWrite(store, bucket, key, offset, source)::run);
+    source.position(source.limit());
+    return infoOf(written);
+  }
+
+  @Override
+  public List<Split> splits(String bucket, String prefix) {
+    var all = new ArrayList<Split>();
+    run(() -> forEach(bucket, prefix, true, each -> addSplits(bucket, each, all)));
+    return List.copyOf(all);
+  }
+
+  private static void addSplits(String bucket, LocatedObject object, List<Split> target) {
+    ObjectEntry entry = object.entry();
+    long offset = 0;
+    for (ChunkLocation each : object.chunks()) {
+      long length = isGzip(entry.key()) ? entry.size() : each.length();
+      if (offset < entry.size()) {
+        List<NodeId> holders = each.holders().stream().map(NodeId::new).toList();
+        target.add(new Split(bucket, entry.key(), entry.version(), offset, length, holders));
+      }
+      offset += length;
+    }
+  }
+
+  private static boolean isGzip(String key) {
+    return key.endsWith(".gz");
+  }
+
+  @Override
+  public Stream<String> lines(Split split) {
+    if (isGzip(split.key())) {
+      return gzipLines(split);
+    }
+    long end = split.offset() + split.length();
+    // One byte more than the longest line, so that a longer one is an error and not cut off.
+    long last = end + Math.min(SplitLines.MAX_LINE_BYTES + 1L, Long.MAX_VALUE - end);
+    Input input = open(split, Math.max(0, split.offset() - 1), last);
+    return StreamSupport.stream(new SplitLines(input, nameOf(split), split.offset(), end), false)
+        .onClose(input::close);
+  }
+
+  private Stream<String> gzipLines(Split split) {
+    Input input = open(split, 0, Long.MAX_VALUE);
+    try {
+      var text = new GZIPInputStream(input, GZIP_BUFFER_BYTES);
+      long end = split.offset() == 0 ? Long.MAX_VALUE : 0;
+      return StreamSupport.stream(new SplitLines(text, nameOf(split), 0, end), false)
+          .onClose(input::close);
+    } catch (IOException malformed) {
+      input.close();
+      throw SplitLines.unreadable(nameOf(split), malformed);
+    } catch (RuntimeException failed) {
+      input.close();
+      throw failed;
+    }
+  }
+
+  private final class Input extends FilterInputStream implements Registration {
+
+    private final ContentReader reader;
+
+    Input(ContentReader reader) {
+      super(reader);
+      this.reader = reader;
+    }
+
+    @Override
+    public void close() {
+      streams.remove(this);
+      reader.close();
+    }
+  }
+
+  private final class Output extends ObjectWriter implements Registration {
+
+    private final ContentWriter writer;
+    private final String bucket;
+    private final String key;
+
+    Output(ContentWriter writer, String bucket, String key) {
+      this.writer = writer;
+      this.bucket = bucket;
+      this.key = key;
+    }
+
+    @Override
+    public void write(int value) {
+      run(() -> writer.write(value));
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+      run(() -> writer.write(bytes, offset, length));
+    }
+
+    @Override
+    public ObjectInfo commit() {
+      try {
+        Function<Content, ObjectEntry> command =
+            content -> store.commit(bucket, key, content, List.of(), WriteCondition.NONE);
+        return infoOf(call(() -> writer.commit(command)));
+      } finally {
+        close();
+      }
+    }
+
+    @Override
+    public void close() {
+      streams.remove(this);
+      writer.close();
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.cusinart.files.internal.s3;
+
+import io.cusinart.files.internal.directory.LocatedObject;
+import io.cusinart.files.internal.objects.ContentReader;
+import io.cusinart.files.internal.objects.ContentWriter;
+import io.cusinart.files.internal.objects.FileStore;
+
+/** The object that a request copies, from its header {@code x-amz-copy-source}. Immutable. */
+record CopySource(String bucket, LocatedObject object) {
+
+  static final String HEADER = "x-amz-copy-source";
+
+  /** Finds the object with the chunks of a range, and checks the conditions on it. */
+  static CopySource find(FileStore store, S3Request request, ByteRange range) {
+    String[] pathAndQuery = request.header(HEADER).split("\\?", 2);
+    if (pathAndQuery.length > 1) {
+      S3Router.checkVersion(S3Request.parseQuery(pathAndQuery[1]).getOrDefault("versionId", ""));
+    }
+    String[] names = UriCoding.decode(pathAndQuery[0]).replaceFirst("^/", "").split("/", 2);
+    if (names.length < 2) {
+      throw S3Exception.invalid(HEADER + " must be BUCKET/KEY");
+    }
+    LocatedObject object = store.lookup(names[0], names[1], range.from(), range.to());
+    if (!Preconditions.checkRead(request, HEADER + "-", object.entry())) {
+      throw S3Exception.preconditionFailed();
+    }
+    return new CopySource(names[0], object);
+  }
+
+  /** Writes a range to new chunks. */
+  void copyTo(ContentWriter writer, FileStore store, ByteRange range) {
+    if (range.length() > WriteOperations.MAX_PUT_BYTES) {
+      throw new S3Exception(
+          400, "InvalidRequest", "a copy has at most 5 GiB; copy a larger object in parts");
+    }
+    try (ContentReader reader = store.read(object, range.from(), range.to())) {
+      reader.copyTo(writer);
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.cusinart.files.internal.s3;
+
+import io.cusinart.files.internal.directory.ETags;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The body of an authenticated request, checked against every length, hash and signature that the
+ * client has sent. The checks end with the last byte, so callers commit only afterwards. Not
+ * thread-safe.
+ */
+final class VerifiedBody {
+
+  private static final String CHECKSUM = "x-amz-checksum-";
+  private static final String SIGNED_CHUNKS = "STREAMING-AWS4-HMAC-SHA256-PAYLOAD";
+  private static final Set<String> STREAMED =
+      Set.of(SIGNED_CHUNKS, SIGNED_CHUNKS + "-TRAILER", "STREAMING-UNSIGNED-PAYLOAD-TRAILER");
+  private static final Set<String> NOT_CHECKSUMS =
+      Set.of(CHECKSUM + "algorithm", CHECKSUM + "mode", CHECKSUM + "type");
+  private static final Pattern SHA_256 = Pattern.compile("[0-9a-fA-F]{64}");
+  private static final int MAX_XML_BYTES = 4 << 20;
+
+  private final S3Request request;
+  private final Optional<SignatureV4> signature;
+  private final Supplier<byte[]> source;
+  private final String payloadHash;
+  private final Map<String, String> checksums = new TreeMap<>();
+  private long length;
+
+  /** Creates the body from a source that returns its next bytes, and none at its end. */
+  VerifiedBody(S3Request request, Optional<SignatureV4> signature, Supplier<byte[]> source) {
+    this.request = request;
+    this.signature = signature;
+    this.source = source;
+    this.payloadHash = signature.map(SignatureV4::payloadHash).orElse(SignatureV4.UNSIGNED);
+  }
+
+  /**
+   * Reads a document.
+   *
+   * @param ownChecksums false if {@code x-amz-checksum-} headers describe an object instead
+   */
+  byte[] readXml(boolean ownChecksums) {
+    var bytes = new ByteArrayOutputStream();
+    transfer(bytes::write, MAX_XML_BYTES, ownChecksums);
+    byte[] all = bytes.toByteArray();
+    checkMd5(HexFormat.of().formatHex(ETags.digest("MD5").digest(all)));
+    return all;
+  }
+
+  /** Passes the content of an object to a sink; the caller has its MD5 for {@link #checkMd5}. */
+  void transfer(BodyDigest.Sink sink, long maxBytes) {
+    transfer(sink, maxBytes, true);
+  }
+
+  private void transfer(BodyDigest.Sink sink, long maxBytes, boolean ownChecksums) {
+    boolean streamed = STREAMED.contains(payloadHash);
+    Optional<BodyDigest> sha256 = digestOfPayload(streamed);
+    long declared = declaredLength(streamed ? "x-amz-decoded-content-length" : "content-length");
+    checkSize(declared, maxBytes);
+    Map<String, BodyDigest> digests = ownChecksums ? digestsOfChecksums() : Map.of();
+    List<BodyDigest> all = Stream.concat(sha256.stream(), digests.values().stream()).toList();
+    BodyDigest.Sink counting =
+        (bytes, offset, count) -> {
+          length += count;
+          checkSize(length, maxBytes);
+          all.forEach(each -> each.sink().update(bytes, offset, count));
+          sink.update(bytes, offset, count);
+        };
+    Map<String, String> trailer = Map.of();
+    if (streamed) {
+      var signed = signature.filter(_ -> payloadHash.startsWith(SIGNED_CHUNKS));
+      trailer = new AwsChunkedDecoder(source, signed).decode(counting);
+    } else {
+      for (byte[] next = source.get(); next.length > 0; next = source.get()) {
+        counting.update(next, 0, next.length);
+      }
+    }
+    if (declared >= 0 && declared != length) {
+      throw S3Exception.incomplete(
+          "the body has %s bytes instead of %s".formatted(length, declared));
+    }
+    sha256.ifPresent(this::checkPayloadHash);
+    for (var each : digests.entrySet()) {
+      checkChecksum(each.getKey(), each.getValue(), trailer);
+    }
+  }
+
+  private Optional<BodyDigest> digestOfPayload(boolean streamed) {
+    if (!streamed && request.header("content-encoding").contains("aws-chunked")) {
+      throw S3Exception.invalid(
+          "aws-chunked needs an x-amz-content-sha256 that begins with STREAMING-");
+    } else if (SHA_256.matcher(payloadHash).matches()) {
+      return Optional.of(BodyDigest.named("sha256"));
+    } else if (!streamed && !payloadHash.equals(SignatureV4.UNSIGNED)) {
+      throw S3Exception.notImplemented("x-amz-content-sha256: " + payloadHash);
+    }
+    return Optional.empty();
+  }
+
+  private long declaredLength(String header) {
+    String text = request.header(header);
+    if (!text.matches("[0-9]{0,18}")) {
+      throw S3Exception.invalid(
+          "%s must be a number but is [%s]".formatted(header, S3Exception.shown(text)));
+    }
+    return text.isEmpty() ? -1 : Long.parseLong(text);
+  }
+
+  private static void checkSize(long bytes, long maxBytes) {
+    if (bytes > maxBytes) {
+      throw new S3Exception(
+          400,
+          "EntityTooLarge",
+          "the body has more than %s bytes, the limit of this request; send it in parts"
+              .formatted(maxBytes));
+    }
+  }
+
+  /** Ignores checksums in the query: SDKs presign URLs with that of an empty body. */
+  private Map<String, BodyDigest> digestsOfChecksums() {
+    String trailer = request.header("x-amz-trailer").toLowerCase(Locale.ROOT);
+    return Stream.concat(request.sentHeaders().stream(), Stream.of(trailer.split(",", -1)))
+        .map(String::strip)
+        .filter(name -> name.startsWith(CHECKSUM) && !NOT_CHECKSUMS.contains(name))
+        .distinct()
+        .collect(
+            Collectors.toMap(
+                name -> name, name -> BodyDigest.named(name.substring(CHECKSUM.length()))));
+  }
+
+  private void checkPayloadHash(BodyDigest digest) {
+    if (!Arrays.equals(digest.result().get(), HexFormat.of().parseHex(payloadHash))) {
+      throw new S3Exception(
+          400,
+          "XAmzContentSHA256Mismatch",
+          "the body does not match x-amz-content-sha256; nothing was stored");
+    }
+  }
+
+  private void checkChecksum(String name, BodyDigest digest, Map<String, String> trailer) {
+    String found = Base64.getEncoder().encodeToString(digest.result().get());
+    if (!found.equals(trailer.getOrDefault(name, request.header(name)))) {
+      throw badDigest(name);
+    }
+    checksums.put(name, found);
+  }
+
+  /** Compares the MD5 of the content, in hexadecimal digits, with the header, if there is one. */
+  void checkMd5(String found) {
+    String given = request.header("content-md5");
+    if (!given.isEmpty()
+        && !given.equals(Base64.getEncoder().encodeToString(HexFormat.of().parseHex(found)))) {
+      throw badDigest("Content-MD5");
+    }
+  }
+
+  private static S3Exception badDigest(String header) {
+    return new S3Exception(
+        400, "BadDigest", "the body does not match %s; nothing was stored".formatted(header));
+  }
+
+  /** Returns the checksums that were verified, which the reply repeats. */
+  Map<String, String> checksums() {
+    return checksums;
+  }
+}

@@ -1,0 +1,79 @@
+package io.cusinart.files.internal.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamConstants;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+
+/**
+ * The XML of a request: a root with texts and with items, each of which has texts. Immutable.
+ *
+ * @param fields the texts directly below the root
+ */
+record XmlRequest(Map<String, String> fields, List<Map<String, String>> items) {
+
+  private static final int MAX_FIELDS = 16;
+
+  /** Parses a document with 1 to {@code maxItems} items. A DTD is an error. */
+  static XmlRequest parse(byte[] document, String root, String item, int maxItems) {
+    XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
+    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+    factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
+    // The JDK counts each &quot; and &amp; against these limits; the size of the body is limited.
+    factory.setProperty("jdk.xml.maxGeneralEntitySizeLimit", 0);
+    factory.setProperty("jdk.xml.totalEntitySizeLimit", 0);
+    var fields = new HashMap<String, String>();
+    var items = new ArrayList<Map<String, String>>();
+    try {
+      // Decoded here, since the parser would also print an encoding error to the console.
+      String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(document)).toString();
+      XMLStreamReader reader =
+          factory.createXMLStreamReader(new StringReader(text.replaceFirst("^\uFEFF", "")));
+      reader.nextTag();
+      reader.require(XMLStreamConstants.START_ELEMENT, null, root);
+      while (items.size() <= maxItems && reader.nextTag() == XMLStreamConstants.START_ELEMENT) {
+        if (reader.getLocalName().equals(item)) {
+          items.add(readItem(reader));
+        } else {
+          readField(reader, fields);
+        }
+      }
+    } catch (XMLStreamException | CharacterCodingException failed) {
+      throw malformed(
+          "the body is not a valid %s: %s".formatted(root, S3Exception.shown(failed.toString())));
+    }
+    if (items.isEmpty() || items.size() > maxItems) {
+      throw malformed("%s must have 1 to %s elements %s".formatted(root, maxItems, item));
+    }
+    return new XmlRequest(fields, items);
+  }
+
+  private static Map<String, String> readItem(XMLStreamReader reader) throws XMLStreamException {
+    var fields = new HashMap<String, String>();
+    while (reader.nextTag() == XMLStreamConstants.START_ELEMENT) {
+      readField(reader, fields);
+    }
+    return fields;
+  }
+
+  private static void readField(XMLStreamReader reader, Map<String, String> fields)
+      throws XMLStreamException {
+    fields.put(reader.getLocalName(), reader.getElementText());
+    if (fields.size() > MAX_FIELDS) {
+      throw malformed("an element has more than %s different children".formatted(MAX_FIELDS));
+    }
+  }
+
+  static S3Exception malformed(String message) {
+    return new S3Exception(400, "MalformedXML", message);
+  }
+}

@@ -1,0 +1,173 @@
+package io.cusinart.files;
+
+import static io.cusinart.files.FilesCluster.assertContent;
+import static io.cusinart.files.FilesCluster.await;
+import static io.cusinart.files.FilesCluster.randomBytes;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskContext;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.files.internal.directory.ChunkLocation;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/** The Java API on a client and in tasks, with two nodes that hold the data. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ObjectStoreTest {
+
+  private static final String B = "bucket";
+  private static final int CHUNK = ChunkLocation.MAX_BYTES;
+
+  private final Path directory;
+  private final FilesCluster cluster;
+  private final Cusinart client;
+  private final ObjectStore store;
+
+  ObjectStoreTest() throws IOException {
+    directory = TemporaryDirectory.create();
+    cluster = new FilesCluster(directory, "lease = 5s").start("a", "b");
+    client = cluster.startClient();
+    store = ObjectStores.open(client);
+    store.createBucket(B);
+  }
+
+  @AfterAll
+  void stop() {
+    client.close();
+    cluster.close();
+    TemporaryDirectory.delete(directory);
+  }
+
+  private static List<String> shortLines(Split split, TaskContext task) {
+    try (var lines = task.service(ObjectStore.class).lines(split)) {
+      return lines.filter(each -> each.length() < 100).toList();
+    }
+  }
+
+  @Test
+  void tasksReadLinesAcrossTheBoundaryOfChunks() throws IOException {
+    String filler = ("x".repeat(1_023) + "\n").repeat(CHUNK / 1_024 - 1) + "x".repeat(1_010) + "\n";
+    store.put(B, "text/a", ("\uFEFFfirst\r\n" + filler + "é😀 crosses\r\nlast").getBytes(UTF_8));
+    store.put(B, "text/empty", new byte[0]);
+    try (ObjectWriter writer = store.create(B, "text/z.gz");
+        var gzip = new GZIPOutputStream(writer)) {
+      gzip.write("zipped\n".getBytes(UTF_8));
+      gzip.finish();
+      writer.commit();
+    }
+    List<Split> splits = store.splits(B, "text/");
+
+    assertThat(splits).extracting(Split::offset).containsExactly(0L, (long) CHUNK, 0L);
+    assertThat(splits.getFirst().holders()).containsExactly(new NodeId("a"), new NodeId("b"));
+    assertThat(client.engine().mapAll(ObjectStoreTest::shortLines, splits))
+        .containsExactly(List.of("first", "é😀 crosses"), List.of("last"), List.of("zipped"));
+    store.put(B, "text/z.gz", "not gzip".getBytes(UTF_8));
+    assertThatThrownBy(() -> client.engine().mapAll(ObjectStoreTest::shortLines, splits))
+        .hasMessageContaining("[bucket/text/z.gz] was replaced");
+    assertThatThrownBy(() -> store.lines(store.splits(B, "text/z").getFirst()).close())
+        .hasMessageContaining("is not valid gzip");
+  }
+
+  @Test
+  void positionalWritesAndReadsMatchAnArray() throws IOException {
+    var model = new byte[0];
+    int[][] writes = {
+      {5, 3}, {8, 2}, {0, 1}, {CHUNK - 2, 5}, {CHUNK + 1, 1}, {CHUNK + 9, 0}, {CHUNK - 1, 1}
+    };
+    for (int[] each : writes) {
+      byte[] bytes = randomBytes(each[1]);
+      model = Arrays.copyOf(model, Math.max(model.length, each[0] + each[1]));
+      System.arraycopy(bytes, 0, model, each[0], each[1]);
+      assertThat(store.write(B, "file", each[0], ByteBuffer.wrap(bytes)).size())
+          .isEqualTo(model.length);
+    }
+    var buffer = ByteBuffer.allocate(20);
+
+    assertContent(store, B, "file", model);
+    assertThat(store.splits(B, "file")).hasSize(2);
+    assertThat(store.read(B, "file", CHUNK - 3, buffer)).isEqualTo(12);
+    assertThat(buffer.flip()).isEqualTo(ByteBuffer.wrap(model, CHUNK - 3, 12));
+    assertThat(store.read(B, "file", model.length, buffer.clear())).isEqualTo(-1);
+  }
+
+  @Test
+  void concurrentPositionalWritesAreAllKept() throws IOException {
+    try (var threads = Executors.newFixedThreadPool(6)) {
+      for (byte i = 0; i < 6; i++) {
+        byte value = i;
+        threads.execute(() -> store.write(B, "shared", value, ByteBuffer.wrap(new byte[] {value})));
+      }
+    }
+    assertContent(store, B, "shared", new byte[] {0, 1, 2, 3, 4, 5});
+  }
+
+  @Test
+  void openStreamsOutlastCollectionButThoseOfAnEndedTaskDoNot() throws IOException {
+    byte[] content = randomBytes(1 << 20);
+    store.put(B, "deleted", content);
+    try (InputStream reader = store.open(B, "deleted");
+        ObjectWriter writer = store.create(B, "slow")) {
+      writer.write(content);
+      store.delete(B, "deleted");
+      List<Path> before = cluster.chunks("a");
+      store.put(B, "leaked", content);
+      var leaked = new ArrayList<>(cluster.chunks("a"));
+      leaked.removeIf(each -> before.contains(each) || each.toString().endsWith(".upload"));
+      DistributedComputation<String, Integer> leak =
+          (key, task) -> task.service(ObjectStore.class).open(B, key).read();
+      client.engine().submit(leak, "leaked").join();
+      store.delete(B, "leaked");
+
+      await(() -> assertThat(leaked).singleElement().matches(Files::notExists));
+
+      assertThat(Arrays.equals(reader.readAllBytes(), content)).isTrue();
+      assertThat(store.stat(B, "slow")).isEmpty();
+      writer.commit();
+    }
+    assertContent(store, B, "slow", content);
+  }
+
+  @Test
+  void wrongArgumentsAreExplained() {
+    assertThatThrownBy(() -> store.createBucket("Upper")).hasMessageContaining("3 to 63 of a-z");
+    assertThatThrownBy(() -> store.put("absent", "k", new byte[1]))
+        .hasMessageContaining("create it first");
+    assertThatThrownBy(() -> store.put(B, "\uD800", new byte[1]))
+        .hasMessageContaining("valid Unicode");
+    assertThatThrownBy(() -> store.write(B, "k", -1, ByteBuffer.allocate(1)))
+        .hasMessageContaining("begins at -1");
+    assertThatThrownBy(() -> store.open(B, "absent").close())
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessage("the object [absent] does not exist");
+    assertThat(store.buckets()).containsExactly(B);
+  }
+
+  @Test
+  void aLocalClusterStartsTheStoreOnDemand() {
+    try (LocalCluster local = Cusinart.local(1)) {
+      ObjectStore own = local.service(ObjectStore.class);
+      own.createBucket(B);
+      ObjectInfo written = own.put(B, "k", new byte[3]);
+
+      assertThat(own.list(B, "")).containsExactly(written);
+    }
+  }
+}
