@@ -140,7 +140,7 @@ exec_java() { # MAIN-CLASS ARGUMENT...
 exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
   local cache=command.aot tuning=(-XX:TieredStopAtLevel=1)
   local command=${2:-}
-  [[ $command:${3:-} != log:serve ]] || command=node
+  case $command:${3:-} in log:serve | files:serve) command=node ;; esac
   case $command in
     node | chat | kvs-server)
       cache=node.aot

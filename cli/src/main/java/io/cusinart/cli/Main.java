@@ -5,6 +5,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.admin.DrainCommand;
 import io.cusinart.cli.admin.EntitiesCommand;
 import io.cusinart.cli.admin.EventsCommand;
+import io.cusinart.cli.admin.FilesCommand;
 import io.cusinart.cli.admin.HealCommand;
 import io.cusinart.cli.admin.JobsCommand;
 import io.cusinart.cli.admin.ReplayCommand;
@@ -81,6 +82,7 @@ public final class Main implements Runnable {
           KvsServerCommand.class,
           KvsCommand.class,
           LogCommand.class,
+          FilesCommand.class,
           ShardsCommand.class,
           DrainCommand.class,
           HealCommand.class,
@@ -92,7 +94,7 @@ public final class Main implements Runnable {
   private static final Set<String> NODE_COMMANDS = Set.of("node", "chat", "kvs-server");
 
   /** Commands whose subcommand {@code serve} runs a node. */
-  private static final Set<String> SERVING_COMMANDS = Set.of("log");
+  private static final Set<String> SERVING_COMMANDS = Set.of("log", "files");
 
   /** Commands that run the program of a user in this process. */
   private static final Set<String> PROGRAM_COMMANDS = Set.of("submit", "replay");

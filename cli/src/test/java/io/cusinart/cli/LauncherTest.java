@@ -83,6 +83,7 @@ final class LauncherTest {
             "kvs-sample",
             "http",
             "commit-log",
+            "file-store",
             "samples",
             "cli")) {
       Files.createDirectories(checkout.resolve(module).resolve("src/main"));

@@ -6,6 +6,7 @@ import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,13 @@ final class Endpoint {
   /** Selects the node at this address, like {@code --at}. */
   void setAddress(String hostPort) {
     at = hostPort;
+  }
+
+  /** Selects the node at this address, unless there is {@code --at} or an {@code up}. */
+  void setDefaultAddress(String hostPort) {
+    if (at == null && Files.notExists(directory.resolve(ClusterFile.NAME))) {
+      at = hostPort;
+    }
   }
 
   /**

@@ -9,6 +9,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.chat.ChatServer;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.Cusinart;
+import io.cusinart.files.ObjectStore;
 import io.cusinart.healing.SelfHealingCluster;
 import io.cusinart.kvs.KvsClient;
 import io.cusinart.log.CommitLogs;
@@ -40,6 +41,7 @@ final class SourceCompiler {
           Entities.class,
           KvsClient.class,
           CommitLogs.class,
+          ObjectStore.class,
           ChatServer.class,
           SelfHealingCluster.class,
           Logger.class,

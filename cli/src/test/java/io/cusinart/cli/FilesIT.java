@@ -1,0 +1,263 @@
+package io.cusinart.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.cusinart.testkit.process.FreePorts;
+import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.testkit.process.ProcessGroup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The file store in processes of its own, with real S3 clients. */
+final class FilesIT {
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String TEST_KEYS =
+      "export AWS_ACCESS_KEY_ID=test-key AWS_SECRET_ACCESS_KEY=test-secret\n";
+
+  private final ProcessGroup processes = ProcessGroup.open();
+  private final List<Integer> ports = FreePorts.pick(6);
+  private final Path directory;
+
+  FilesIT(@TempDir Path directory) {
+    this.directory = directory;
+  }
+
+  @BeforeEach
+  void requireRclone() {
+    assumeTrue(Files.exists(Path.of("/usr/bin/rclone")), "needs Debian's package rclone");
+  }
+
+  @AfterEach
+  void stopProcesses() {
+    processes.close();
+  }
+
+  private JavaCommand command(String words) {
+    return JavaCommand.of(Main.class)
+        .quickJvm()
+        .plusJvmArgs("-Xmx256m")
+        .withAotCache()
+        .withDirectory(directory)
+        .withArgs(words.split(" "));
+  }
+
+  private String at(int server) {
+    return "127.0.0.1:" + ports.get(3 + server);
+  }
+
+  private JavaProcess start(JavaCommand server) {
+    JavaProcess process = processes.start(server);
+    process.awaitLine(line -> line.startsWith("Listening on port"), "the port", TIMEOUT);
+    return process;
+  }
+
+  private JavaCommand server(int number) {
+    return command(
+        "files serve --name s%s --port %s --node-port %s%s"
+            .formatted(
+                number,
+                ports.get(number),
+                ports.get(3 + number),
+                number == 0 ? "" : " --seed " + at(0)));
+  }
+
+  private JavaProcess startWithKeys(int number) {
+    return start(
+        server(number)
+            .plusJvmArgs("-Dcusinart.files.lease=10s")
+            .withEnvironment("CUSINART_FILES_ACCESS_KEY", "test-key")
+            .withEnvironment("CUSINART_FILES_SECRET_KEY", "test-secret"));
+  }
+
+  /** Runs a script without the user's settings, and returns its output. It must succeed. */
+  private String shell(int server, String script) throws IOException, InterruptedException {
+    var builder = new ProcessBuilder("timeout", "110", "bash", "-euo", "pipefail", "-c", script);
+    String endpoint = "http://127.0.0.1:" + ports.get(server);
+    builder.environment().clear();
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "PATH", "/usr/bin:/bin",
+                "HOME", directory.toString(),
+                "LANG", "C.UTF-8",
+                "AWS_EC2_METADATA_DISABLED", "true",
+                "AWS_DEFAULT_REGION", "us-east-1",
+                "ENDPOINT", endpoint,
+                "RCLONE_CONFIG_STORE_TYPE", "s3",
+                "RCLONE_CONFIG_STORE_PROVIDER", "Other",
+                "RCLONE_CONFIG_STORE_ENV_AUTH", "true",
+                "RCLONE_CONFIG_STORE_ENDPOINT", endpoint));
+    Process process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
+    try (InputStream output = process.getInputStream()) {
+      String text = new String(output.readAllBytes(), UTF_8);
+      assertThat(process.waitFor()).as("%s%n%s", script, text).isZero();
+      return text;
+    }
+  }
+
+  private void awaitStatus(int server, String pattern) {
+    Awaitility.await(pattern)
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(300))
+        .untilAsserted(() ->
+            assertThat(CliResult.of("files", "status", "--at", at(server)).out())
+                .containsPattern("(?s)" + pattern));
+  }
+
+  /** Writes the folder {@code in}, with a file that clients upload in parts. */
+  private void writeInput() throws IOException {
+    Path folder = Files.createDirectories(directory.resolve("in/a b+c"));
+    var random = new Random(36);
+    for (int i = 0; i < 40; i++) {
+      var bytes = new byte[i == 39 ? 40 << 20 : i * 20_000];
+      random.nextBytes(bytes);
+      Files.write(i == 39 ? folder.resolveSibling("large") : folder.resolve("file" + i), bytes);
+    }
+  }
+
+  @Test
+  void theExampleOfTheGuideCountsWordsThatHaveSurvivedAKill()
+      throws IOException, InterruptedException {
+    JavaProcess server = start(server(0));
+    Path credentials = directory.resolve("cusinart-files/s0/files-credentials");
+    Awaitility.await().atMost(TIMEOUT).until(() -> Files.exists(credentials));
+    String keys = ". " + credentials + "\n";
+    Path books = Files.createDirectories(directory.resolve("books/en"));
+    Files.writeString(books.resolve("one.txt"), "\uFEFFTo be,\r\nor not to be");
+    Files.writeString(books.resolve("two.txt"), "Be quick\n");
+    shell(0, keys + "gzip books/en/two.txt; rclone -q copy books store:books");
+
+    server.kill();
+    server.awaitExit(TIMEOUT);
+    server = start(server(0));
+    Path example = Path.of("../examples/WordCount.java").toAbsolutePath();
+    JavaProcess count =
+        processes.start(command("submit").withArgs("submit", "--at", at(0), example.toString()));
+
+    assertThat(count.awaitExit(TIMEOUT)).as("%s", count.lines()).isZero();
+    assertThat(shell(0, keys + "rclone -q cat store:results/words.txt").lines())
+        .containsExactly("be 3", "not 1", "or 1", "quick 1", "to 2");
+    awaitStatus(0, "objects: 3.*no copies are missing");
+    String secret = shell(0, keys + "echo -n $AWS_SECRET_ACCESS_KEY");
+    assertThat(server.lines()).noneMatch(line -> line.contains(secret));
+  }
+
+  @Test
+  @Tag("long")
+  void theAwsCliAndS3cmdCopyMoveAndPresign() throws IOException, InterruptedException {
+    assumeTrue(
+        Stream.of("aws", "s3cmd", "curl").allMatch(each -> Files.exists(Path.of("/usr/bin", each))),
+        "needs Debian's packages awscli, s3cmd and curl");
+    writeInput();
+    startWithKeys(0);
+    String script =
+        """
+        aws() { command aws --endpoint-url $ENDPOINT s3 "$@"; }
+        host=${ENDPOINT#http://}
+        s3cmd() { command s3cmd -c /dev/null --no-ssl --host=$host --host-bucket=$host "$@"; }
+        aws mb s3://one; s3cmd mb s3://two
+        aws sync --quiet in s3://one; aws sync --quiet s3://one out; diff -r in out
+        aws mv --quiet s3://one/large s3://two/moved
+        curl -fsS "$(aws presign s3://two/moved)" | cmp - in/large
+        s3cmd -q put in/large s3://two/again
+        curl -fsS "$(s3cmd signurl s3://two/again +600)" | cmp - in/large
+        s3cmd --signature-v2 ls s3://two
+        aws rb --force s3://one >/dev/null
+        """;
+
+    assertThat(shell(0, TEST_KEYS + script))
+        .contains("41943040  s3://two/again", "41943040  s3://two/moved");
+    awaitStatus(0, "buckets: 1, objects: 2");
+  }
+
+  @Test
+  @Tag("long")
+  void aSyncSurvivesTheKillOfAnyNode() throws Exception {
+    writeInput();
+    var servers = new ArrayList<>(IntStream.range(0, 3).mapToObj(this::startWithKeys).toList());
+    for (int victim = 0; victim < 3; victim++) {
+      awaitThreeVoters();
+      String bucket = " in store:bucket" + victim;
+      try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        var sync =
+            threads.submit(() ->
+                shell(
+                    0,
+                    TEST_KEYS
+                        + "rclone sync --bwlimit 8M --retries 30 --retries-sleep 2s"
+                        + bucket));
+        awaitStatus(0, "buckets: " + (victim + 1));
+        servers.get(victim).kill();
+        servers.get(victim).awaitExit(TIMEOUT);
+        servers.set(victim, startWithKeys(victim));
+        sync.get();
+      }
+      awaitStatus(0, "no copies are missing");
+      assertThat(shell(victim, TEST_KEYS + "rclone check --download" + bucket))
+          .contains(" 0 differences found");
+    }
+    // 41 chunks in each of three buckets, on three nodes; those of broken uploads are collected.
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(shell(0, "find cusinart-files/*/parts/files/chunks -type f || true").lines())
+                .hasSize(41 * 9));
+  }
+
+  private void awaitThreeVoters() {
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(CliResult.of("shards", "--at", at(0)).out().lines())
+                .filteredOn(line -> line.matches("files +\\d +s\\d +s\\d, s\\d, s\\d"))
+                .hasSize(4));
+  }
+
+  @Test
+  @Tag("long")
+  void aFullDiskRefusesWritesUntilObjectsAreDeleted() throws IOException, InterruptedException {
+    writeInput();
+    Files.createDirectories(directory.resolve("cusinart-files/s0"));
+    assumeTrue(
+        shell(0, "mount -t tmpfs -o size=100m tmpfs cusinart-files/s0 || true").isEmpty(),
+        "needs the right to mount");
+    try {
+      startWithKeys(0);
+      String put =
+          TEST_KEYS + "rclone --retries 1 --low-level-retries 1 copyto in/large store:bucket/";
+      shell(0, put + "1");
+      shell(0, put + "2");
+
+      assertThat(shell(0, put + "3 || true")).contains("507", "is full");
+      shell(
+          0,
+          TEST_KEYS
+              + "rclone cat store:bucket/2 | cmp - in/large; rclone deletefile store:bucket/1");
+      Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> shell(0, put + "3"));
+    } finally {
+      processes.close();
+      shell(0, "umount --lazy cusinart-files/s0");
+    }
+  }
+}
