@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>file-store</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>sharding</artifactId>
     </dependency>
     <dependency>
@@ -126,6 +130,7 @@
                     <include>io.cusinart:process-tools</include>
                     <include>io.cusinart:ddata-state</include>
                     <include>io.cusinart:chat-server</include>
+                    <include>io.cusinart:file-store</include>
                     <include>io.cusinart:sharding</include>
                     <include>io.cusinart:kvs-sample</include>
                     <include>io.cusinart:http</include>

@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
       StateBenchCommand.class,
       ReplicaCommand.class,
       JournalCommand.class,
+      FilesBenchCommand.class,
       RaftBenchCommand.class,
       KvsBenchCommand.class,
       LogBenchCommand.class,
