@@ -31,7 +31,7 @@ final class SettingsPage {
       Written from `reference.conf` and from what the settings' records refuse. Do not edit it here; this writes it again:
 
       ```text
-      mvn -pl chat-server,ddata-state,healing,kvs-sample,commit-log -am test -Dtest='*SettingsPageTest' -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.write=true
+      mvn -pl chat-server,ddata-state,healing,kvs-sample,commit-log,file-store -am test -Dtest='*SettingsPageTest' -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.write=true
       ```
 
       In a `cluster.toml` (`--config`, [how](operations.md#a-file-of-settings)) a key stands below its section, as
@@ -66,7 +66,7 @@ final class SettingsPage {
 
   /** Modules with their own part of the page, in order. */
   private static final List<String> MODULES =
-      List.of("state", "chat", "kvs", "log-service", "healing", "results");
+      List.of("state", "chat", "kvs", "log-service", "files", "healing", "results");
 
   private static final SettingsSchema SCHEMA = SettingsSchema.ofReference();
   private static final Map<String, String> LIVE = LiveNames.byKey();

@@ -29,6 +29,7 @@ class GuideSnippetsTest {
           "samples/src/main/java/io/cusinart/samples/counter",
           "samples/src/test/java/io/cusinart/samples/greeting",
           "ddata-state/src/test/java/io/cusinart/state/guide",
+          "examples",
           "kvs-sample/src/test/java/io/cusinart/kvs/guide",
           "commit-log/src/test/java/io/cusinart/log/guide",
           "sharding/src/test/java/io/cusinart/sharding/guide");
