@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>io.cusinart.files</module.name>
+    <test.forks>2</test.forks>
     <aws-sdk.version>2.59.0</aws-sdk.version>
   </properties>
 

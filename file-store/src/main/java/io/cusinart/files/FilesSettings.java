@@ -26,7 +26,6 @@ public record FilesSettings(
     Timing timing) {
 
   private static final String ROOT = "cusinart.files";
-  private static final int MIN_SECRET_CHARS = 8;
 
   /**
    * The durations of the store.
@@ -69,21 +68,24 @@ public record FilesSettings(
       throw new IllegalArgumentException(
           "%s.max-directory must be 0 or more but is %s".formatted(ROOT, maxDirectoryBytes));
     }
-    if (!accessKey.isEmpty() || !secretKey.isEmpty()) {
-      checkKeys(accessKey, secretKey);
-    }
+    checkKeys(accessKey, secretKey);
   }
 
   private static void checkKeys(String accessKey, String secretKey) {
-    if (!accessKey.matches("[A-Za-z0-9._-]{3,128}")) {
+    if (!accessKey.isEmpty() && !accessKey.matches("[A-Za-z0-9._-]{3,128}")) {
       throw new IllegalArgumentException(
           "%s.access-key (CUSINART_FILES_ACCESS_KEY) must be 3 to 128 of A-Z a-z 0-9 . _ - but is [%s]"
               .formatted(ROOT, HealthIssue.oneLine(accessKey, 128)));
     }
-    if (secretKey.length() < MIN_SECRET_CHARS || !secretKey.matches("[!-~]{0,128}")) {
+    if (!secretKey.isEmpty() && !secretKey.matches("[!-~]{8,128}")) {
       throw new IllegalArgumentException(
-          "%s.secret-key (CUSINART_FILES_SECRET_KEY) must be %s to 128 ASCII characters without spaces"
-              .formatted(ROOT, MIN_SECRET_CHARS));
+          "%s.secret-key (CUSINART_FILES_SECRET_KEY) must be 8 to 128 ASCII characters without spaces"
+              .formatted(ROOT));
+    }
+    if (accessKey.isEmpty() != secretKey.isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s.%s is given alone; set both keys (CUSINART_FILES_ACCESS_KEY, CUSINART_FILES_SECRET_KEY), or neither"
+              .formatted(ROOT, accessKey.isEmpty() ? "secret-key" : "access-key"));
     }
   }
 

@@ -48,11 +48,12 @@ final class FilesCluster implements AutoCloseable {
   /** Creates a cluster without nodes, whose settings below {@code cusinart.files} are given. */
   FilesCluster(Path directory, String settings) {
     this.directory = directory;
-    String all = "cusinart.files { port = 0, access-key = %s, secret-key = %s, %s }";
+    String all =
+        "cusinart.files { port = 0, access-key = %s, secret-key = %s, %s }"
+            .formatted(ACCESS_KEY, SECRET_KEY, settings);
     this.settings =
         FilesSettings.from(
-            ConfigFactory.parseString(all.formatted(ACCESS_KEY, SECRET_KEY, settings))
-                .withFallback(ReferenceConf.load("cusinart")));
+            ConfigFactory.parseString(all).withFallback(ReferenceConf.load("cusinart")));
   }
 
   /** Starts nodes, and waits until all know each other's reports. */

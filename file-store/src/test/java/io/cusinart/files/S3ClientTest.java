@@ -375,10 +375,10 @@ final class S3ClientTest {
   void anUploadThatBreaksOffLeavesNoObjectAndNoFile() throws IOException {
     URI endpoint = cluster.endpoint("a");
     try (var socket = new Socket(InetAddress.ofLiteral(endpoint.getHost()), endpoint.getPort())) {
-      String head = "PUT %s HTTP/1.1\r\nHost: %s\r\nContent-Length: 2000000\r\n\r\n";
-      socket
-          .getOutputStream()
-          .write(head.formatted(presignPut("broken"), endpoint.getAuthority()).getBytes(UTF_8));
+      String head =
+          "PUT %s HTTP/1.1\r\nHost: %s\r\nContent-Length: 2000000\r\n\r\n"
+              .formatted(presignPut("broken"), endpoint.getAuthority());
+      socket.getOutputStream().write(head.getBytes(UTF_8));
       socket.getOutputStream().write(new byte[1_000_000]);
       await(() ->
           assertThat(cluster.chunks("a")).anyMatch(each -> each.toString().endsWith(".upload")));

@@ -82,7 +82,7 @@ public final class ChunkUpload {
     }
     if (holders.size() < required) {
       String reason =
-          "fewer than %s nodes can store the data (%s)"
+          "a write needs %s of the nodes, and too few can store it (%s)"
               .formatted(required, String.join("; ", failures));
       throw full
           ? new RefusedException(Reason.FULL, reason + "; delete objects, or add a node")

@@ -136,7 +136,7 @@ public final class ContentWriter extends OutputStream {
   private RuntimeException tooFewNodes(int found, int required) {
     List<String> full =
         store.nodes().all().stream().filter(StorageNode::isFull).map(StorageNode::name).toList();
-    String reason = "a write needs %s nodes, and %s can store it".formatted(required, found);
+    String reason = "a write needs %s of the nodes, and %s can store it".formatted(required, found);
     return full.isEmpty()
         ? new RuntimeFailure.Unavailable(reason + "; start the others", Duration.ofSeconds(1))
         : new RefusedException(

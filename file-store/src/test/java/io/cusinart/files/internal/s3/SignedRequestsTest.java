@@ -34,7 +34,12 @@ final class SignedRequestsTest {
   private static final Instant NOW = Instant.parse("2030-01-31T12:00:00Z");
   private static final String SECRET = "test-secret";
 
-  private record Signed(S3Request request, byte[] body) {}
+  private record Signed(S3Request request, String text) {
+
+    byte[] body() {
+      return text.getBytes(UTF_8);
+    }
+  }
 
   private static Signed sign(boolean streamed) throws IOException {
     var request =
@@ -59,7 +64,8 @@ final class SignedRequestsTest {
         .forEachHeader(
             (name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values)));
     try (InputStream body = signed.payload().orElseThrow().newStream()) {
-      return new Signed(S3Request.parse("PUT", "/b/k", "", headers), body.readAllBytes());
+      return new Signed(
+          S3Request.parse("PUT", "/b/k", "", headers), new String(body.readAllBytes(), UTF_8));
     }
   }
 
@@ -83,8 +89,8 @@ final class SignedRequestsTest {
     Signed signed = sign(streamed);
     assertThat(receive(signed.request(), signed.body())).isEqualTo("hello");
 
-    for (int at = 0; at < new String(signed.body(), UTF_8).stripTrailing().length(); at++) {
-      byte[] changed = signed.body().clone();
+    for (int at = 0; at < signed.text().stripTrailing().length(); at++) {
+      byte[] changed = signed.body();
       changed[at] ^= 0x41;
       byte[] shorter = Arrays.copyOf(signed.body(), at);
       assertThatThrownBy(() -> receive(signed.request(), changed))
