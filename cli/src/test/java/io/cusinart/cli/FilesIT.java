@@ -136,30 +136,53 @@ final class FilesIT {
     }
   }
 
-  @Test
-  void theExampleOfTheGuideCountsWordsThatHaveSurvivedAKill()
-      throws IOException, InterruptedException {
-    JavaProcess server = start(server(0));
-    Path credentials = directory.resolve("cusinart-files/s0/files-credentials");
+  /** Waits for a node's generated keys, and returns the command that reads them. */
+  private String awaitKeys(String data) {
+    Path credentials = directory.resolve(data).resolve("files-credentials");
     Awaitility.await().atMost(TIMEOUT).until(() -> Files.exists(credentials));
-    String keys = ". " + credentials + "\n";
+    return ". " + credentials + "\n";
+  }
+
+  @Test
+  void theExampleOfTheGuideCountsTheWordsOfAFolder() throws IOException, InterruptedException {
     Path books = Files.createDirectories(directory.resolve("books/en"));
     Files.writeString(books.resolve("one.txt"), "\uFEFFTo be,\r\nor not to be");
     Files.writeString(books.resolve("two.txt"), "Be quick\n");
-    shell(0, keys + "gzip books/en/two.txt; rclone -q copy books store:books");
+    try (var up =
+            new UpProcess(directory, 1, "files.port = " + ports.getFirst(), "--service", "files");
+        var programs = new SubmittedPrograms(directory)) {
+      String keys = awaitKeys("node-1");
+      shell(0, keys + "gzip books/en/two.txt; rclone -q copy books store:books");
+
+      assertThat(
+              programs.run(
+                  0, "submit", Path.of("../examples/WordCount.java").toAbsolutePath().toString()))
+          .contains("5 different words in 2 splits");
+      assertThat(shell(0, keys + "rclone -q cat store:results/words.txt").lines())
+          .containsExactly("be 3", "not 1", "or 1", "quick 1", "to 2");
+      up.awaitOutput("files status", "objects: 3", "no copies are missing");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void objectsAndGeneratedKeysSurviveAKill() throws IOException, InterruptedException {
+    writeInput();
+    JavaProcess server = start(server(0));
+    String keys = awaitKeys("cusinart-files/s0");
+    String secret =
+        shell(0, keys + "rclone -q copy in store:bucket; echo -n $AWS_SECRET_ACCESS_KEY");
 
     server.kill();
     server.awaitExit(TIMEOUT);
-    server = start(server(0));
-    Path example = Path.of("../examples/WordCount.java").toAbsolutePath();
-    JavaProcess count =
-        processes.start(command("submit").withArgs("submit", "--at", at(0), example.toString()));
+    start(server(0));
 
-    assertThat(count.awaitExit(TIMEOUT)).as("%s", count.lines()).isZero();
-    assertThat(shell(0, keys + "rclone -q cat store:results/words.txt").lines())
-        .containsExactly("be 3", "not 1", "or 1", "quick 1", "to 2");
-    awaitStatus(0, "objects: 3.*no copies are missing");
-    String secret = shell(0, keys + "echo -n $AWS_SECRET_ACCESS_KEY");
+    assertThat(
+            shell(
+                0,
+                keys
+                    + "rclone -q copy store:bucket out; diff -r in out; echo -n $AWS_SECRET_ACCESS_KEY"))
+        .isEqualTo(secret);
     assertThat(server.lines()).noneMatch(line -> line.contains(secret));
   }
 
@@ -240,7 +263,7 @@ final class FilesIT {
     writeInput();
     Files.createDirectories(directory.resolve("cusinart-files/s0"));
     assumeTrue(
-        shell(0, "mount -t tmpfs -o size=100m tmpfs cusinart-files/s0 || true").isEmpty(),
+        shell(0, "mount -t tmpfs -o size=125m tmpfs cusinart-files/s0 || true").isEmpty(),
         "needs the right to mount");
     try {
       startWithKeys(0);
