@@ -149,6 +149,11 @@
             <groupId>tools.jackson.core</groupId>
             <artifactId>*</artifactId>
           </exclusion>
+          <!-- TLS comes from the JDK. -->
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-classes</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
       <!-- Without the libraries for gRPC's JSON encoding, which is not served. -->

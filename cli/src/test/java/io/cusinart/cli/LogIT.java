@@ -54,7 +54,7 @@ final class LogIT {
     return processes.start(
         JavaCommand.of(Main.class)
             .quickJvm()
-            .plusJvmArgs("-Xmx256m")
+            .plusJvmArgs("-Xmx256m", "-Dcusinart.code.shipping=on")
             .withAotCache()
             .withDirectory(directory)
             .withArgs(words));

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The watches that wait for a replica's state machine. Not thread-safe, but they may be answered on
  * any thread.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // Replies are compared by identity.
 final class ReplicaWatches {
 
   private static final int MAX_WATCHES = 50_000;
@@ -62,7 +63,6 @@ final class ReplicaWatches {
             && (raft.commitIndex() >= awaitedIndex || nowMillis - awaitedMillis <= MAX_LAG_MILLIS));
   }
 
-  @SuppressWarnings("CollectionUndefinedEquality") // A reply is identified by its identity.
   void accept(ReplicaMessage.Watch request, long nowMillis) {
     CompletableFuture<ShardReply> reply = request.reply();
     if (!isCurrent(nowMillis)) {
