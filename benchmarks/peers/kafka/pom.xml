@@ -11,6 +11,17 @@
   <artifactId>peer-kafka</artifactId>
   <description>Apache Kafka, with which the commit log is compared.</description>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- Kafka and its logging library ask for different versions. -->
+      <dependency>
+        <groupId>org.scala-lang</groupId>
+        <artifactId>scala-reflect</artifactId>
+        <version>2.13.18</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>

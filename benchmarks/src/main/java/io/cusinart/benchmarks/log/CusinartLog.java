@@ -6,7 +6,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.benchmarks.harness.LogPeer;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
-import io.cusinart.chat.clients.Client;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.services.PluginOptions;

@@ -1,7 +1,6 @@
 package io.cusinart.benchmarks.peers;
 
 import io.cusinart.benchmarks.harness.LogPeer;
-import io.cusinart.chat.clients.Client;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
