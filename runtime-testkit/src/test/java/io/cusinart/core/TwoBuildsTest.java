@@ -103,6 +103,12 @@ final class TwoBuildsTest {
     return ran;
   }
 
+  /** Provokes a refusal, which tasks without a target may never meet. */
+  private static Outcome<Object> sendToOtherBuild() {
+    Options options = Options.DEFAULT.withTarget(Target.node("next-1"));
+    return outcome(NODES.getFirst().submit("doubled", 1, options));
+  }
+
   @Test
   void taskWithUnchangedClassesRunsOnNodesOfBothBuilds() {
     assertThat(run(NODES.getFirst(), "same")).contains("next-1");
@@ -115,6 +121,7 @@ final class TwoBuildsTest {
     assertThat(run(NODES.getLast(), "doubled")).containsExactly("next-1");
 
     // The submitter remembers the refusal and does not try that node again.
+    assertThat(sendToOtherBuild()).isInstanceOf(Outcome.Rejected.class);
     for (int i = 0; i < 50; i++) {
       Outcome<Object> later = outcome(NODES.getFirst().submit("doubled", i, Options.DEFAULT));
       assertThat(later.receipt().attempts()).hasSize(1);
@@ -191,11 +198,9 @@ final class TwoBuildsTest {
 
   @Test
   void taskIsRejectedIfNoEligibleNodeHasItsClasses() {
-    Outcome<Object> outcome =
-        outcome(
-            NODES
-                .getFirst()
-                .submit("doubled", 1, Options.DEFAULT.withTarget(Target.node("next-1"))));
+    assertThat(sendToOtherBuild()).isInstanceOf(Outcome.Rejected.class);
+
+    Outcome<Object> outcome = sendToOtherBuild();
 
     assertThat(outcome)
         .isInstanceOfSatisfying(
