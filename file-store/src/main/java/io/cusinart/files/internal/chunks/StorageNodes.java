@@ -2,6 +2,7 @@ package io.cusinart.files.internal.chunks;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +39,10 @@ public final class StorageNodes implements AutoCloseable {
 
   private final KernelServices node;
   private final Map<PeerId, StorageReport> reports = new ConcurrentHashMap<>();
+
+  /** Workers that have refused an exchange, which they do unless they run the store. */
+  private final Set<PeerId> refusing = ConcurrentHashMap.newKeySet();
+
   private final Supplier<Optional<StorageReport>> measure;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final PeerClient<Exchange, Exchange> peers;
@@ -67,6 +73,7 @@ public final class StorageNodes implements AutoCloseable {
 
   private void onMembers(MembershipView view) {
     reports.keySet().retainAll(view.others());
+    refusing.retainAll(view.others());
     changedNanos = node.scheduler().nanoTime();
     listeners.forEach(Runnable::run);
   }
@@ -105,7 +112,12 @@ public final class StorageNodes implements AutoCloseable {
             .map(each ->
                 each.getValue()
                     .thenAccept(reply -> record(each.getKey(), reply))
-                    .exceptionally(_ -> null)
+                    .exceptionally(failed -> {
+                      if (!(PeerClient.causeOf(failed) instanceof RuntimeFailure.Indeterminate)) {
+                        refusing.add(each.getKey());
+                      }
+                      return null;
+                    })
                     .toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
@@ -152,9 +164,17 @@ public final class StorageNodes implements AutoCloseable {
             .count();
   }
 
-  /** Returns the number of copies without which a write fails: 2, or 1 in a store of one node. */
+  /**
+   * Returns the number of copies without which a write fails: 2, or 1 in a store of one node. A
+   * worker that has not answered yet counts as a node of the store.
+   */
   public int requiredCopies() {
-    return Math.clamp(all().stream().filter(each -> !each.report().leaving()).count(), 1, 2);
+    long silent =
+        node.membership().now().trustedOthers().stream()
+            .filter(each -> !reports.containsKey(each) && !refusing.contains(each))
+            .count();
+    long staying = all().stream().filter(each -> !each.report().leaving()).count();
+    return Math.clamp(silent + staying, 1, 2);
   }
 
   @Override

@@ -74,10 +74,17 @@ public final class FileStore implements AutoCloseable {
       FilesSettings.Timing timing,
       ChunkStore chunks,
       Supplier<StorageReport> report) {
-    var directory = DirectoryClient.open(node, timing.timeout(), timing.replaceAfter());
+    // A node reports before it votes in the directory, so that writers know that it wants a copy.
     var peers = new ChunkPeers(node, Optional.of(chunks));
     var nodes = new StorageNodes(node, () -> Optional.of(report.get()));
-    return new FileStore(node, timing, timing.lease(), directory, peers, nodes);
+    try {
+      var directory = DirectoryClient.open(node, timing.timeout(), timing.replaceAfter());
+      return new FileStore(node, timing, timing.lease(), directory, peers, nodes);
+    } catch (RuntimeException failed) {
+      nodes.close();
+      peers.close();
+      throw failed;
+    }
   }
 
   /** Opens the store on a client, once a worker has reported that it runs it. */
