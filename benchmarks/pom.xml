@@ -52,6 +52,12 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-grpc-client</artifactId>
     </dependency>
+    <!-- bench files reads the metrics of its nodes. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
       <artifactId>peers-common</artifactId>
