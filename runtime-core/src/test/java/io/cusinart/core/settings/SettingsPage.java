@@ -28,17 +28,19 @@ final class SettingsPage {
       """
       # Settings
 
-      Written from `reference.conf` and from what the settings' records refuse. Do not edit it here; this writes it again:
+      In a [`cluster.toml`](operations.md#configuring-a-node), a key is written below its section: `node.port` is
+      `port = 7000` below `[node]`. In an `application.conf` and as a system property, it is `cusinart.node.port`.
+      Times are strings with a unit (`ns`, `us`, `ms`, `s`, `m`, `h`, `d`), such as `"500 ms"`. Sizes are numbers of
+      bytes or strings with a unit, such as `"64 MiB"`. *Live* gives the name under which `cusinart ctl` changes a
+      setting [while the node runs](live-settings.md).
+
+      The `cusinart` command also has the section `[log]`, with [`log.format` and `log.level`](metrics.md#logs-as-json).
+
+      This page is generated from `reference.conf` and from the range checks in the code. To update it, run:
 
       ```text
       mvn -pl chat-server,ddata-state,healing,kvs-sample,commit-log,file-store -am test -Dtest='*SettingsPageTest' -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.write=true
       ```
-
-      In a `cluster.toml` (`--config`, [how](operations.md#a-file-of-settings)) a key stands below its section, as
-      `port = 7000` below `[node]`; in an `application.conf`, and as a system property, it is
-      `cusinart.node.port`. Times are texts with a unit (`ns`, `us`, `ms`, `s`, `m`, `h`, `d`), as `"500 ms"`; sizes
-      are numbers of bytes or texts with a unit, as `"64 MiB"`. *Live* is what `cusinart ctl` calls a setting that can
-      be changed [while the node runs](operations.md#live-settings).
       """;
 
   private static final Map<KeyType, String> KINDS =
@@ -147,16 +149,24 @@ final class SettingsPage {
   private static String entry(String key, ConfigValue value, Consumer<ClusterToml> reading) {
     String limit = limit(key, reading);
     String live = LIVE.containsKey(key) ? " Live: `%s`.".formatted(LIVE.get(key)) : "";
+    boolean isSwitch = SCHEMA.type(key) == KeyType.SWITCH;
+    String comment =
+        value.origin().comments().stream().map(String::strip).collect(Collectors.joining("\n"));
     return "\n### %s\n\nDefault: `%s`. %s%s.%s\n\n%s\n"
         .formatted(
-            key.substring(key.lastIndexOf('.') + 1),
-            value.render(ConfigRenderOptions.concise()),
+            key,
+            isSwitch
+                ? SCHEMA.defaults().getBoolean(key)
+                : value.render(ConfigRenderOptions.concise()),
             capital(Objects.requireNonNull(KINDS.get(SCHEMA.type(key)))),
             limit.isEmpty() ? "" : ": " + limit,
             live,
-            value.origin().comments().stream()
-                .map(String::strip)
-                .collect(Collectors.joining("\n")));
+            isSwitch ? inBooleans(comment) : comment);
+  }
+
+  /** Returns a comment with the values of TOML, which has no bare {@code on} and {@code off}. */
+  private static String inBooleans(String comment) {
+    return comment.replaceAll("\\bon:", "`true`:").replaceAll("\\boff:", "`false`:");
   }
 
   private static String capital(String text) {
