@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 final class KvsGuideTest {
 
   @Test
-  void programsUseTheStoreAsMapAndByVersions() {
+  void programsUseTheStoreAsMap() {
     KvsSettings settings = KvsSettings.defaults().withPort(0);
 
     // tag::java
@@ -35,10 +35,19 @@ final class KvsGuideTest {
       ConcurrentMap<String, String> map = server.client().asMap();
       map.put("greeting", "hello");
       map.merge("greeting", ", world", String::concat);
-      // end::java
-
       assertThat(map.get("greeting")).isEqualTo("hello, world");
+    }
+    // end::java
+  }
+
+  @Test
+  void programsUseTheStoreByVersionsAndAsClients() {
+    KvsSettings settings = KvsSettings.defaults().withPort(0);
+    try (LocalCluster cluster = Cusinart.local(1);
+        KvsServer server = KvsServer.start(cluster.nodes().getFirst().services(), settings)) {
       KvsClient client = server.client();
+      ConcurrentMap<String, String> map = client.asMap();
+      map.put("greeting", "hello");
 
       // tag::versions
       CompletionStage<KvsUpdate> changed =
@@ -52,20 +61,27 @@ final class KvsGuideTest {
       assertThat(changed.toCompletableFuture().join().done()).isTrue();
       useFromAnotherProgram(cluster.nodes().getFirst().self().address());
       assertThat(map).containsEntry("visits", "1");
+      watchFromAnotherProgram(cluster.nodes().getFirst().self().address());
     }
   }
 
   private static void useFromAnotherProgram(String address) {
-    var heard = new CopyOnWriteArrayList<Optional<KvsValue>>();
     // tag::connect
-    try (KvsClient client = KvsClient.connect(address); // such as "127.0.0.1:16379"
-        KvsWatch _ = client.watch(Bytes.of("session"), heard::add)) {
+    try (KvsClient client = KvsClient.connect(address)) { // such as "127.0.0.1:16379"
       BlockingKvsClient store = client.blocking();
       boolean isNew = store.put(Bytes.of("session"), Bytes.of("ada")).created();
       long visits = store.increment(Bytes.of("visits"), 1);
-      // end::connect
       assertThat(isNew).isTrue();
       assertThat(visits).isOne();
+    }
+    // end::connect
+  }
+
+  private static void watchFromAnotherProgram(String address) {
+    var heard = new CopyOnWriteArrayList<Optional<KvsValue>>();
+    try (KvsClient client = KvsClient.connect(address);
+        KvsWatch _ = client.watch(Bytes.of("session"), heard::add)) {
+      BlockingKvsClient store = client.blocking();
       Awaitility.await("the value")
           .atMost(Duration.ofSeconds(60))
           .until(() -> heard.stream().anyMatch(Optional::isPresent));

@@ -48,8 +48,6 @@ public final class Greetings implements AutoCloseable {
     others.close();
   }
 
-  // end::service
-
   /** Starts the service on three nodes of this JVM and prints the answers to the first. */
   public static void main(String[] args) {
     run(System.out);
@@ -68,3 +66,4 @@ public final class Greetings implements AutoCloseable {
     }
   }
 }
+// end::service
