@@ -86,7 +86,7 @@ final class HouseRulesTest {
           "StreamManager.restart",
           "ClusterTaskHandle.join");
 
-  /** Names from the seed documents, kept so that their readers find the types. */
+  /** Established names that are exempt from the rule on suffixes. */
   private static final Set<String> SEEDS_NAMES =
       Set.of("NodeManager", "StateManager", "StreamManager");
 
