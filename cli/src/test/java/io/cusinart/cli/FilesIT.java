@@ -136,11 +136,9 @@ final class FilesIT {
     }
   }
 
-  /** Waits for a node's generated keys, and returns the command that reads them. */
-  private String awaitKeys(String data) {
-    Path credentials = directory.resolve(data).resolve("files-credentials");
-    Awaitility.await().atMost(TIMEOUT).until(() -> Files.exists(credentials));
-    return ". " + credentials + "\n";
+  /** Returns the command that reads a node's generated keys, which exist when it is up. */
+  private String keysOf(String data) {
+    return ". " + directory.resolve(data).resolve("files-credentials") + "\n";
   }
 
   @Test
@@ -151,7 +149,7 @@ final class FilesIT {
     try (var up =
             new UpProcess(directory, 1, "files.port = " + ports.getFirst(), "--service", "files");
         var programs = new SubmittedPrograms(directory)) {
-      String keys = awaitKeys("node-1");
+      String keys = keysOf("node-1");
       shell(0, keys + "gzip books/en/two.txt; rclone -q copy books store:books");
 
       assertThat(
@@ -169,7 +167,7 @@ final class FilesIT {
   void objectsAndGeneratedKeysSurviveAKill() throws IOException, InterruptedException {
     writeInput();
     JavaProcess server = start(server(0));
-    String keys = awaitKeys("cusinart-files/s0");
+    String keys = keysOf("cusinart-files/s0");
     String secret =
         shell(0, keys + "rclone -q copy in store:bucket; echo -n $AWS_SECRET_ACCESS_KEY");
 

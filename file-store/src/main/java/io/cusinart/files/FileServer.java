@@ -80,6 +80,7 @@ final class FileServer implements AutoCloseable {
     parts.push(node.beforeRemoval(new ChunkHandover(store.nodes(), state)));
     parts.push(node.provide(ObjectStore.class, new ClusterObjectStore(store)));
     parts.push(node.beforeLeaving(this::close));
+    keys.awaitFile();
     node.publishAddress(NAME, s3.address());
   }
 

@@ -10,6 +10,7 @@ import io.cusinart.files.internal.directory.DirectoryCommand.SetKeys;
 import io.cusinart.files.internal.directory.DirectoryQuery.GetKeys;
 import io.cusinart.files.internal.directory.DirectoryReply.Keys;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -28,6 +29,7 @@ public final class AccessKeys {
 
   private static final Logger LOG = LoggerFactory.getLogger(AccessKeys.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration FILE_TIMEOUT = Duration.ofSeconds(10);
 
   private final DirectoryClient directory;
   private final Keys configured;
@@ -58,10 +60,25 @@ public final class AccessKeys {
     proposed = true;
     if (!own) {
       current = agreed;
-      known.complete(true);
       file.filter(_ -> !written.equals(current)).ifPresent(this::write);
+      known.complete(true);
     }
     return INTERVAL;
+  }
+
+  /**
+   * Waits for up to 10 s until the file has been written for the first time, so that a script can
+   * read it as soon as the node is up. That needs a majority of the directory.
+   */
+  public void awaitFile() {
+    if (configured.equals(Keys.NONE) && file.filter(Files::notExists).isPresent()) {
+      boolean _ = awaitKnown(FILE_TIMEOUT);
+    }
+  }
+
+  private boolean awaitKnown(Duration wait) {
+    return Stages.join(
+        known.copy().completeOnTimeout(false, wait.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   private static Keys generate() {
@@ -91,9 +108,7 @@ public final class AccessKeys {
 
   /** Returns the secret of an access key. Blocks while a starting node does not know the pair. */
   String secretOf(String accessKey) {
-    if (current.equals(Keys.NONE)
-        && !Stages.join(
-            known.copy().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS))) {
+    if (current.equals(Keys.NONE) && !awaitKnown(timeout)) {
       throw new S3Exception(
           503, "ServiceUnavailable", "the store has no majority yet; start its other nodes");
     }
