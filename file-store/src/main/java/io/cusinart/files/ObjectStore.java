@@ -73,9 +73,8 @@ public interface ObjectStore {
 
   /**
    * Returns the lines that begin in a split, so that the splits of an object yield each line once.
-   * The text is UTF-8, in which malformed bytes become U+FFFD, and gzip if the key ends in {@code
-   * .gz}. A line ends with LF, CRLF or the object, and has at most 16 MiB. A byte order mark is
-   * dropped.
+   * The text must be valid UTF-8, and gzip if the key ends in {@code .gz}. A line ends with LF,
+   * CRLF or the object, and has at most 16 MiB. A byte order mark is dropped.
    */
   Stream<String> lines(Split split);
 }

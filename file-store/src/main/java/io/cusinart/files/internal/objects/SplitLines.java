@@ -6,6 +6,8 @@ import io.cusinart.api.RuntimeFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Spliterator;
@@ -22,6 +24,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<String> {
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final String BYTE_ORDER_MARK = "\uFEFF";
+  private static final String REPLACEMENT_CHARACTER = "\uFFFD";
 
   private final InputStream source;
   private final String name;
@@ -93,12 +96,26 @@ final class SplitLines extends Spliterators.AbstractSpliterator<String> {
       rejectUtf16(bytes.toByteArray());
       line = line.startsWith(BYTE_ORDER_MARK) ? line.substring(1) : line;
     }
+    if (line.contains(REPLACEMENT_CHARACTER)) {
+      requireUtf8(bytes.toByteArray(), start);
+    }
     return line.isEmpty() && !terminated ? Optional.empty() : Optional.of(line);
   }
 
+  /** Tells a replacement character that the text contains from one that the decoder has put in. */
+  private void requireUtf8(byte[] line, long start) {
+    ByteBuffer bytes = ByteBuffer.wrap(line);
+    if (UTF_8.newDecoder().decode(bytes, CharBuffer.allocate(line.length), true).isError()) {
+      throw new RuntimeFailure.Invalid(
+          "[%s] is not valid UTF-8 at byte %s; convert it, or read it with open"
+              .formatted(name, start + bytes.position()));
+    }
+  }
+
+  /** Recognizes UTF-16 by its byte order mark, or by the zero byte of a first Latin character. */
   private void rejectUtf16(byte[] first) {
     String mark = HexFormat.of().formatHex(first, 0, Math.min(2, first.length));
-    if (mark.equals("fffe") || mark.equals("feff")) {
+    if (mark.matches("fffe|feff|00..|..00")) {
       throw new RuntimeFailure.Invalid(
           "[%s] is UTF-16, but lines reads UTF-8; convert it, or read it with open"
               .formatted(name));

@@ -29,7 +29,7 @@ final class SplitLinesTest {
   @Test
   void splitsOfAnySizeYieldEachLineOnce() {
     var random = new Random(36);
-    List<String> pieces = List.of("a", "é", "€", "😀", "\n", "\r\n", " ");
+    List<String> pieces = List.of("a", "é", "€", "😀", "\n", "\r\n", " ", "\uFFFD");
     for (int round = 0; round < 200; round++) {
       String text =
           random
@@ -54,9 +54,14 @@ final class SplitLinesTest {
   }
 
   @Test
-  void utf16AndEndlessLinesAreErrors() {
-    assertThatThrownBy(() -> linesOf("text".getBytes(StandardCharsets.UTF_16), 100))
-        .hasMessageContaining("[b/k] is UTF-16");
+  void otherEncodingsAndEndlessLinesAreErrors() {
+    for (var each :
+        List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+      assertThatThrownBy(() -> linesOf("text".getBytes(each), 100))
+          .hasMessageContaining("[b/k] is UTF-16");
+    }
+    assertThatThrownBy(() -> linesOf("one\nGrüße".getBytes(StandardCharsets.ISO_8859_1), 3))
+        .hasMessageContaining("[b/k] is not valid UTF-8 at byte 6");
     assertThatThrownBy(() -> linesOf(new byte[SplitLines.MAX_LINE_BYTES + 1], 1 << 20))
         .hasMessageContaining("the line at byte 0 of [b/k] has more than 16 MiB");
   }
