@@ -214,6 +214,33 @@ final class FilesIT {
 
   @Test
   @Tag("long")
+  void boto3UploadsInPartsListsInPagesAndPresigns() throws IOException, InterruptedException {
+    assumeTrue(
+        Files.exists(Path.of("/usr/lib/python3/dist-packages/boto3")),
+        "needs Debian's package python3-boto3");
+    writeInput();
+    startWithKeys(0);
+    String script =
+        """
+        python3 - <<END
+        import boto3, urllib.request
+        s3 = boto3.client("s3", endpoint_url="$ENDPOINT")
+        s3.create_bucket(Bucket="one")
+        s3.upload_file("in/large", "one", "a/../<é>")
+        s3.put_object(Bucket="one", Key="b c+d", Body=b"")
+        pages = s3.get_paginator("list_objects_v2").paginate(Bucket="one", MaxKeys=1)
+        print([each["Key"] for page in pages for each in page["Contents"]])
+        url = s3.generate_presigned_url("get_object", {"Bucket": "one", "Key": "a/../<é>"})
+        print(urllib.request.urlopen(url).read() == open("in/large", "rb").read())
+        END
+        """;
+
+    assertThat(shell(0, TEST_KEYS + script).lines())
+        .containsExactly("['a/../<é>', 'b c+d']", "True");
+  }
+
+  @Test
+  @Tag("long")
   void aSyncSurvivesTheKillOfAnyNode() throws Exception {
     writeInput();
     var servers = new ArrayList<>(IntStream.range(0, 3).mapToObj(this::startWithKeys).toList());
