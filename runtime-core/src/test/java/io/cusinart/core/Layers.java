@@ -20,6 +20,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("node"),
           Set.of("console", "joining", "internal.client"),
           Set.of("operator", "internal.programs"),
+          Set.of("internal.history"),
           Set.of("internal.debug"),
           Set.of("engine", "routing", "internal.code"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),

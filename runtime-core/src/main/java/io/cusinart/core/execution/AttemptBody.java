@@ -33,6 +33,7 @@ final class AttemptBody {
 
   private volatile TaskScope scope = TaskScope.OWN;
   private volatile @Nullable Class<?> computationClass;
+  private volatile RunningAttempt.@Nullable Failure firstFailure;
   private @Nullable LineSplitter out;
   private @Nullable LineSplitter err;
 
@@ -180,6 +181,9 @@ final class AttemptBody {
   /** Describes the exception of a task or element, and keeps the task for a replay. */
   Reply.Flaw recordFailure(TaskId id, Payload input, Throwable thrown) {
     Reply.Flaw flaw = ThrowableFormatter.of(thrown);
+    if (firstFailure == null) {
+      firstFailure = new RunningAttempt.Failure(id, flaw.type());
+    }
     try {
       snapshot(id, input)
           .ifPresent(each -> context.services().scopes().get().recordFailure(each, flaw));
@@ -187,6 +191,14 @@ final class AttemptBody {
       LOG.debug("Task [{}] was not kept for a replay", id, failed);
     }
     return flaw;
+  }
+
+  Optional<RunningAttempt.Failure> firstFailure() {
+    return Optional.ofNullable(firstFailure);
+  }
+
+  Optional<Class<?>> computationClass() {
+    return Optional.ofNullable(computationClass);
   }
 
   private String notAComputation() {

@@ -10,6 +10,13 @@ import java.util.stream.IntStream;
 
 /** A read-only view of an attempt that waits or runs on this worker, for debugging. Thread-safe. */
 public final class RunningAttempt {
+  /**
+   * A task, or an element of a batch, that has thrown an exception.
+   *
+   * @param type the class name of the exception
+   */
+  public record Failure(TaskId task, String type) {}
+
   private final TaskAttempt attempt;
 
   RunningAttempt(TaskAttempt attempt) {
@@ -24,6 +31,21 @@ public final class RunningAttempt {
   /** Returns the class name of the computation. */
   public String computation() {
     return attempt.computationName();
+  }
+
+  /** Returns the class of the computation; empty if it has not been decoded. */
+  public Optional<Class<?>> computationClass() {
+    return attempt.body().computationClass();
+  }
+
+  /** Returns the {@link System#nanoTime} at which the attempt left the queue, if it has. */
+  public long startedNanos() {
+    return attempt.startedNanos();
+  }
+
+  /** Returns the first exception that the computation has thrown. */
+  public Optional<Failure> firstFailure() {
+    return attempt.body().firstFailure();
   }
 
   /** Returns the thread of the body; empty if the attempt waits in the queue. */

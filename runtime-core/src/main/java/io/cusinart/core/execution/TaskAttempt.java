@@ -124,6 +124,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
       replies.tell(withLoad(reply));
+      context.services().scopes().get().recordEnd(new RunningAttempt(this), reply);
     }
   }
 
@@ -311,6 +312,10 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     listener.onEnd(task, ranNanos);
     replies.tell(new Reply.GivenUp(task.key(), true));
     return true;
+  }
+
+  synchronized long startedNanos() {
+    return startedNanos;
   }
 
   /** Tests if the attempt has left the queue. */

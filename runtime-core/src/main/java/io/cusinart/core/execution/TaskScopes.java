@@ -27,4 +27,7 @@ public interface TaskScopes {
 
   /** Keeps a task whose body has thrown, so that it can be replayed. */
   void recordFailure(TaskSnapshot task, Reply.Flaw flaw);
+
+  /** Records an attempt that has run, after its last reply was sent. Called for every attempt. */
+  default void recordEnd(RunningAttempt attempt, Reply last) {}
 }

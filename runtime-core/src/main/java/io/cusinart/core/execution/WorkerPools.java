@@ -389,7 +389,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   }
 
   /** Returns the current load of the pools. */
-  WorkerPoolLoad load() {
+  public WorkerPoolLoad load() {
     return statistics.load(cpu.counts(), blocking.counts());
   }
 

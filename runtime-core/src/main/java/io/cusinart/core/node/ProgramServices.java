@@ -7,6 +7,8 @@ import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
+import io.cusinart.core.internal.history.TimelineCommand;
+import io.cusinart.core.internal.history.TraceService;
 import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.security.PeerIdentity;
@@ -55,7 +57,9 @@ final class ProgramServices {
       NodeServices services,
       SharedValues shared,
       Supplier<Incarnation> current) {
+    var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
+      var _ = services.beforeLeaving(() -> Stages.join(traces.handOver()));
       state
           .services()
           .provideBuiltIn(
@@ -77,6 +81,8 @@ final class ProgramServices {
             state.identity().map(_ -> identities),
             () -> current.get().components().pools().map(WorkerPools::attempts).orElse(List.of()));
     state.services().provideBuiltIn(WorkerSupport.class, support);
+    var timeline = new TimelineCommand(support.history(), () -> current.get().components().pools());
+    var _ = services.admin().register(TimelineCommand.SERVICE, timeline);
     scopes.complete(support);
   }
 

@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,14 @@ final class CompletedTaskHistory {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns all tasks, the newest first. */
+  Stream<CompletedTask> newestFirst() {
+    int end = next.get();
+    return IntStream.rangeClosed(1, CAPACITY)
+        .mapToObj(age -> Optional.ofNullable(ring.get(Math.floorMod(end - age, CAPACITY))))
+        .flatMap(Optional::stream);
   }
 
   /**

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,6 +193,11 @@ public final class PendingTasks {
    */
   public Optional<TaskTrace> traceOf(TaskId task) {
     return inspector.traceOf(task);
+  }
+
+  /** Returns the recently ended tasks; those that failed or were repeated come first. */
+  public Stream<EndedTask> endedTasks() {
+    return inspector.endedTasks();
   }
 
   /** Submits a task, or rejects it if too many are in flight. */

@@ -350,7 +350,7 @@ final class TaskDriver {
     queue.remove(entry, now);
     queue.requestDrain();
     entry.markEnded(outcome.getClass().getSimpleName().toLowerCase(Locale.ROOT));
-    inspector.recordEnd(entry);
+    inspector.recordEnd(entry, outcome);
     entry.sink.ended(outcome, result, entry.receipt(now));
   }
 }

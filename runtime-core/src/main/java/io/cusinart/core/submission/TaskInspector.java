@@ -1,10 +1,12 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.task.TaskOutcome;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives operators a view of the pending and the recently completed tasks of an engine. Thread-safe.
@@ -14,6 +16,9 @@ final class TaskInspector {
 
   private final Collection<PendingTask> entries;
   private final CompletedTaskHistory history = new CompletedTaskHistory();
+
+  /** The tasks that did not complete at their first attempt, which many others must not evict. */
+  private final CompletedTaskHistory exceptional = new CompletedTaskHistory();
 
   /**
    * Creates an inspector.
@@ -25,8 +30,19 @@ final class TaskInspector {
   }
 
   /** Adds a task that has ended to the history. */
-  void recordEnd(PendingTask entry) {
-    history.add(entry.toHistory());
+  void recordEnd(PendingTask entry, TaskOutcome outcome) {
+    CompletedTaskHistory.CompletedTask ended = entry.toHistory();
+    history.add(ended);
+    if (!(outcome instanceof TaskOutcome.Completed) || entry.machine.startedOrLost() > 1) {
+      exceptional.add(ended);
+    }
+  }
+
+  /** Returns the tasks that have ended: first those that failed or were repeated, then the rest. */
+  Stream<EndedTask> endedTasks() {
+    return Stream.concat(exceptional.newestFirst(), history.newestFirst())
+        .distinct()
+        .map(each -> new EndedTask(each.trace().get(), each.outcomes()));
   }
 
   /** Returns the pending tasks that were submitted first. */
@@ -48,6 +64,7 @@ final class TaskInspector {
         .filter(entry -> CompletedTaskHistory.covers(entry.id, entry.task.outcomes(), task))
         .findFirst()
         .map(entry -> entry.trace(System.nanoTime()))
-        .or(() -> history.find(task));
+        .or(() -> history.find(task))
+        .or(() -> exceptional.find(task));
   }
 }

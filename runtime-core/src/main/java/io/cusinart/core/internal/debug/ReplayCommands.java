@@ -28,6 +28,9 @@ public final class ReplayCommands implements Admin.Handler {
   /** The verb that takes a {@link Fetch} and returns a {@link Chunk}. */
   public static final String FETCH = "fetch";
 
+  /** The verb that returns the failure of one task, as a list that is empty if none is kept. */
+  public static final String DESCRIBE = "describe";
+
   private static final int MAX_LISTED = 20;
 
   /**
@@ -73,11 +76,17 @@ public final class ReplayCommands implements Admin.Handler {
         switch (command.verb()) {
           case LIST -> recorder.latest(MAX_LISTED);
           case FETCH -> fetch(CommandJson.read(command.json(), Fetch.class));
+          case DESCRIBE -> describe(CommandJson.read(command.json(), Fetch.class));
           default ->
               throw new RuntimeFailure.Invalid(
-                  "the verb must be list or fetch but is [" + command.verb() + "]");
+                  "the verb must be list, describe or fetch but is [" + command.verb() + "]");
         };
     return CompletableFuture.completedStage(CommandJson.write(reply));
+  }
+
+  private List<TaskSummary> describe(Fetch request) {
+    return recorder.find(TaskId.parse(request.task())).map(TaskRecording::summary).stream()
+        .toList();
   }
 
   private Chunk fetch(Fetch request) {

@@ -133,7 +133,8 @@ public final class TaskRecorder {
         code);
   }
 
-  private static String nameOf(Class<?> computation) {
+  /** Returns the name of a computation for people. */
+  public static String nameOf(Class<?> computation) {
     String name = TaskRecording.declaringClassOf(computation).getName();
     return computation.isHidden() ? "lambda in " + name : name;
   }

@@ -14,6 +14,7 @@ import io.cusinart.core.internal.debug.OutputSenders;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.StackCommands;
 import io.cusinart.core.internal.debug.TaskRecorder;
+import io.cusinart.core.internal.history.AttemptHistory;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
@@ -42,6 +43,7 @@ public final class WorkerSupport implements TaskScopes {
   private final BuildSelector selector;
   private final OutputSenders outputs;
   private final TaskRecorder recorder;
+  private final AttemptHistory history = new AttemptHistory(System.nanoTime());
 
   /**
    * Starts the services.
@@ -94,6 +96,16 @@ public final class WorkerSupport implements TaskScopes {
   @Override
   public void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {
     recorder.recordFailure(task, flaw);
+  }
+
+  @Override
+  public void recordEnd(RunningAttempt attempt, Reply last) {
+    history.record(attempt, last, System.nanoTime());
+  }
+
+  /** Returns the sample of the attempts that this worker has run. */
+  public AttemptHistory history() {
+    return history;
   }
 
   private Map<Long, Object> findSharedValues(TaskSnapshot task, UserObjectCodec codec) {

@@ -1,0 +1,104 @@
+package io.cusinart.core.internal.history;
+
+import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.internal.history.TimelinePage.State;
+import io.cusinart.core.protocol.Reply;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * A sample of the attempts that a worker has run. Thread-safe.
+ *
+ * <p>Short attempts, long attempts, and those that failed or repeat an earlier one are sampled
+ * separately, so that many attempts of one kind do not hide the others.
+ */
+public final class AttemptHistory {
+  static final int CAPACITY = 4_096;
+  static final int BURST = 200;
+  static final int PER_SECOND = 50;
+  private static final long LONG_NANOS = 50_000_000;
+  private static final long SECOND_NANOS = 1_000_000_000;
+  private static final long SAMPLED_NOTICE_NANOS = 3 * SECOND_NANOS;
+
+  private final String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+  private final RateSampler shortAttempts;
+  private final RateSampler longAttempts;
+  private final RateSampler exceptionalAttempts;
+  private volatile long skippedNanos;
+
+  // Guarded by this object.
+  private final Deque<AttemptRecord> records = new ArrayDeque<>();
+  private long last;
+
+  /** Creates an empty history. */
+  public AttemptHistory(long nowNanos) {
+    shortAttempts = new RateSampler(PER_SECOND, BURST, nowNanos);
+    longAttempts = new RateSampler(PER_SECOND, BURST, nowNanos);
+    exceptionalAttempts = new RateSampler(PER_SECOND, BURST, nowNanos);
+    skippedNanos = nowNanos - SAMPLED_NOTICE_NANOS;
+  }
+
+  /** Records an attempt that has ended with this reply, unless the sampling leaves it out. */
+  public void record(RunningAttempt attempt, Reply reply, long nowNanos) {
+    if (reply instanceof Reply.Refused || reply instanceof Reply.Foreign) {
+      return; // The computation was never called.
+    }
+    State state = stateOf(attempt, reply);
+    boolean exceptional = state != State.COMPLETED || attempt.request().key().number() > 1;
+    if (admit(exceptional, nowNanos - attempt.startedNanos(), nowNanos)) {
+      add(AttemptRecord.of(attempt, state, nowNanos));
+    }
+  }
+
+  private static State stateOf(RunningAttempt attempt, Reply reply) {
+    return switch (reply) {
+      case Reply.Completed _, Reply.Finished _ ->
+          attempt.firstFailure().isPresent() ? State.FAILED : State.COMPLETED;
+      case Reply.GivenUp _ -> State.CANCELLED;
+      default -> State.FAILED;
+    };
+  }
+
+  boolean admit(boolean exceptional, long ranNanos, long nowNanos) {
+    RateSampler ordinary = ranNanos < LONG_NANOS ? shortAttempts : longAttempts;
+    boolean admitted = (exceptional ? exceptionalAttempts : ordinary).admit(nowNanos);
+    // Writes at most once a second, because all task threads read this field.
+    if (!admitted && nowNanos - skippedNanos > SECOND_NANOS) {
+      skippedNanos = nowNanos;
+    }
+    return admitted;
+  }
+
+  synchronized void add(AttemptRecord ended) {
+    if (records.size() == CAPACITY) {
+      records.removeFirst();
+    }
+    records.addLast(ended);
+    last++;
+  }
+
+  /**
+   * Returns the attempts that have ended after the one with this number. If the number belongs to
+   * another history, returns all that are kept.
+   */
+  TimelinePage page(
+      TimelineCommand.Cursor cursor, long completed, List<AttemptRecord> running, long nowNanos) {
+    List<AttemptRecord> ended;
+    long newest;
+    synchronized (this) {
+      newest = last;
+      long unseen = id.equals(cursor.history()) ? last - Math.clamp(cursor.after(), 0, last) : last;
+      ended = records.reversed().stream().limit(unseen).toList().reversed();
+    }
+    return new TimelinePage(
+        id,
+        newest,
+        completed,
+        nowNanos - skippedNanos < SAMPLED_NOTICE_NANOS,
+        ended.stream().map(each -> each.toSpan(nowNanos)).toList(),
+        running.stream().map(each -> each.toSpan(nowNanos)).toList());
+  }
+}

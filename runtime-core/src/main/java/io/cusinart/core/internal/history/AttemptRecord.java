@@ -1,0 +1,55 @@
+package io.cusinart.core.internal.history;
+
+import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.internal.debug.TaskRecorder;
+import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.services.HealthIssue;
+import java.util.Optional;
+
+/**
+ * An attempt as the history keeps it. Immutable. It refers to no class or value of the user, so it
+ * keeps no build loaded.
+ */
+record AttemptRecord(
+    AttemptKey key,
+    int elements,
+    String computation,
+    long startNanos,
+    long endNanos,
+    TimelinePage.State state,
+    Optional<RunningAttempt.Failure> failure) {
+
+  private static final int MAX_NAME_CHARS = 200;
+
+  private static final ClassValue<String> NAMES =
+      new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+          return HealthIssue.oneLine(TaskRecorder.nameOf(type), MAX_NAME_CHARS);
+        }
+      };
+
+  static AttemptRecord of(RunningAttempt attempt, TimelinePage.State state, long nowNanos) {
+    return new AttemptRecord(
+        attempt.request().key(),
+        attempt.request().count(),
+        attempt.computationClass().map(NAMES::get).orElse(""),
+        attempt.startedNanos(),
+        nowNanos,
+        state,
+        attempt.firstFailure());
+  }
+
+  TimelinePage.Span toSpan(long nowNanos) {
+    return new TimelinePage.Span(
+        key.task().toString(),
+        key.number(),
+        elements,
+        computation,
+        Math.max(0, nowNanos - startNanos) / 1_000,
+        Math.max(0, endNanos - startNanos) / 1_000,
+        state,
+        failure.map(each -> each.task().toString()).orElse(""),
+        failure.map(each -> HealthIssue.oneLine(each.type(), MAX_NAME_CHARS)).orElse(""));
+  }
+}

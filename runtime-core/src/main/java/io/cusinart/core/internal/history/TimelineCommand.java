@@ -1,0 +1,59 @@
+package io.cusinart.core.internal.history;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.services.Admin;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the command that lists a worker's running and recent attempts. Thread-safe. */
+public final class TimelineCommand implements Admin.Handler {
+  /** The name of the service. */
+  public static final String SERVICE = "cusinart-timeline";
+
+  /** The only verb, which takes a {@link Cursor} and returns a {@link TimelinePage}. */
+  public static final String LIST = "list";
+
+  private static final int MAX_RUNNING = 256;
+
+  /** The {@code history} and {@code last} of the previous page; null and 0 if there is none. */
+  public record Cursor(@Nullable String history, long after) {}
+
+  private final AttemptHistory history;
+  private final Supplier<Optional<WorkerPools>> pools;
+
+  /** Creates the handler of a worker, whose pools are replaced when it rejoins. */
+  public TimelineCommand(AttemptHistory history, Supplier<Optional<WorkerPools>> pools) {
+    this.history = history;
+    this.pools = pools;
+  }
+
+  @Override
+  public boolean changes(String verb) {
+    return false;
+  }
+
+  @Override
+  public CompletionStage<String> handle(Admin.Command command) {
+    if (!command.verb().equals(LIST)) {
+      throw new RuntimeFailure.Invalid("the verb must be list but is [" + command.verb() + "]");
+    }
+    Cursor cursor = CommandJson.read(command.json(), Cursor.class);
+    Optional<WorkerPools> current = pools.get();
+    long now = System.nanoTime();
+    List<AttemptRecord> running =
+        current.map(WorkerPools::attempts).orElse(List.of()).stream()
+            .filter(each -> each.thread().isPresent())
+            .limit(MAX_RUNNING)
+            .map(each -> AttemptRecord.of(each, TimelinePage.State.RUNNING, now))
+            .toList();
+    long completed = current.map(each -> each.load().completed()).orElse(0L);
+    return CompletableFuture.completedStage(
+        CommandJson.write(history.page(cursor, completed, running, now)));
+  }
+}

@@ -1,0 +1,63 @@
+package io.cusinart.core.internal.history;
+
+import java.util.List;
+
+/**
+ * The attempts that a worker has run since an earlier page. Immutable. Times are relative to the
+ * moment of the reply, so the clocks of the nodes need not agree.
+ *
+ * @param history identifies the history, which ends with the worker's process
+ * @param last the number of the latest ended attempt; the next request passes it as {@code after}
+ * @param completed the number of tasks that the worker's current incarnation has run
+ * @param sampled whether the sampling has left out an attempt in the last few seconds
+ * @param ended attempts in the order of their ends
+ * @param running attempts that have started and not ended
+ */
+public record TimelinePage(
+    String history,
+    long last,
+    long completed,
+    boolean sampled,
+    List<Span> ended,
+    List<Span> running) {
+
+  /** The state of an attempt on its worker. */
+  public enum State {
+    /** The computation has started and not returned. */
+    RUNNING,
+    /** The computation has returned a result for each input. */
+    COMPLETED,
+    /** At least one input has no result. */
+    FAILED,
+    /** The attempt was cancelled, for example because another one has completed. */
+    CANCELLED
+  }
+
+  /**
+   * One attempt of a task or of a batch.
+   *
+   * @param task the id of the task, or the first id of the batch
+   * @param attempt the number of the attempt, from 1
+   * @param elements the number of inputs
+   * @param ageMicros the time since the attempt started
+   * @param ranMicros its duration so far
+   * @param failedTask the id of the first task that has thrown an exception, or empty
+   * @param failure the class name of that exception, or empty
+   */
+  public record Span(
+      String task,
+      int attempt,
+      int elements,
+      String computation,
+      long ageMicros,
+      long ranMicros,
+      State state,
+      String failedTask,
+      String failure) {}
+
+  /** Copies the lists. */
+  public TimelinePage {
+    ended = List.copyOf(ended);
+    running = List.copyOf(running);
+  }
+}

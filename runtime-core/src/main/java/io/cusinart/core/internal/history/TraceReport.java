@@ -1,0 +1,69 @@
+package io.cusinart.core.internal.history;
+
+import io.cusinart.api.Receipt;
+import io.cusinart.core.submission.TaskTrace;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The placements and attempts of a task, as its submitter has recorded them. Immutable.
+ *
+ * @param task the id of the task, or the first id of a batch
+ * @param elements the number of consecutive ids that the report stands for
+ * @param state the task's outcome, or its state if it has none
+ * @param placement the explanation that {@code cusinart why} prints
+ */
+public record TraceReport(
+    String task,
+    int elements,
+    String submitter,
+    String state,
+    String placement,
+    List<Attempt> attempts) {
+
+  static final int MAX_PLACEMENT_CHARS = 8_000;
+
+  /**
+   * One attempt.
+   *
+   * @param end a {@link Receipt.End} in lower case
+   */
+  public record Attempt(int number, String node, String end, long queuedMicros, long ranMicros) {
+    static Attempt of(Receipt.Attempt attempt) {
+      return new Attempt(
+          attempt.number(),
+          attempt.node().value(),
+          attempt.end().name().toLowerCase(Locale.ROOT),
+          attempt.queued().toNanos() / 1_000,
+          attempt.ran().toNanos() / 1_000);
+    }
+  }
+
+  /** Copies the list, and shortens a long explanation. */
+  public TraceReport {
+    attempts = List.copyOf(attempts);
+    if (placement.length() > MAX_PLACEMENT_CHARS) {
+      placement = placement.substring(0, MAX_PLACEMENT_CHARS - 1) + "…";
+    }
+  }
+
+  static TraceReport of(String task, int elements, String submitter, TaskTrace trace) {
+    return new TraceReport(
+        task,
+        elements,
+        submitter,
+        trace.explanation().state(),
+        trace.explanation().toString(),
+        trace.attempts().stream().map(Attempt::of).toList());
+  }
+
+  /** Returns this report for one of the tasks that it stands for. */
+  TraceReport forTask(String id) {
+    return new TraceReport(id, 1, submitter, state, placement, attempts);
+  }
+
+  /** Returns an estimate of the report's size in memory and in a message. */
+  int bytes() {
+    return 256 + placement.length() + 128 * attempts.size();
+  }
+}

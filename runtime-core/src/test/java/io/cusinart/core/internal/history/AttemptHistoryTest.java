@@ -1,0 +1,78 @@
+package io.cusinart.core.internal.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.history.TimelineCommand.Cursor;
+import io.cusinart.core.protocol.AttemptKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class AttemptHistoryTest {
+  private static final long SECOND = 1_000_000_000;
+  private static final Cursor START = new Cursor(null, 0);
+
+  private final AttemptHistory history = new AttemptHistory(0);
+
+  private void add(long sequence) {
+    history.add(
+        new AttemptRecord(
+            new AttemptKey(new TaskId(1, sequence), 1, 2),
+            1,
+            "Work",
+            1_000,
+            4_000,
+            TimelinePage.State.COMPLETED,
+            Optional.empty()));
+  }
+
+  private TimelinePage page(Cursor cursor, long nowNanos) {
+    return history.page(cursor, 0, List.of(), nowNanos);
+  }
+
+  @Test
+  void aFloodOfShortAttemptsIsSampledAndHidesNoOthers() {
+    long admitted =
+        LongStream.range(0, 100_000).filter(i -> history.admit(false, 1, i * 100_000)).count();
+
+    assertThat(admitted).isEqualTo(AttemptHistory.BURST + 10L * AttemptHistory.PER_SECOND - 1);
+    assertThat(history.admit(true, 1, 10 * SECOND - 1)).isTrue();
+    assertThat(history.admit(false, SECOND, 10 * SECOND - 1)).isTrue();
+    assertThat(page(START, 10 * SECOND).sampled()).isTrue();
+    assertThat(page(START, 14 * SECOND).sampled()).isFalse();
+  }
+
+  @Test
+  void aReaderGetsEachAttemptOnceWithTimesRelativeToTheReply() {
+    add(1);
+    TimelinePage first = page(START, 10_000);
+    add(2);
+    add(3);
+    TimelinePage second = page(new Cursor(first.history(), first.last()), 10_000);
+
+    assertThat(first.sampled()).isFalse();
+    assertThat(first.ended())
+        .containsExactly(
+            new TimelinePage.Span(
+                "t-1-1", 1, 1, "Work", 9, 3, TimelinePage.State.COMPLETED, "", ""));
+    assertThat(second.ended())
+        .extracting(TimelinePage.Span::task)
+        .containsExactly("t-1-2", "t-1-3");
+    assertThat(page(new Cursor(first.history(), Long.MAX_VALUE), 0).ended()).isEmpty();
+    assertThat(page(new Cursor(first.history(), Long.MIN_VALUE), 0).ended()).hasSize(3);
+    assertThat(page(new Cursor("of an earlier process", 2), 0).ended()).hasSize(3);
+  }
+
+  @Test
+  void theOldestAttemptsAreEvicted() {
+    LongStream.rangeClosed(1, AttemptHistory.CAPACITY + 5).forEach(this::add);
+
+    assertThat(page(START, 0).ended())
+        .hasSize(AttemptHistory.CAPACITY)
+        .first()
+        .extracting(TimelinePage.Span::task)
+        .isEqualTo("t-1-6");
+  }
+}
