@@ -29,6 +29,7 @@
     <module>http</module>
     <module>commit-log</module>
     <module>file-store</module>
+    <module>dashboard</module>
     <module>samples</module>
     <module>cli</module>
     <module>dist</module>
@@ -52,6 +53,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jline.version>3.30.6</jline.version>
+    <uplot.version>1.6.30</uplot.version>
 
     <!-- Benchmarks -->
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -62,6 +64,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <selenium.version>4.53.0</selenium.version>
 
     <!-- Build -->
     <errorprone.version>2.50.0</errorprone.version>
@@ -173,6 +176,16 @@
         <groupId>org.jline</groupId>
         <artifactId>jline</artifactId>
         <version>${jline.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

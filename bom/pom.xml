@@ -92,6 +92,11 @@
         <artifactId>file-store</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
+        <artifactId>dashboard</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- Whole families, because their modules work together in one version only. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>

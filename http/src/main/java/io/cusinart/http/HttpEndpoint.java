@@ -83,7 +83,17 @@ public final class HttpEndpoint implements AutoCloseable {
       int port,
       Clients clients,
       Function<Vertx, Handler<HttpServerRequest>> handlers) {
-    Optional<TlsIdentity> identity = node.findService(TlsIdentity.class);
+    return start(node.findService(TlsIdentity.class), section, host, port, clients, handlers);
+  }
+
+  /** Binds a port in a process that is not a node. The port uses TLS if there is an identity. */
+  public static HttpEndpoint start(
+      Optional<TlsIdentity> identity,
+      String section,
+      String host,
+      int port,
+      Clients clients,
+      Function<Vertx, Handler<HttpServerRequest>> handlers) {
     InetAddress local = resolve(section, host, identity.isPresent());
     HttpServerOptions options = options().setHost(local.getHostAddress()).setPort(port);
     identity.ifPresent(each -> useTls(options, each, clients));

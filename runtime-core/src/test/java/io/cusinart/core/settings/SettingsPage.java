@@ -39,7 +39,7 @@ final class SettingsPage {
       This page is generated from `reference.conf` and from the range checks in the code. To update it, run:
 
       ```text
-      mvn -pl chat-server,ddata-state,healing,kvs-sample,commit-log,file-store -am test -Dtest='*SettingsPageTest' -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.write=true
+      mvn -pl chat-server,ddata-state,healing,kvs-sample,commit-log,file-store,dashboard -am test -Dtest='*SettingsPageTest' -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.write=true
       ```
       """;
 
@@ -68,7 +68,7 @@ final class SettingsPage {
 
   /** Modules with their own part of the page, in order. */
   private static final List<String> MODULES =
-      List.of("state", "chat", "kvs", "log-service", "files", "healing", "results");
+      List.of("state", "chat", "kvs", "log-service", "files", "dashboard", "healing", "results");
 
   private static final SettingsSchema SCHEMA = SettingsSchema.ofReference();
   private static final Map<String, String> LIVE = LiveNames.byKey();

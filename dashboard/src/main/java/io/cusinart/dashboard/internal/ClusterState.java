@@ -1,0 +1,236 @@
+package io.cusinart.dashboard.internal;
+
+import io.cusinart.api.TaskId;
+import io.cusinart.core.events.Event;
+import io.cusinart.core.events.EventPage;
+import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.history.TimelineCommand;
+import io.cusinart.core.internal.history.TimelinePage;
+import io.cusinart.core.internal.history.TraceReport;
+import io.cusinart.core.operator.OperatorReply;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Everything that the dashboard has learned, within fixed limits. Thread-safe. Does no I/O. */
+final class ClusterState {
+  static final long RETENTION_MILLIS = 600_000;
+  static final int MAX_BARS = 20_000;
+  static final int MAX_EXCEPTIONAL_BARS = 2_000;
+  private static final int MAX_SAMPLES = 600;
+  private static final int MAX_EVENTS = 100;
+
+  /** Sorts node-2 before node-10. */
+  private static final Comparator<String> BY_NAME =
+      Comparator.comparing((String name) -> name.replaceFirst("[0-9]+$", ""))
+          .thenComparingInt(String::length)
+          .thenComparing(Comparator.naturalOrder());
+
+  private final LongSupplier clock;
+  private final long started;
+  private final Map<String, NodeRow> nodes = new TreeMap<>(BY_NAME);
+  private final Map<String, Lane> lanes = new TreeMap<>(BY_NAME);
+  private final History<Bar> ordinary = new History<>(MAX_BARS);
+  private final History<Bar> exceptional = new History<>(MAX_EXCEPTIONAL_BARS);
+  private final History<Overview.Sample> samples = new History<>(MAX_SAMPLES);
+  private final Map<String, Overview.Topic> topics = new HashMap<>();
+  private History<Event> events = new History<>(MAX_EVENTS);
+  private String eventLog = "";
+  private long eventsVersion;
+  private OperatorReply.Status status = new OperatorReply.Status("", "", "", List.of());
+  private long updated;
+  private String problem = "";
+
+  ClusterState(LongSupplier clock) {
+    this.clock = clock;
+    this.started = clock.getAsLong();
+  }
+
+  /** Returns a clock that starts at the time of day, in milliseconds, and never jumps. */
+  static LongSupplier monotonicClock() {
+    long originMillis = System.currentTimeMillis();
+    long originNanos = System.nanoTime();
+    return () -> originMillis + (System.nanoTime() - originNanos) / 1_000_000;
+  }
+
+  long now() {
+    return clock.getAsLong();
+  }
+
+  /** Replaces the members. Workers that have departed stay listed as long as their history. */
+  synchronized void statusReceived(OperatorReply.Status received) {
+    long now = now();
+    status = received;
+    updated = now;
+    problem = "";
+    nodes.values().removeIf(each -> !each.worker() || now - each.seen() > RETENTION_MILLIS);
+    nodes.replaceAll((_, each) -> each.asDeparted());
+    for (OperatorReply.NodeLine line : received.nodes()) {
+      NodeRow row = NodeRow.of(line, now);
+      // A restarted node may be listed together with its previous incarnation.
+      nodes.merge(
+          row.name(),
+          row,
+          (old, _) -> row.state().equals("down") && !old.hasDeparted() ? old : row);
+    }
+    lanes.keySet().removeIf(name -> !nodes.containsKey(name) || !nodes.get(name).worker());
+    for (NodeRow each : nodes.values()) {
+      if (each.worker()) {
+        Lane lane = lanes.computeIfAbsent(each.name(), Lane::new);
+        if (each.hasDeparted()) {
+          lane.silent(each.wasDrained(), now);
+        }
+      }
+    }
+  }
+
+  synchronized void statusFailed(String why) {
+    problem = why;
+  }
+
+  /** Returns the members, workers and clients. */
+  synchronized List<NodeRow> members() {
+    return nodes.values().stream().filter(each -> !each.hasDeparted()).toList();
+  }
+
+  List<NodeRow> workers() {
+    return members().stream().filter(NodeRow::worker).toList();
+  }
+
+  synchronized TimelineCommand.Cursor cursorOf(String worker) {
+    return lanes.getOrDefault(worker, new Lane(worker)).cursor();
+  }
+
+  /**
+   * Adds a worker's reply, which has arrived at the given time.
+   *
+   * @param reports the submitters' records of those tasks that have several attempts, by id
+   */
+  synchronized void timelineReceived(
+      String worker, TimelinePage page, long time, Map<String, TraceReport> reports) {
+    Lane lane = lanes.get(worker);
+    if (lane != null) {
+      List<Bar> running = barsOf(worker, page.running(), time, reports).toList();
+      Stream.concat(
+              lane.replied(page, running, time).stream(),
+              barsOf(worker, page.ended(), time, reports))
+          .forEach(each -> (each.isExceptional() ? exceptional : ordinary).add(each));
+    }
+  }
+
+  private static Stream<Bar> barsOf(
+      String worker, List<TimelinePage.Span> spans, long time, Map<String, TraceReport> reports) {
+    return spans.stream().map(each -> Bar.of(worker, each, time, reports.get(each.task())));
+  }
+
+  synchronized void timelineFailed(String worker, AdminClient.QueryException failure) {
+    Lane lane = lanes.get(worker);
+    NodeRow row = nodes.get(worker);
+    if (lane == null || row == null) {
+      return;
+    }
+    if (failure.nodeReplied()) {
+      lane.refused(failure.reason(), now());
+    } else {
+      lane.silent(row.wasDrained(), now());
+    }
+  }
+
+  /** Adds the current rates and loads to the history, unless they are out of date. */
+  synchronized void takeSample() {
+    long now = now();
+    if (now - updated > Lane.CONTINUITY_MILLIS || !problem.isEmpty()) {
+      return;
+    }
+    var rates = new HashMap<String, Double>();
+    var cpu = new HashMap<String, Double>();
+    lanes.forEach((name, lane) -> {
+      Double perSecond = lane.view(now).perSecond();
+      NodeRow row = nodes.get(name);
+      LoadReport load = row == null ? null : row.load();
+      if (perSecond != null) {
+        rates.put(name, Math.rint(perSecond * 10) / 10);
+        if (load != null && load.cpuLoad() >= 0) {
+          cpu.put(name, Math.rint(load.cpuLoad() * 100) / 100);
+        }
+      }
+    });
+    samples.add(new Overview.Sample(now, rates, cpu));
+  }
+
+  /** Returns the number of the latest event, or 0. */
+  synchronized long lastEvent() {
+    return events.newestFirst().findFirst().map(Event::sequence).orElse(0L);
+  }
+
+  /**
+   * Adds the events after the given number. A page of another log, which another node or process
+   * has sent, replaces the events; it is used only if it starts at the beginning.
+   */
+  synchronized void eventsReceived(EventPage page, long after) {
+    if (!page.log().equals(eventLog)) {
+      eventLog = page.log();
+      events = new History<>(MAX_EVENTS);
+      eventsVersion++;
+      if (after != 0) {
+        return;
+      }
+    }
+    page.events().forEach(events::add);
+    eventsVersion += page.events().size();
+  }
+
+  synchronized void topicReceived(String topic, @Nullable Object data, String why) {
+    topics.put(topic, new Overview.Topic(now(), data, why));
+  }
+
+  /**
+   * Returns the attempts that have run a task, alone or in a batch, in the order of their starts.
+   */
+  synchronized List<Bar> barsOf(TaskId task) {
+    long now = now();
+    Stream<Bar> running =
+        lanes.values().stream().flatMap(each -> each.view(now).running().stream());
+    return Stream.concat(running, Stream.concat(ordinary.newestFirst(), exceptional.newestFirst()))
+        .filter(each -> {
+          TaskId first = TaskId.parse(each.task());
+          long offset = task.sequence() - first.sequence();
+          return (first.submitter() == task.submitter() && offset >= 0 && offset < each.elements())
+              || each.failedTask().equals(task.toString());
+        })
+        .sorted(Comparator.comparingLong(Bar::start))
+        .toList();
+  }
+
+  /** Returns the present state, and the history since the reply that had this cursor. */
+  synchronized Overview overview(String cursor) {
+    long now = now();
+    boolean follows = cursor.matches(started + "(\\.[0-9]{1,18}){4}");
+    long[] seen =
+        follows ? Stream.of(cursor.split("\\.")).mapToLong(Long::parseLong).toArray() : new long[5];
+    return new Overview(
+        now,
+        "%s.%s.%s.%s.%s"
+            .formatted(started, ordinary.last(), exceptional.last(), samples.last(), eventsVersion),
+        !follows,
+        new Overview.Cluster(
+            status.cluster(),
+            status.self(),
+            status.expectedWorkers(),
+            updated,
+            problem,
+            List.copyOf(nodes.values())),
+        lanes.values().stream().map(each -> each.view(now)).toList(),
+        Stream.concat(ordinary.after(seen[1]).stream(), exceptional.after(seen[2]).stream())
+            .filter(each -> now - each.end() <= RETENTION_MILLIS)
+            .toList(),
+        samples.after(seen[3]),
+        follows && seen[4] == eventsVersion ? null : events.newestFirst().toList(),
+        Map.copyOf(topics));
+  }
+}

@@ -1,0 +1,88 @@
+package io.cusinart.dashboard.internal;
+
+import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.settings.HostPort;
+import io.cusinart.http.HttpEndpoint;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A running dashboard. Thread-safe. It queries the nodes as the command line does, so it need not
+ * run on one of them.
+ */
+public final class Dashboard implements AutoCloseable {
+  private final AdminClient admin;
+  private final ClusterPoller poller;
+  private final HttpEndpoint endpoint;
+  private final String url;
+
+  private Dashboard(AdminClient admin, ClusterPoller poller, HttpEndpoint endpoint, String url) {
+    this.admin = admin;
+    this.poller = poller;
+    this.endpoint = endpoint;
+    this.url = url;
+  }
+
+  /**
+   * Binds the port. Blocks. No node is queried until a browser opens the page.
+   *
+   * @param ownHost the name under which others reach this machine
+   * @param identity the certificate of a node, for browsers and for the queries
+   * @param seeds returns the addresses of nodes from which to learn the others
+   * @throws io.cusinart.api.RuntimeFailure.Invalid if the port cannot be bound, or other machines
+   *     could reach it without TLS
+   */
+  public static Dashboard start(
+      DashboardSettings settings,
+      String ownHost,
+      Optional<TlsIdentity> identity,
+      Supplier<List<String>> seeds) {
+    var hosts =
+        new AllowedHosts(
+            Stream.concat(Stream.of(settings.host(), ownHost), settings.allowedHosts().stream()));
+    var admin = new AdminClient(identity);
+    var state = new ClusterState(ClusterState.monotonicClock());
+    var lookup = new TaskLookup(admin, state, identity.isPresent());
+    var poller = new ClusterPoller(admin, state, lookup, seeds);
+    HttpEndpoint endpoint;
+    try {
+      endpoint =
+          HttpEndpoint.start(
+              identity,
+              DashboardSettings.SECTION,
+              settings.host(),
+              settings.port(),
+              HttpEndpoint.Clients.CERTIFICATE,
+              _ -> new Routes(hosts, state, lookup, poller::keepAwake));
+    } catch (RuntimeException failed) {
+      admin.close();
+      throw failed;
+    }
+    InetSocketAddress bound = endpoint.address();
+    String host = bound.getAddress().isAnyLocalAddress() ? ownHost : settings.host();
+    String scheme = identity.isPresent() ? "https" : "http";
+    return new Dashboard(
+        admin, poller, endpoint, scheme + "://" + new HostPort(host, bound.getPort()) + "/");
+  }
+
+  /** Returns the address that was bound. */
+  public InetSocketAddress address() {
+    return endpoint.address();
+  }
+
+  /** Returns the address of the page. */
+  public String url() {
+    return url;
+  }
+
+  /** Closes the port and the connections to the nodes. Blocks for a few seconds at most. */
+  @Override
+  public void close() {
+    endpoint.close();
+    poller.close();
+    admin.close();
+  }
+}

@@ -1,0 +1,129 @@
+package io.cusinart.dashboard.internal;
+
+import io.cusinart.core.internal.history.TimelineCommand;
+import io.cusinart.core.internal.history.TimelinePage;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known of one worker's present, through its restarts: the attempts that it runs, its rate,
+ * and the periods in which it did not reply. Not thread-safe.
+ */
+final class Lane {
+  /** The age beyond which the last reply says nothing, because the worker was not polled since. */
+  static final long CONTINUITY_MILLIS = 10_000;
+
+  private static final int MAX_OUTAGES = 20;
+
+  /**
+   * A period without replies.
+   *
+   * @param end null while the period lasts
+   * @param kind silent, restarted if another process has replied afterwards, or left after a drain
+   */
+  record Outage(long start, @Nullable Long end, String kind) {}
+
+  /**
+   * The lane as the page gets it.
+   *
+   * @param perSecond tasks per second between the last two replies; null if that is unknown
+   * @param note the reason why a running worker provides no timeline, or empty
+   */
+  record View(
+      String node,
+      List<Bar> running,
+      List<Outage> outages,
+      @Nullable Double perSecond,
+      boolean sampled,
+      String note) {}
+
+  private final String node;
+  private final Deque<Outage> outages = new ArrayDeque<>();
+  private TimelineCommand.Cursor cursor = new TimelineCommand.Cursor(null, 0);
+  private List<Bar> running = List.of();
+  private long repliedAt = Long.MIN_VALUE / 2;
+  private long completed;
+  private @Nullable Double perSecond;
+  private boolean sampled;
+  private String note = "";
+
+  Lane(String node) {
+    this.node = node;
+  }
+
+  TimelineCommand.Cursor cursor() {
+    return cursor;
+  }
+
+  /** Records a reply, and returns the attempts that were lost with an earlier process. */
+  List<Bar> replied(TimelinePage page, List<Bar> nowRunning, long now) {
+    boolean restarted = !page.history().equals(cursor.history());
+    boolean recent = now - repliedAt <= CONTINUITY_MILLIS;
+    if (restarted && recent && cursor.history() != null) {
+      silent(false, now);
+    }
+    List<Bar> lost = restarted && isSilent() ? running : List.of();
+    endOutage(restarted, now);
+    boolean comparable = recent && !restarted && now > repliedAt && page.completed() >= completed;
+    perSecond = comparable ? (page.completed() - completed) * 1_000.0 / (now - repliedAt) : null;
+    completed = page.completed();
+    cursor = new TimelineCommand.Cursor(page.history(), page.last());
+    running = nowRunning;
+    sampled = page.sampled();
+    note = "";
+    repliedAt = now;
+    return lost;
+  }
+
+  /** Records that the worker is running but has refused the query. */
+  void refused(String why, long now) {
+    note = why;
+    perSecond = null;
+    if (!isSilent()) {
+      running = List.of();
+    }
+    if (cursor.history() == null) {
+      endOutage(false, now);
+    }
+  }
+
+  /** Records that the worker has not replied, or is no longer a member. */
+  void silent(boolean drained, long now) {
+    if (isSilent()) {
+      return;
+    }
+    boolean recent = now - repliedAt <= CONTINUITY_MILLIS;
+    running = recent && !drained ? running.stream().map(Bar::asLost).toList() : List.of();
+    perSecond = null;
+    sampled = false;
+    outages.addLast(new Outage(recent ? repliedAt : now, null, drained ? "left" : "silent"));
+    if (outages.size() > MAX_OUTAGES) {
+      outages.removeFirst();
+    }
+  }
+
+  private void endOutage(boolean restarted, long now) {
+    if (isSilent()) {
+      Outage open = outages.removeLast();
+      boolean crashed = restarted && cursor.history() != null && open.kind().equals("silent");
+      outages.addLast(new Outage(open.start(), now, crashed ? "restarted" : open.kind()));
+    }
+  }
+
+  private boolean isSilent() {
+    return !outages.isEmpty() && outages.getLast().end() == null;
+  }
+
+  View view(long now) {
+    boolean current = isSilent() || now - repliedAt <= CONTINUITY_MILLIS;
+    return new View(
+        node,
+        current ? running : List.of(),
+        List.copyOf(outages),
+        current ? perSecond : null,
+        current && sampled,
+        note);
+  }
+}

@@ -1,0 +1,55 @@
+package io.cusinart.dashboard.internal;
+
+import io.cusinart.core.events.Event;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reply to {@code /api/overview}. Immutable. All times except those of events are milliseconds
+ * on the dashboard's clock.
+ *
+ * @param cursor the position to pass in the next request
+ * @param reset whether the histories start over, because the request had no valid cursor
+ * @param bars the ended attempts since the request's cursor
+ * @param samples the samples since the request's cursor
+ * @param events the latest events; null if they have not changed since the request's cursor
+ * @param topics the latest reply for jobs, healing, shards, logs and files
+ */
+record Overview(
+    long now,
+    String cursor,
+    boolean reset,
+    Cluster cluster,
+    List<Lane.View> lanes,
+    List<Bar> bars,
+    List<Sample> samples,
+    @Nullable List<Event> events,
+    Map<String, Topic> topics) {
+
+  /**
+   * The members as one node sees them.
+   *
+   * @param updated the time of that node's latest reply; 0 if no node has replied yet
+   * @param problem the reason why the latest attempt to update has failed, or empty
+   */
+  record Cluster(
+      String name,
+      String seenBy,
+      int expectedWorkers,
+      long updated,
+      String problem,
+      List<NodeRow> nodes) {}
+
+  /** The tasks per second and the CPU load of the workers for which they are known. */
+  record Sample(long time, Map<String, Double> perSecond, Map<String, Double> cpu) {}
+
+  /**
+   * The result of the latest query for one part of the page.
+   *
+   * @param data as the command line gets it; null if the query has failed or no node has the
+   *     service
+   * @param problem the reason why the data is missing or incomplete, or empty
+   */
+  record Topic(long updated, @Nullable Object data, String problem) {}
+}

@@ -1,0 +1,118 @@
+// Polls the dashboard's server once a second, keeps the history, and renders the page.
+
+import { cpuChart, rateChart } from "./charts.js";
+import { byId, fetchJson, update } from "./dom.js";
+import { clock, duration, rate } from "./format.js";
+import * as tables from "./tables.js";
+import { startTaskPanel } from "./task.js";
+import { Timeline } from "./timeline.js";
+
+const INTERVAL_MILLIS = 1_000;
+const TIMEOUT_MILLIS = 4_000;
+const STALE_MILLIS = 4_500;
+const RETENTION_MILLIS = 600_000;
+const MAX_BARS = 20_000;
+
+const kept = { bars: [], samples: [], events: [] };
+let latest = null;
+
+/** The lanes and the time range while the timeline is paused. */
+let paused = null;
+
+const timeline = new Timeline((from, to) => pause(from, Math.max(to, from + 10)));
+const charts = [rateChart(byId("rate-chart")), cpuChart(byId("cpu-chart"))];
+
+const currentView = () =>
+  paused ?? { ...kept, lanes: latest.lanes, now: latest.now, from: latest.now - byId("window").value, to: latest.now };
+
+function pause(from, to) {
+  paused = { ...currentView(), from, to };
+  render();
+}
+
+function remember(overview) {
+  const oldest = overview.now - RETENTION_MILLIS;
+  const bars = [...(overview.reset ? [] : kept.bars), ...overview.bars].filter((bar) => bar.start + bar.millis >= oldest);
+  // Failures and re-dispatches are dropped last.
+  const excess = bars.length - MAX_BARS;
+  kept.bars = bars.filter((bar, index) => index >= excess || bar.repeats || bar.state !== "completed").slice(-2 * MAX_BARS);
+  kept.samples = [...(overview.reset ? [] : kept.samples), ...overview.samples].filter((each) => each.time >= oldest);
+  kept.events = overview.events ?? kept.events;
+  latest = overview;
+}
+
+function summary({ cluster, lanes }) {
+  const workers = cluster.nodes.filter((node) => node.worker && node.state !== "left");
+  const isUp = (node) => node.state === "up" && lanes.find((lane) => lane.node === node.name)?.outages.at(-1)?.end !== null;
+  const perSecond = lanes.reduce((sum, lane) => sum + lane.perSecond, 0);
+  return `Cluster ${cluster.name}, as seen by ${cluster.seenBy}. Workers up: ${workers.filter(isUp).length} of ${
+    Math.max(workers.length, cluster.expectedWorkers)}. Tasks: ${rate(perSecond)}.`;
+}
+
+function render() {
+  if (!latest || document.hidden) {
+    return;
+  }
+  const { now, cluster, lanes, topics } = latest;
+  const view = currentView();
+  timeline.draw(view.lanes, view.bars, view.from, view.to, view.now);
+  charts.forEach((chart) => chart.draw(view.lanes.map((lane) => lane.node), view.samples, view.from, view.to));
+  update(byId("pause"), paused ? "Resume" : "Pause");
+  update(byId("timeline-note"),
+    paused ? "The timeline and the charts are paused. " : "",
+    "Click a task for its details, or drag to zoom.",
+    view.lanes.some((lane) => lane.sampled) ? " Busy workers report only a sample of their tasks." : "");
+
+  update(byId("summary"), cluster.updated > 0 ? summary(latest) : "");
+  update(byId("nodes"), tables.nodes(cluster, lanes));
+  update(byId("exceptional"), tables.exceptionalTasks([...kept.bars, ...lanes.flatMap((lane) => lane.running)]));
+  update(byId("events"), tables.events(kept.events));
+  for (const name of ["jobs", "healing", "shards", "logs", "files"]) {
+    update(byId(name), tables.topic(topics[name], now, tables[name]));
+  }
+}
+
+function showConnection(state, problem) {
+  const since = latest?.cluster.updated ? ` The values below are from ${clock(latest.cluster.updated)}.` : "";
+  document.body.classList.toggle("stale", state !== "live");
+  byId("banner").hidden = !problem;
+  update(byId("banner"), problem ? `${problem}.${since}` : "");
+  byId("connection").className = `badge ${state === "live" ? "good" : problem ? "bad" : ""}`;
+  update(byId("connection"), state);
+}
+
+function showFreshness({ now, cluster }) {
+  const age = now - cluster.updated;
+  if (age <= STALE_MILLIS) {
+    showConnection("live", "");
+  } else if (cluster.problem) {
+    showConnection("no node replies", `No node has replied${cluster.updated ? ` for ${duration(age)}` : ""}: ${cluster.problem}`);
+  } else {
+    showConnection("connecting", "");
+  }
+}
+
+async function poll() {
+  try {
+    remember(await fetchJson(`api/overview?cursor=${latest?.cursor ?? ""}`, TIMEOUT_MILLIS));
+    showFreshness(latest);
+  } catch (error) {
+    showConnection("disconnected", `The connection is lost, and the page keeps trying: ${error.message}`);
+  }
+  setTimeout(poll, INTERVAL_MILLIS);
+  render();
+}
+
+byId("pause").addEventListener("click", () => {
+  paused = paused || !latest ? null : currentView();
+  render();
+});
+byId("window").addEventListener("change", () => {
+  paused = null;
+  render();
+});
+addEventListener("resize", render);
+document.addEventListener("visibilitychange", render);
+matchMedia("(prefers-color-scheme: dark)").addEventListener("change", render);
+startTaskPanel();
+poll();

@@ -1,0 +1,166 @@
+// The tables. Each function returns the content of one part of the page.
+
+import { badge, element, note, progress, table, taskLink } from "./dom.js";
+import { bytes, clock, count, duration, outcome, percent, rate } from "./format.js";
+
+const MAX_ROWS = 300;
+const MAX_TASK_ROWS = 50;
+const MAX_TOPIC_AGE_MILLIS = 8_000;
+const GOOD = ["up", "finished", "completed"];
+const BAD = ["suspected", "down", "removed", "failed", "lost", "full", "no reply"];
+const NEUTRAL = ["running", "left", "cancelled"];
+
+export function stateBadge(state) {
+  if (NEUTRAL.includes(state)) {
+    return badge(state, "");
+  }
+  return badge(state, GOOD.includes(state) ? "good" : BAD.includes(state) ? "bad" : "warning");
+}
+
+function limitedTable(columns, rows, whenEmpty) {
+  if (rows.length === 0) {
+    return [note(whenEmpty)];
+  }
+  const more = rows.length > MAX_ROWS ? note(`${count(rows.length - MAX_ROWS)} more rows are not shown.`) : null;
+  return [table(columns, rows.slice(0, MAX_ROWS)), more];
+}
+
+/** Renders the data of a topic, with a warning if it is incomplete or old. */
+export function topic(latest, now, render) {
+  if (!latest) {
+    return [note("Waiting for data.")];
+  }
+  const age = now - latest.updated;
+  const problem = age > MAX_TOPIC_AGE_MILLIS ? `Not updated for ${duration(age)}.` : latest.problem;
+  const warning = problem ? element("span", { class: "note bad" }, problem) : null;
+  return [warning, ...(latest.problem && latest.data === null ? [] : render(latest.data))];
+}
+
+export function nodes(cluster, lanes) {
+  const rows = cluster.nodes.map((node) => {
+    const lane = lanes.find((each) => each.node === node.name);
+    // The cluster may not have noticed yet what the dashboard has.
+    const silent = node.state === "up" && lane?.outages.at(-1)?.end === null;
+    return { ...node, lane, state: silent ? "no reply" : node.state, load: silent ? null : node.load };
+  });
+  const ofLoad = (cell) => (node) => (node.load ? cell(node.load) : "");
+  const issue = (each) => element("div", { class: each.blocking ? "bad" : "warning" }, each.text);
+  return limitedTable([
+    ["Node", (node) => [node.name, element("span", { class: "note" }, ` ${node.worker ? node.labels.join(", ") : "client"}`)], "text"],
+    ["State", (node) => stateBadge(node.state)],
+    ["Address", (node) => node.address],
+    ["CPU", ofLoad((load) => (load.cpuLoad < 0 ? "–" : [progress(load.cpuLoad, 1), `${percent(load.cpuLoad)} of ${load.processors}`]))],
+    ["Heap", ofLoad((load) => [progress(load.heapUsedBytes, load.heapMaxBytes), `${bytes(load.heapUsedBytes)} of ${bytes(load.heapMaxBytes)}`])],
+    ["Running", ofLoad((load) => count(load.running)), "number"],
+    ["Queued", ofLoad((load) => count(load.queued)), "number"],
+    ["Completed", ofLoad((load) => count(load.completed)), "number"],
+    ["Health", (node) => (node.issues.length > 0 ? node.issues.map(issue) : node.load ? "no issues" : ""), "text"],
+  ], rows, "No node has replied yet.");
+}
+
+export function healing(status) {
+  const title = element("strong", {}, "Self-healing: ");
+  if (status === null) {
+    return [title, "these nodes have no provisioner, so nothing restarts or adds nodes."];
+  }
+  const next = status.step
+    ? element("span", { class: "warning" }, `${status.acts ? "the next step is" : "the advice is"} to ${status.step}: ${status.reason}.`)
+    : `no step is planned: ${status.reason}.`;
+  const underWay = status.underWay.map((step) => ` Under way: ${step}.`).join("");
+  return [title, next, underWay, element("span", { class: "note" }, ` Mode ${status.mode}, led by ${status.leader}.`)];
+}
+
+export function jobs(list) {
+  const done = ({ inputs }) =>
+    inputs.total < 0
+      ? count(inputs.done)
+      : [progress(inputs.done + inputs.failed, inputs.total), `${count(inputs.done)} of ${count(inputs.total)}`];
+  return limitedTable([
+    ["Job", (job) => job.name, "text"],
+    ["State", (job) => stateBadge(job.state)],
+    ["Done", done],
+    ["Failed", (job) => element("span", { class: job.inputs.failed > 0 ? "bad" : "" }, count(job.inputs.failed)), "number"],
+    ["Rate", (job) => rate(job.perSecond), "number"],
+    ["Elapsed", (job) => duration(job.elapsedMillis), "number"],
+    ["Time left", (job) => (job.state === "running" ? duration(job.remainingMillis) : ""), "number"],
+    ["Submitter", (job) => job.submitter, "text"],
+  ], list, "There are no jobs yet. Start one with: cusinart submit FILE");
+}
+
+export function exceptionalTasks(bars) {
+  const rows = bars
+    .filter((bar) => bar.repeats || bar.state === "failed" || bar.state === "lost")
+    .toSorted((a, b) => b.start - a.start)
+    .slice(0, MAX_TASK_ROWS);
+  return limitedTable([
+    ["Started", (bar) => clock(bar.start)],
+    ["Task", (bar) => taskLink(bar.failedTask || bar.task)],
+    ["Worker", (bar) => bar.node],
+    ["Attempt", outcome, "text"],
+  ], rows, "None in the last 10 minutes.");
+}
+
+export function events(list) {
+  const alarming = ["suspected", "down", "removed"];
+  return limitedTable([
+    ["Time", (event) => clock(event.wallMillis)],
+    ["Kind", (event) => element("span", { class: alarming.includes(event.kind) ? "bad" : "" }, event.kind)],
+    ["Event", (event) => event.text, "text"],
+  ], list, "There are no events.");
+}
+
+export function shards(list) {
+  const replica = (each) => {
+    const state = each.state === "leader" || each.state === "follower" ? [] : [each.state];
+    const details = [...state, ...(each.lag > 0 ? [`${count(each.lag)} behind`] : [])];
+    return each.node + (details.length > 0 ? ` (${details.join(", ")})` : "");
+  };
+  const problemsFirst = list.toSorted((a, b) => Boolean(b.note) - Boolean(a.note));
+  return limitedTable([
+    ["Space", (shard) => shard.space, "text"],
+    ["Shard", (shard) => shard.shard, "number"],
+    ["Leader", (shard) => shard.leader || badge("none", "bad")],
+    ["Term", (shard) => shard.term, "number"],
+    ["Replicas", (shard) => shard.replicas.map(replica).join(", "), "text"],
+    ["Health", (shard) => (shard.note ? element("span", { class: "warning" }, shard.note) : "complete"), "text"],
+  ], problemsFirst, "No service of this cluster has shards.");
+}
+
+export function logs(reply) {
+  if (reply === null) {
+    return [note("The commit log is not running. Enable it with --service log.")];
+  }
+  const rows = reply.logs.flatMap((log) => (log.groups.length > 0 ? log.groups : [null]).map((group) => ({ log, group })));
+  const lag = ({ group }) =>
+    group ? [count(group.lag), group.expired > 0 ? element("div", { class: "note bad" }, `${count(group.expired)} expired unread`) : null] : "";
+  return limitedTable([
+    ["Log", ({ log }) => log.name, "text"],
+    ["Records", ({ log }) => count(log.next - log.first), "number"],
+    ["Size", ({ log }) => bytes(log.bytes), "number"],
+    ["Consumer group", ({ group }) => group?.name ?? "", "text"],
+    ["Offset", ({ group }) => (group ? count(group.offset) : ""), "number"],
+    ["Lag", lag, "number"],
+  ], rows, "There are no logs.");
+}
+
+export function files(store) {
+  if (store === null) {
+    return [note("The file store is not running. Enable it with --service files.")];
+  }
+  const problems = [
+    store.lostKeys.length > 0 ? `Objects with lost data: ${count(store.lostKeys.length)}.` : "",
+    store.unreachableChunks > 0 ? `Chunks that are only on nodes that are down: ${count(store.unreachableChunks)}.` : "",
+    store.missingCopies > 0 ? `Missing copies: ${count(store.missingCopies)}.` : "",
+  ];
+  return [
+    element("p", {}, `Buckets: ${count(store.buckets)}. Objects: ${count(store.objects)}, with ${bytes(store.bytes)}. `,
+      element("span", { class: "bad" }, problems.join(" "))),
+    ...limitedTable([
+      ["Node", (node) => node.name, "text"],
+      ["State", (node) => stateBadge(node.state)],
+      ["Chunks", (node) => count(node.chunks), "number"],
+      ["Missing", (node) => count(node.missing), "number"],
+      ["Free", (node) => (node.state === "down" ? "" : bytes(node.freeBytes)), "number"],
+    ], store.nodes, ""),
+  ];
+}
