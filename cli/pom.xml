@@ -48,6 +48,10 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>dashboard</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>healing</artifactId>
     </dependency>
     <dependency>

@@ -84,6 +84,7 @@ final class LauncherTest {
             "http",
             "commit-log",
             "file-store",
+            "dashboard",
             "samples",
             "cli")) {
       Files.createDirectories(checkout.resolve(module).resolve("src/main"));

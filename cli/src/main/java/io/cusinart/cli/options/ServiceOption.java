@@ -13,7 +13,7 @@ public final class ServiceOption {
       names = "--service",
       paramLabel = "NAME",
       description =
-          "A service to run, such as kvs, log, files, chat, or a plugin in --lib; may be repeated. Adds to"
+          "A service to run, such as kvs, log, files, chat, dashboard, or a plugin in --lib; may be repeated. Adds to"
               + " node.services.")
   private List<String> names = new ArrayList<>();
 

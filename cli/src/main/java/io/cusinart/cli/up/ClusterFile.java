@@ -1,5 +1,6 @@
 package io.cusinart.cli.up;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of {@code cluster.json}, by which other commands find the nodes of a local cluster.
@@ -19,8 +21,12 @@ import java.util.List;
  *
  * @param pid the process id of the supervisor
  * @param nodes the nodes, ordered by number
+ * @param dashboard the URL of the dashboard; null, and omitted, if there is none
  */
-public record ClusterFile(long pid, List<NodeStatus> nodes) {
+public record ClusterFile(
+    long pid,
+    List<NodeStatus> nodes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String dashboard) {
 
   /** Name of the file in the cluster's directory. */
   public static final String NAME = "cluster.json";
@@ -33,6 +39,11 @@ public record ClusterFile(long pid, List<NodeStatus> nodes) {
   /** Copies the list. */
   public ClusterFile {
     nodes = List.copyOf(nodes);
+  }
+
+  /** Creates the content for a cluster without a dashboard. */
+  public ClusterFile(long pid, List<NodeStatus> nodes) {
+    this(pid, nodes, null);
   }
 
   /**

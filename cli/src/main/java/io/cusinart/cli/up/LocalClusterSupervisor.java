@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a cluster of node processes on this machine and restarts nodes that end unexpectedly.
@@ -54,6 +55,9 @@ public final class LocalClusterSupervisor implements AutoCloseable {
 
   /** Number of changes so far. Used only on the loop. */
   private long version;
+
+  /** The URL of the dashboard. Used only on the loop. */
+  private @Nullable String dashboard;
 
   private LocalClusterSupervisor(LocalClusterSettings settings, DirectoryLock lock) {
     this.settings = settings;
@@ -336,8 +340,9 @@ public final class LocalClusterSupervisor implements AutoCloseable {
                 .filter(each -> each.state() != NodeStatus.State.LEFT)
                 .map(NodeStatus::name)
                 .toList()));
-    loop.runGuarded(
-        () -> new ClusterFile(ProcessHandle.current().pid(), statuses).write(settings.directory()));
+    loop.runGuarded(() ->
+        new ClusterFile(ProcessHandle.current().pid(), statuses, dashboard)
+            .write(settings.directory()));
     board.publish(statuses);
   }
 
@@ -387,6 +392,15 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   /** Prints a line after those of all events so far. Does not block. */
   public void printLine(String line) {
     loop.run(() -> settings.out().accept(line));
+  }
+
+  /** Adds the URL of the dashboard to {@code cluster.json}, then prints it. Does not block. */
+  void announceDashboard(String url) {
+    loop.run(() -> {
+      dashboard = url;
+      publish();
+      settings.out().accept("dashboard at " + url);
+    });
   }
 
   private static boolean allUp(List<NodeStatus> all) {

@@ -9,6 +9,8 @@ import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.dashboard.internal.DashboardPlugin;
+import io.cusinart.dashboard.internal.DashboardSettings;
 import io.cusinart.healing.plan.HealingSettings;
 import io.cusinart.testkit.process.ShutdownGuard;
 import java.io.IOException;
@@ -80,6 +82,9 @@ public final class UpCommand implements Callable<Integer> {
       description =
           "Each node accepts a Java debugger at a loopback port. A suspended node is neither removed nor restarted, and the cluster does not scale itself.")
   private boolean debug;
+
+  @Option(names = "--no-dashboard", description = "Does not serve the dashboard.")
+  private boolean noDashboard;
 
   @Mixin private ServiceOption services = new ServiceOption();
   @Mixin private ConfigOption config = new ConfigOption();
@@ -171,6 +176,7 @@ public final class UpCommand implements Callable<Integer> {
     lib.load();
     NodeCommandFactory direct = directCommands(count);
     HealingSettings healing = config.healing().healing();
+    config.check(new DashboardPlugin());
     NodeSettings ofNodes =
         tls == null
             ? config.settingsOfChildren()
@@ -197,16 +203,30 @@ public final class UpCommand implements Callable<Integer> {
       var faults = new FaultInjector(supervisor, Optional.of(relayed).filter(_ -> relays));
       serve(
           supervisor,
-          new SupervisorConsole(new SupervisorProvisioner(supervisor, ofNodes.kernel()), faults));
+          new SupervisorConsole(new SupervisorProvisioner(supervisor, ofNodes.kernel()), faults),
+          new SupervisorDashboard(supervisor, ofNodes));
     }
     return ExitStatus.DONE;
   }
 
-  private void serve(LocalClusterSupervisor supervisor, SupervisorConsole console)
+  private DashboardSettings dashboardSettings() {
+    var settings = DashboardSettings.from(config.values());
+    // If the nodes serve the dashboard too, the first of them gets the configured port.
+    return services.enabled(config).contains(DashboardPlugin.NAME)
+        ? settings.withFreePort()
+        : settings;
+  }
+
+  private void serve(
+      LocalClusterSupervisor supervisor, SupervisorConsole console, SupervisorDashboard dashboard)
       throws InterruptedException {
     ConsoleServer server = console.listenIn(directory);
     ShutdownGuard guard = ShutdownGuard.run("console shutdown", server::close);
-    try (server) {
+    try (server;
+        dashboard) {
+      if (!noDashboard) {
+        dashboard.start(dashboardSettings());
+      }
       supervisor.awaitAllUp(START_TIMEOUT);
       int count = supervisor.nodes().size();
       supervisor.printLine(
