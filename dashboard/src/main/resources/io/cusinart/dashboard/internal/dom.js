@@ -51,8 +51,7 @@ function patchChildren(present, wanted) {
 }
 
 /** Returns a color of the style sheet's current scheme. */
-export const color = (name) =>
-  getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
+export const color = (name) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 
 /** Returns the JSON of a route, or throws an error with one line for the user. */
 export async function fetchJson(path, timeoutMillis) {

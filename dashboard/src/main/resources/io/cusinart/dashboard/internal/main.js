@@ -11,6 +11,7 @@ const INTERVAL_MILLIS = 1_000;
 const TIMEOUT_MILLIS = 4_000;
 const STALE_MILLIS = 4_500;
 const RETENTION_MILLIS = 600_000;
+const MIN_WINDOW_MILLIS = 30_000;
 const MAX_BARS = 20_000;
 
 const kept = { bars: [], samples: [], events: [] };
@@ -22,11 +23,16 @@ let paused = null;
 const timeline = new Timeline((from, to) => pause(from, Math.max(to, from + 10)));
 const charts = [rateChart(byId("rate-chart")), cpuChart(byId("cpu-chart"))];
 
-const currentView = () =>
-  paused ?? { ...kept, lanes: latest.lanes, now: latest.now, from: latest.now - byId("window").value, to: latest.now };
+/** Returns what the timeline and the charts show. They begin no earlier than the history does. */
+function currentView() {
+  const { now, lanes } = latest;
+  const oldest = kept.bars.reduce((min, bar) => Math.min(min, bar.start), kept.samples[0]?.time ?? now);
+  const from = Math.max(now - byId("window").value, Math.min(oldest, now - MIN_WINDOW_MILLIS));
+  return paused ?? { ...kept, lanes, now, from, to: now };
+}
 
 function pause(from, to) {
-  paused = { ...currentView(), from, to };
+  paused = latest && { ...currentView(), from, to };
   render();
 }
 

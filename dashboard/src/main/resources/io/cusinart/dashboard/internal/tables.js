@@ -44,7 +44,7 @@ export function nodes(cluster, lanes) {
     return { ...node, lane, state: silent ? "no reply" : node.state, load: silent ? null : node.load };
   });
   const ofLoad = (cell) => (node) => (node.load ? cell(node.load) : "");
-  const issue = (each) => element("div", { class: each.blocking ? "bad" : "warning" }, each.text);
+  const issue = (each) => element("div", { class: each.blocking ? "bad" : "warning" }, `${each.check}: ${each.text}`);
   return limitedTable([
     ["Node", (node) => [node.name, element("span", { class: "note" }, ` ${node.worker ? node.labels.join(", ") : "client"}`)], "text"],
     ["State", (node) => stateBadge(node.state)],

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class ClusterStateTest {
-  private static final AdminClient.QueryException NO_REPLY =
+  private final AdminClient.QueryException noReply =
       new AdminClient.QueryException("no reply", false);
 
   private final AtomicLong clock = new AtomicLong(1_000_000);
@@ -60,7 +60,7 @@ final class ClusterStateTest {
   void aKilledWorkerHasAnOutageFromItsLastReplyAndLosesItsRunningAttempts() {
     reply("first", 0, List.of(), span("t-1-1", 1, State.RUNNING));
     clock.addAndGet(1_000);
-    state.timelineFailed("a", NO_REPLY);
+    state.timelineFailed("a", noReply);
     members();
 
     assertThat(lane().outages()).containsExactly(new Lane.Outage(1_001_000, null, "silent"));
@@ -83,7 +83,7 @@ final class ClusterStateTest {
   @Test
   void aPausedWorkerLosesNothing() {
     reply("first", 0, List.of(), span("t-1-1", 1, State.RUNNING));
-    state.timelineFailed("a", NO_REPLY);
+    state.timelineFailed("a", noReply);
     reply("first", 3, List.of(span("t-1-1", 1, State.COMPLETED)));
 
     assertThat(lane().outages()).extracting(Lane.Outage::kind).containsExactly("silent");

@@ -61,8 +61,9 @@ final class DashboardTest {
       try (Socket socket =
           sockets.createSocket(InetAddress.getLoopbackAddress(), server.getPort())) {
         socket.setSoTimeout(30_000);
-        String head = "%s %s HTTP/1.1\r\n%s\r\nConnection: close\r\n\r\n";
-        socket.getOutputStream().write(head.formatted(method, path, headers).getBytes(UTF_8));
+        String head =
+            "%s %s HTTP/1.1\r\n%s\r\nConnection: close\r\n\r\n".formatted(method, path, headers);
+        socket.getOutputStream().write(head.getBytes(UTF_8));
         return new String(socket.getInputStream().readAllBytes(), UTF_8);
       }
     }
