@@ -38,6 +38,10 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>dashboard</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>sharding</artifactId>
     </dependency>
     <dependency>
@@ -137,6 +141,7 @@
                     <include>io.cusinart:ddata-state</include>
                     <include>io.cusinart:chat-server</include>
                     <include>io.cusinart:file-store</include>
+                    <include>io.cusinart:dashboard</include>
                     <include>io.cusinart:sharding</include>
                     <include>io.cusinart:kvs-sample</include>
                     <include>io.cusinart:http</include>

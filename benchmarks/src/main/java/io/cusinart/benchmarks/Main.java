@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
       OverloadCommand.class,
       PoisonCommand.class,
       CodeCommand.class,
+      DashboardBenchCommand.class,
       PeersCommand.class,
       JobsBenchCommand.class,
       StateBenchCommand.class,
