@@ -144,6 +144,8 @@ final class DashboardIT {
     browser.saveScreenshots("task");
     String replay = browser.awaitText("replay", "cusinart replay").replaceFirst("cusinart ", "");
     installation.cusinart(QUICK_START, replay).awaitOutput("is not a number");
+    assertThat(installation.cusinart(QUICK_START, replay.replace("replay", "why")).awaitExit(0))
+        .containsPattern("(?s)submitted by client.* -> node-.*attempt \\d+ on node-");
   }
 
   @Test
@@ -161,7 +163,7 @@ final class DashboardIT {
       killFirstNode(installation);
 
       browser.awaitText("jobs", "finished\\s+600 of 600");
-      assertThat(job.awaitExit(0)).contains("RESULT");
+      assertThat(job.awaitExit(0)).contains("950 steps or more: [127456254, 127456255]");
     }
   }
 }

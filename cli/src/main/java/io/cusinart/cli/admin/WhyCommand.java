@@ -2,9 +2,15 @@ package io.cusinart.cli.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.history.TraceReport;
+import io.cusinart.core.internal.history.TraceService;
 import io.cusinart.core.operator.OperatorReply.Explained;
 import java.io.PrintWriter;
+import java.io.Writer;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,6 +41,9 @@ public final class WhyCommand implements Callable<Integer> {
     TaskId id = TaskId.parse(task);
     Explained explained = endpoint.ask(client -> client.why(id));
     if (explained.state().isEmpty()) {
+      explained = findHandedOver(id).orElse(explained);
+    }
+    if (explained.state().isEmpty()) {
       spec.commandLine().getErr().printf("cusinart why: %s: %s%n", task, explained.text());
       return 1;
     }
@@ -46,5 +55,28 @@ public final class WhyCommand implements Callable<Integer> {
       out.flush();
     }
     return 0;
+  }
+
+  /** Asks the workers, to which a client hands its records over when it closes. */
+  private Optional<Explained> findHandedOver(TaskId id) {
+    var query = new TraceService.Query(List.of(id.toString()));
+    return new WorkerQueries(endpoint, new PrintWriter(Writer.nullWriter()))
+        .askAll(TraceService.SERVICE, TraceService.FIND, query, TraceService.Reports.class).stream()
+            .flatMap(answer -> answer.reply().reports().stream())
+            .findFirst()
+            .map(each -> new Explained(each.task(), each.submitter(), each.state(), textOf(each)));
+  }
+
+  private static String textOf(TraceReport report) {
+    return report.attempts().stream()
+        .map(each ->
+            "attempt %s on %s: %s, queued %s ms, ran %s ms\n"
+                .formatted(
+                    each.number(),
+                    each.node(),
+                    each.end(),
+                    each.queuedMicros() / 1_000,
+                    each.ranMicros() / 1_000))
+        .collect(Collectors.joining("", report.placement(), ""));
   }
 }
