@@ -50,6 +50,7 @@ final class DashboardIT {
 
       void main() {
         try (var cluster = Cusinart.connect()) {
+          cluster.services().service(io.cusinart.api.state.StateManager.class); // loads all plugins
           for (int i = 0; i < 7; i++) {
             cluster.engine().broadcast(new Probe(), i).values().forEach(Stages::join);
           }

@@ -29,7 +29,7 @@ record NodeRow(
   static NodeRow of(OperatorReply.NodeLine line, long now) {
     NodeInfo node = line.node();
     String state = node.state().name().toLowerCase(Locale.ROOT);
-    boolean reporting = state.equals("up") || state.equals("draining");
+    boolean reporting = node.worker() && (state.equals("up") || state.equals("draining"));
     return new NodeRow(
         node.id().value(),
         node.address(),

@@ -37,7 +37,7 @@ export function topic(latest, now, render) {
 }
 
 export function nodes(cluster, lanes) {
-  const rows = cluster.nodes.map((node) => {
+  const rows = cluster.nodes.toSorted((a, b) => b.worker - a.worker).map((node) => {
     const lane = lanes.find((each) => each.node === node.name);
     // The cluster may not have noticed yet what the dashboard has.
     const silent = node.state === "up" && lane?.outages.at(-1)?.end === null;

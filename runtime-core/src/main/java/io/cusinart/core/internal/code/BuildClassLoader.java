@@ -26,6 +26,7 @@ public final class BuildClassLoader extends URLClassLoader {
           "io.cusinart.api.",
           "io.cusinart.chat.",
           "io.cusinart.core.",
+          "io.cusinart.dashboard.",
           "io.cusinart.files.",
           "io.cusinart.healing.",
           "io.cusinart.kvs.",
