@@ -97,6 +97,9 @@ public record TaskBatch(PendingElements pending, Sink sink) {
     int before = pending.count();
     int[] elements = pending.complete(attempt, results.first(), results.count());
     int accepted = before - pending.count();
+    if (!results.flaws().isEmpty()) {
+      pending.recordFailure();
+    }
     if (accepted > 0) {
       long ranNanos = timing.ranNanos() / (results.first() + results.count());
       var share = new Timing(timing.queuedNanos(), ranNanos);

@@ -33,7 +33,10 @@ final class TaskInspector {
   void recordEnd(PendingTask entry, TaskOutcome outcome) {
     CompletedTaskHistory.CompletedTask ended = entry.toHistory();
     history.add(ended);
-    if (!(outcome instanceof TaskOutcome.Completed) || entry.machine.startedOrLost() > 1) {
+    boolean failed =
+        !(outcome instanceof TaskOutcome.Completed)
+            || (entry.batch != null && entry.batch.pending().hasFailures());
+    if (failed || entry.machine.startedOrLost() > 1) {
       exceptional.add(ended);
     }
   }

@@ -24,11 +24,22 @@ public class PendingElements {
   private final boolean[] ended;
   private final Map<Integer, int[]> assigned = new HashMap<>(2);
   private int pendingCount;
+  private boolean failures;
 
   /** Creates a batch of {@code count} pending elements. */
   public PendingElements(int count) {
     this.ended = new boolean[count];
     this.pendingCount = count;
+  }
+
+  /** Records that an element has failed. */
+  public final void recordFailure() {
+    failures = true;
+  }
+
+  /** Returns whether an element has failed, although the batch itself may complete. */
+  public final boolean hasFailures() {
+    return failures;
   }
 
   /** Returns the number of all elements. */
