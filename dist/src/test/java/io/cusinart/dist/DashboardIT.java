@@ -117,7 +117,7 @@ final class DashboardIT {
       assertThat(job.awaitExit(0)).contains("30 outcomes");
       browser.awaitText("jobs", "finished\\s+29 of 30\\s+1\\s");
       browser.awaitText("exceptional", "completed, re-dispatched from node-1");
-      browser.awaitText("exceptional", "failed with java.lang.IllegalStateException");
+      browser.awaitText("exceptional", "failed with IllegalStateException");
       await().until(() -> browser.timelinePixels("repeated") > 0);
       browser.saveScreenshots("kill");
 

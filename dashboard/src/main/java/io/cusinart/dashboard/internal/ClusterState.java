@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ final class ClusterState {
   static final int MAX_EXCEPTIONAL_BARS = 2_000;
   private static final int MAX_SAMPLES = 600;
   private static final int MAX_EVENTS = 100;
+  private static final Set<String> MEMBERSHIP_EVENTS = Set.of("joined", "back", "left", "removed");
 
   /** Sorts node-2 before node-10. */
   private static final Comparator<String> BY_NAME =
@@ -69,7 +71,7 @@ final class ClusterState {
     updated = now;
     problem = "";
     nodes.values().removeIf(each -> !each.worker() || now - each.seen() > RETENTION_MILLIS);
-    nodes.replaceAll((_, each) -> each.asDeparted());
+    nodes.replaceAll((name, each) -> each.asDeparted(hasLeft(name)));
     for (OperatorReply.NodeLine line : received.nodes()) {
       NodeRow row = NodeRow.of(line, now);
       // A restarted node may be listed together with its previous incarnation.
@@ -87,6 +89,16 @@ final class ClusterState {
         }
       }
     }
+  }
+
+  /** Tests if the events report a drain, which may have been too short for any status to show. */
+  private boolean hasLeft(String node) {
+    return events
+        .newestFirst()
+        .filter(each -> each.node().equals(node) && MEMBERSHIP_EVENTS.contains(each.kind()))
+        .findFirst()
+        .filter(each -> each.kind().equals("left"))
+        .isPresent();
   }
 
   synchronized void statusFailed(String why) {

@@ -91,14 +91,21 @@ final class Lane {
 
   /** Records that the worker has not replied, or is no longer a member. */
   void silent(boolean drained, long now) {
-    if (isSilent()) {
+    if (isSilent() && !drained) {
       return;
     }
     boolean recent = now - repliedAt <= CONTINUITY_MILLIS;
+    long start = recent ? repliedAt : now;
+    Outage last = outages.peekLast();
+    Long lastEnd = last == null ? null : last.end();
+    // A single reply, as from a worker that finds itself removed, does not divide an outage.
+    if (last != null && (lastEnd == null || (lastEnd == start && last.kind().equals("silent")))) {
+      start = outages.removeLast().start();
+    }
     running = recent && !drained ? running.stream().map(Bar::asLost).toList() : List.of();
     perSecond = null;
     sampled = false;
-    outages.addLast(new Outage(recent ? repliedAt : now, null, drained ? "left" : "silent"));
+    outages.addLast(new Outage(start, null, drained ? "left" : "silent"));
     if (outages.size() > MAX_OUTAGES) {
       outages.removeFirst();
     }

@@ -49,8 +49,15 @@ record NodeRow(
     return state.equals("draining") || state.equals("left");
   }
 
-  NodeRow asDeparted() {
+  NodeRow asDeparted(boolean drained) {
     return new NodeRow(
-        name, address, worker, wasDrained() ? "left" : "removed", labels, null, List.of(), seen);
+        name,
+        address,
+        worker,
+        drained || wasDrained() ? "left" : "removed",
+        labels,
+        null,
+        List.of(),
+        seen);
   }
 }

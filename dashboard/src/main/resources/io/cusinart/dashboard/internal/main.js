@@ -66,8 +66,7 @@ function render() {
   update(byId("pause"), paused ? "Resume" : "Pause");
   update(byId("timeline-note"),
     paused ? "The timeline and the charts are paused. " : "",
-    "Click a task for its details, or drag to zoom.",
-    view.lanes.some((lane) => lane.sampled) ? " Busy workers report only a sample of their tasks." : "");
+    "Click a task for its details, or drag to zoom. Beyond 50 tasks per second, a worker reports only a sample.");
 
   update(byId("summary"), cluster.updated > 0 ? summary(latest) : "");
   update(byId("nodes"), tables.nodes(cluster, lanes));

@@ -77,7 +77,7 @@ function describe(details) {
 
 async function show() {
   const request = ++shown;
-  const id = location.hash.slice(1);
+  const id = new URLSearchParams(`id=${location.hash.slice(1)}`).get("id");
   byId("task").hidden = id === "";
   if (id === "") {
     return;

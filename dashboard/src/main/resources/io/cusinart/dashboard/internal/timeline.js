@@ -41,14 +41,16 @@ function findSlowWorkers(bars) {
 /** Assigns rows, so that concurrent bars do not overlap (greedy interval partitioning). */
 function assignRows(bars) {
   const ends = [];
+  const counts = [];
   const placed = bars.toSorted((a, b) => a.start - b.start).map((bar) => {
     // The start of a bar is uncertain by the time that the worker's reply has taken.
     const free = ends.findIndex((end) => end <= bar.start + Math.min(100, bar.millis / 4) + 1);
     const row = free < 0 ? ends.length : free;
     ends[row] = endOf(bar);
+    counts[row] = (counts[row] ?? 0) + 1;
     return { bar, row };
   });
-  return { placed, rows: Math.max(1, ends.length) };
+  return { placed, counts };
 }
 
 function kindOf(bar, slow) {
@@ -191,8 +193,12 @@ function label(lane) {
 }
 
 function layOut(lane, laneTop, laneHeight, x) {
-  const rowHeight = Math.min(MAX_ROW_HEIGHT, (laneHeight - 2 * LANE_PADDING) / lane.rows);
-  const top = laneTop + (laneHeight - rowHeight * lane.rows) / 2;
+  // Rows with few bars are thinner, so that a brief peak of concurrency does not shrink all bars.
+  const weights = lane.counts.map((bars) => bars ** 0.7);
+  const unit = (laneHeight - 2 * LANE_PADDING) / weights.reduce((sum, each) => sum + each, 0);
+  const heights = weights.map((weight) => Math.min(MAX_ROW_HEIGHT, weight * unit));
+  const tops = [laneTop + LANE_PADDING];
+  heights.forEach((height) => tops.push(tops.at(-1) + height));
   return lane.placed.map(({ bar, row }) => {
     const kind = kindOf(bar, lane.slow);
     const prominent = kind === "failed" || kind === "repeated" || kind === "lost";
@@ -202,9 +208,9 @@ function layOut(lane, laneTop, laneHeight, x) {
       kind,
       prominent,
       left,
-      top: top + row * rowHeight,
+      top: tops[row],
       width: Math.max(prominent ? 4 : 1, x(endOf(bar)) - left - 1),
-      height: Math.max(prominent ? 4 : 1, rowHeight - (rowHeight > 5 ? 2 : 0)),
+      height: Math.max(prominent ? 4 : 1, heights[row] - (heights[row] > 5 ? 2 : 0)),
     };
   });
 }

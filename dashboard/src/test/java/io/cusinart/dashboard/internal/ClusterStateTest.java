@@ -106,6 +106,28 @@ final class ClusterStateTest {
   }
 
   @Test
+  void aDrainBetweenTwoPollsIsLearnedFromTheEvents() {
+    reply("first", 0, List.of(), span("t-1-1", 1, State.RUNNING));
+    state.timelineFailed("a", noReply);
+    members();
+    state.eventsReceived(new EventPage("of b", 0, List.of(new Event(1, 0, "left", "a", ""))), 0);
+    members();
+
+    assertThat(lane().outages()).containsExactly(new Lane.Outage(1_001_000, null, "left"));
+    assertThat(lane().running()).isEmpty();
+  }
+
+  @Test
+  void aSingleReplyDoesNotDivideAnOutage() {
+    reply("first", 0, List.of());
+    state.timelineFailed("a", noReply);
+    reply("first", 0, List.of());
+    members();
+
+    assertThat(lane().outages()).containsExactly(new Lane.Outage(1_001_000, null, "silent"));
+  }
+
+  @Test
   void nothingIsConcludedFromATimeInWhichNoWorkerWasPolled() {
     reply("first", 0, List.of());
     reply("first", 40, List.of(), span("t-1-1", 1, State.RUNNING));
