@@ -28,9 +28,6 @@ final class MessageFramer<S> {
    */
   static final int FIELDS = FrameEncoder.TARGET_BODY;
 
-  /** Maximum number of components in the buffer of a large message. */
-  private static final int MAX_COMPONENTS = 64;
-
   private static final Logger LOG = LoggerFactory.getLogger(MessageFramer.class);
 
   /** Learns which messages were dropped before any of their bytes was sent. */
@@ -218,7 +215,7 @@ final class MessageFramer<S> {
     // The message is encoded on the heap, because the configured limit refers to the heap, and
     // direct memory is used only for bytes that are being sent. A composite buffer avoids copying
     // large arrays.
-    var whole = new EncodedMessage(Unpooled.compositeBuffer(MAX_COMPONENTS), message.queuedSize());
+    var whole = new EncodedMessage(new SplicingBuffer(), message.queuedSize());
     if (write(message, whole.bytes())) {
       return whole;
     }
