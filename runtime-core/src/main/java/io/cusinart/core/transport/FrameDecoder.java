@@ -2,6 +2,7 @@ package io.cusinart.core.transport;
 
 import io.cusinart.core.services.ProtocolFailure;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
@@ -21,9 +22,40 @@ final class FrameDecoder extends ByteToMessageDecoder {
   private boolean prefaceExpected;
   private boolean failed;
 
+  /** Number of bytes that an incomplete frame still needs; 0 if no such length is known. */
+  private int missingBytes;
+
   /** Creates a decoder. Only inbound connections begin with the preface. */
   FrameDecoder(boolean prefaceExpected) {
     this.prefaceExpected = prefaceExpected;
+    setCumulator(FrameDecoder::append);
+  }
+
+  /**
+   * Completes an incomplete frame separately, so that the frames after it are decoded in place.
+   * Netty would copy all received bytes to the end of the incomplete frame.
+   */
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+    if (message instanceof ByteBuf in && missingBytes > 0 && missingBytes < in.readableBytes()) {
+      try {
+        super.channelRead(context, in.readRetainedSlice(missingBytes));
+      } catch (Exception | Error broken) {
+        in.release();
+        throw broken;
+      }
+    }
+    super.channelRead(context, message);
+  }
+
+  /**
+   * Appends received bytes to an incomplete frame. Growing its buffer would also copy the frames
+   * that were already decoded. A slice cannot grow, so Netty copies only its bytes to a new buffer.
+   */
+  private static ByteBuf append(ByteBufAllocator allocator, ByteBuf incomplete, ByteBuf in) {
+    boolean mustGrow =
+        incomplete.isReadable() && in.readableBytes() > incomplete.maxFastWritableBytes();
+    return MERGE_CUMULATOR.cumulate(allocator, mustGrow ? incomplete.slice() : incomplete, in);
   }
 
   @Override
@@ -57,7 +89,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
     }
   }
 
-  private static void decodeFrame(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+  private void decodeFrame(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
     long length = in.getUnsignedInt(in.readerIndex());
     int first = in.getUnsignedByte(in.readerIndex() + FrameEncoder.LENGTH_BYTES);
     int compression = first >> FrameEncoder.COMPRESSION_SHIFT;
@@ -66,7 +98,8 @@ final class FrameDecoder extends ByteToMessageDecoder {
       throw new ProtocolFailure("a frame of %d bytes; 1 to %d are allowed".formatted(length, most));
     }
     FrameKind kind = FrameKind.of(first & FrameEncoder.KIND_MASK);
-    if (in.readableBytes() < FrameEncoder.LENGTH_BYTES + length) {
+    missingBytes = Math.max(0, FrameEncoder.LENGTH_BYTES + (int) length - in.readableBytes());
+    if (missingBytes > 0) {
       return;
     }
     in.skipBytes(FrameEncoder.HEADER_BYTES);
