@@ -98,7 +98,10 @@ final class GuardedInput extends Input {
   @Override
   public byte[] readBytes(int length) {
     claimElements(length, Byte.BYTES);
-    return super.readBytes(length);
+    // Unlike Kryo's allocation followed by a copy, this does not fill the array with zeros first.
+    byte[] bytes = Arrays.copyOfRange(buffer, position, position + length);
+    position += length;
+    return bytes;
   }
 
   @Override
