@@ -13,6 +13,7 @@ import io.cusinart.core.transport.NegotiationFailure;
 import io.cusinart.core.transport.StreamManager;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -74,7 +75,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
    * The services that a supervisor needs.
    *
    * @param replies receives the replies of executors while no channel is open
-   * @param onReply called with each reply from a channel, on its event loop
+   * @param onReplies called with the replies of each frame of a channel, on its event loop
    * @param quiet returns whether another request is unlikely to follow soon
    */
   record Dependencies(
@@ -84,7 +85,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       ActorRef<DeathWitness.Command> witness,
       ActorRef<SubmitterActor.Command> submitter,
       ActorRef<Reply> replies,
-      Consumer<Reply> onReply,
+      Consumer<List<Reply>> onReplies,
       BooleanSupplier quiet) {}
 
   private static final class Target {

@@ -12,6 +12,7 @@ import io.cusinart.core.submission.ClusterViewBuilder;
 import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.task.AttemptResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,15 @@ final class ReplyHandler {
         missing -> submitter.tell(new SubmitterActor.Replied(missing)))) {
       submitter.tell(new SubmitterActor.Replied(reply));
     }
+  }
+
+  /** Handles the replies of one frame of a channel, on its event loop. */
+  void handleFrame(List<Reply> replies, ActorRef<SubmitterActor.Command> submitter) {
+    submissions.completeInBatch(() -> {
+      for (Reply reply : replies) {
+        handleDirectly(reply, submitter);
+      }
+    });
   }
 
   private boolean handleResult(

@@ -192,7 +192,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
                     parts.witness(),
                     self,
                     replies,
-                    reply -> replyHandler.handleDirectly(reply, self),
+                    frame -> replyHandler.handleFrame(frame, self),
                     submissions::quiet)),
             "channel-supervisor");
   }

@@ -85,7 +85,7 @@ final class TaskChannelConnector {
 
     @Override
     public void onMessages(List<Reply> replies) {
-      replies.forEach(dependencies.onReply());
+      dependencies.onReplies().accept(replies);
     }
 
     @Override

@@ -31,6 +31,7 @@ final class CompletionExecutor implements Executor {
   private final int coreThreads;
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger threads = new AtomicInteger();
+  private final AtomicInteger openBatches = new AtomicInteger();
   private final LongAdder submitted = new LongAdder();
   private final LongAdder started = new LongAdder();
   private final LongAdder completed = new LongAdder();
@@ -50,6 +51,31 @@ final class CompletionExecutor implements Executor {
   public void execute(Runnable completion) {
     submitted.increment();
     queue.add(completion);
+    if (openBatches.get() == 0) {
+      addCoreThread();
+    }
+  }
+
+  /**
+   * Runs an action that adds many completions, and starts their threads only afterwards. A thread
+   * that started earlier would empty the queue faster than it is filled, end, and be started again.
+   * The action must not block, because the completions of other callers also wait for it.
+   */
+  void runBatch(Runnable action) {
+    openBatches.incrementAndGet();
+    try {
+      action.run();
+    } finally {
+      openBatches.decrementAndGet();
+      // The counters are read in this order so that the difference is never too small.
+      long taken = started.sum();
+      for (long i = Math.min(submitted.sum() - taken, coreThreads); i > 0; i--) {
+        addCoreThread();
+      }
+    }
+  }
+
+  private void addCoreThread() {
     int running = threads.get();
     if (running < coreThreads && threads.compareAndSet(running, running + 1)) {
       startThread();

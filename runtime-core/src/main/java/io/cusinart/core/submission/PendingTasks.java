@@ -107,6 +107,11 @@ public final class PendingTasks {
     return completions;
   }
 
+  /** Runs a non-blocking action that ends many tasks, whose completions then start together. */
+  public void completeInBatch(Runnable action) {
+    completions.runBatch(action);
+  }
+
   /**
    * Returns the number of tasks in flight, counting each element of a batch; 0 once all have an
    * outcome.

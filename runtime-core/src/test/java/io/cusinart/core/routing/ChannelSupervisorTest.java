@@ -115,7 +115,7 @@ final class ChannelSupervisorTest {
                     witness.ref(),
                     submitter.ref(),
                     actorReplies.ref(),
-                    reply -> onReply.accept(reply),
+                    frame -> frame.forEach(reply -> onReply.accept(reply)),
                     () -> true)));
     submitter.expectMessage(SubmitterActor.ChannelsReset.INSTANCE);
   }

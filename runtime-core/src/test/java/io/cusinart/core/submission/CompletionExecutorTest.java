@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -25,6 +26,58 @@ final class CompletionExecutorTest {
           .start(() -> {
             for (int j = 0; j < MANY; j++) {
               completions.execute(done::countDown);
+            }
+          });
+    }
+
+    assertThat(done.await(30, TimeUnit.SECONDS)).as("all were run").isTrue();
+  }
+
+  @Test
+  void completionsOfABatchStartAfterItOnAllCoreThreads() throws InterruptedException {
+    var gate = new Semaphore(0);
+    var running = new CountDownLatch(CORE_THREADS);
+    try {
+      completions.runBatch(() -> {
+        for (int i = 0; i < CORE_THREADS; i++) {
+          completions.execute(() -> {
+            running.countDown();
+            gate.acquireUninterruptibly();
+          });
+        }
+        assertThat(completions.threads()).isZero();
+      });
+
+      assertThat(running.await(30, TimeUnit.SECONDS)).as("all run concurrently").isTrue();
+    } finally {
+      gate.release(CORE_THREADS);
+    }
+  }
+
+  @Test
+  void completionsOfABatchThatThrowsStillRun() throws InterruptedException {
+    var done = new CountDownLatch(1);
+    Runnable failing =
+        () -> {
+          completions.execute(done::countDown);
+          throw new IllegalStateException();
+        };
+
+    assertThatIllegalStateException().isThrownBy(() -> completions.runBatch(failing));
+
+    assertThat(done.await(30, TimeUnit.SECONDS)).as("it was run").isTrue();
+  }
+
+  @Test
+  void noCompletionIsLostWhileOtherThreadsRunBatches() throws InterruptedException {
+    var done = new CountDownLatch(4 * MANY);
+    Runnable add = () -> completions.execute(done::countDown);
+    for (int i = 0; i < 4; i++) {
+      Runnable step = i % 2 == 0 ? add : () -> completions.runBatch(add);
+      Thread.ofPlatform()
+          .start(() -> {
+            for (int j = 0; j < MANY; j++) {
+              step.run();
             }
           });
     }
