@@ -87,8 +87,8 @@ final class TaskCodec {
   List<Integer> cpuPool = List.of();
   List<Integer> blockingPool = List.of();
   @Nullable LoadReport load;
-  final List<AttemptKey> keys = new ArrayList<>(0);
-  private final List<Reply.Flaw> flaws = new ArrayList<>(0);
+  List<AttemptKey> keys = List.of();
+  private List<Reply.Flaw> flaws = List.of();
   private List<Integer> indexes = List.of();
   private int first;
   private int priority;
@@ -128,11 +128,11 @@ final class TaskCodec {
       case IDENTITY -> identity = in.fixed();
       case DEPTH -> depth = in.smallNumber();
       case FRACTION -> fraction = in.real();
-      case KEYS -> keys.add(readKey(in.nested()));
+      case KEYS -> keys = append(keys, readKey(in.nested()));
       case COUNT -> count = in.smallNumber();
       case INDEXES -> indexes = in.numbers();
       case FIRST -> first = in.smallNumber();
-      case FLAWS -> flaws.add(readFlaw(in.nested()));
+      case FLAWS -> flaws = append(flaws, readFlaw(in.nested()));
       case PRIORITY -> priority = in.smallNumber();
       case CPU_NANOS -> cpuNanos = in.number();
       case WAITED_NANOS -> waitedNanos = in.number();
@@ -143,6 +143,13 @@ final class TaskCodec {
       case PROGRAM, BUILD, OUTPUT, PARENT -> readOriginField(field, in);
       default -> in.skip();
     }
+  }
+
+  /** Creates a list only for its first element, because most messages have none. */
+  private static <T> List<T> append(List<T> list, T element) {
+    List<T> longer = list.isEmpty() ? new ArrayList<>() : list;
+    longer.add(element);
+    return longer;
   }
 
   private void readOriginField(int field, ProtobufReader in) {

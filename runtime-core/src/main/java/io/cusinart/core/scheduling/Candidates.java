@@ -62,7 +62,7 @@ record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
       ClusterView view, TaskRequest request, boolean all, RandomGenerator random) {
     if (anyNodeMayRun(view, request)) {
       boolean everyone = all || view.upCount() <= ALL_UP_TO;
-      return new Candidates(everyone ? everyone(view) : sample(view, random), false);
+      return new Candidates(everyone ? view.allUp() : sample(view, random), false);
     }
     int fresh = 0;
     int tried = 0;
@@ -87,14 +87,6 @@ record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
     return request.target() instanceof Target.Anywhere
         && request.excluded().isEmpty()
         && request.cost().memoryBytes() <= view.leastHeapFreeBytes();
-  }
-
-  private static List<NodeView> everyone(ClusterView view) {
-    var drawn = new ArrayList<NodeView>(view.upCount());
-    for (int i = 0; i < view.upCount(); i++) {
-      drawn.add(view.up(i));
-    }
-    return drawn;
   }
 
   /**

@@ -27,6 +27,9 @@ public final class ClusterView {
   /** The workers that are up, in the order of {@link #nodes}. */
   private final NodeView[] up;
 
+  /** The elements of {@link #up}, for placements that consider all of them. */
+  private final List<NodeView> allUp;
+
   /** Index of the submitter's own node in {@link #up}, or -1. */
   private final int home;
 
@@ -46,6 +49,7 @@ public final class ClusterView {
         sorted.stream()
             .filter(node -> node.info().worker() && node.info().state() == NodeState.UP)
             .toArray(NodeView[]::new);
+    this.allUp = List.of(up);
     this.home = homeAmong(up, self);
     this.leastHeapFreeBytes =
         sorted.stream()
@@ -110,6 +114,11 @@ public final class ClusterView {
   /** Returns one of the workers that are up, in the order of {@link #nodes}. */
   NodeView up(int index) {
     return up[index];
+  }
+
+  /** Returns the workers that are up, in the order of {@link #nodes}. */
+  List<NodeView> allUp() {
+    return allUp;
   }
 
   /** Returns the index of the submitter's own node among the workers that are up, or -1. */

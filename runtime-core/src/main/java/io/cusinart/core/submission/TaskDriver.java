@@ -17,7 +17,6 @@ import io.cusinart.core.task.TaskOutcome;
 import io.cusinart.core.task.TaskStateMachine;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -349,8 +348,18 @@ final class TaskDriver {
     long now = System.nanoTime();
     queue.remove(entry, now);
     queue.requestDrain();
-    entry.markEnded(outcome.getClass().getSimpleName().toLowerCase(Locale.ROOT));
+    entry.markEnded(stateOf(outcome));
     inspector.recordEnd(entry, outcome);
     entry.sink.ended(outcome, result, entry.receipt(now));
+  }
+
+  private static String stateOf(TaskOutcome outcome) {
+    return switch (outcome) {
+      case TaskOutcome.Completed _ -> "completed";
+      case TaskOutcome.Failed _ -> "failed";
+      case TaskOutcome.Rejected _ -> "rejected";
+      case TaskOutcome.Cancelled _ -> "cancelled";
+      case TaskOutcome.Unknown _ -> "unknown";
+    };
   }
 }
