@@ -14,6 +14,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,9 +35,12 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * Checks the health of all workers: asks each for its load periodically, answers the same request
  * of others, and tells the {@link NodeManager} which nodes to suspect.
  *
- * <p>Each round sends {@link AskLoad} to every worker that is up; a worker that has not answered by
- * the next round has failed the check. Answers also go to {@code reports} for placement, and the
- * node's report about itself goes to the {@link HealthReports}.
+ * <p>Each round checks every worker that is up; a worker that has not answered by the next round
+ * has failed the check. Answers also go to {@code reports} for placement, and the node's report
+ * about itself goes to the {@link HealthReports}.
+ *
+ * <p>A check is a call over a channel. If the call fails or takes half a round, the check is sent
+ * as the actor message {@link AskLoad}, so that a worker is not suspected for a broken channel.
  */
 public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.Command> {
 
@@ -52,6 +58,10 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
   }
 
   private record Answered(LoadReport report) implements Command, LocalMessage {}
+
+  private record Called(CompletableFuture<LoadReport> reply) implements Command, LocalMessage {}
+
+  private record CallFailed(long incarnation) implements Command, LocalMessage {}
 
   private record NodesChanged(List<NodeInfo> nodes) implements Command, LocalMessage {}
 
@@ -86,6 +96,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
   private final TimerScheduler<Command> timers;
   private Duration interval;
   private final Collaborators collaborators;
+  private final BiFunction<NodeInfo, Duration, CompletionStage<LoadReport>> call;
   private final ActorRef<LoadReport> loadReportAdapter;
   private final NodeDirectory.Listening nodeListener;
   private final Map<Long, MonitoredNode> monitored = new HashMap<>();
@@ -98,19 +109,46 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
    */
   public static Behavior<Command> create(
       Supplier<HealthSettings> settings, Collaborators collaborators) {
+    return create(
+        settings,
+        collaborators,
+        (_, _) -> CompletableFuture.failedStage(new UnsupportedOperationException("no channels")));
+  }
+
+  /**
+   * Creates a monitor that prefers calls to actor messages.
+   *
+   * @param call checks a worker; its stage fails if there is no reply within the given time
+   */
+  public static Behavior<Command> create(
+      Supplier<HealthSettings> settings,
+      Collaborators collaborators,
+      BiFunction<NodeInfo, Duration, CompletionStage<LoadReport>> call) {
     return Behaviors.<Command>supervise(
             Behaviors.setup(context ->
                 Behaviors.withTimers(
-                    timers -> new HealthMonitor(context, timers, settings, collaborators))))
+                    timers -> new HealthMonitor(context, timers, settings, collaborators, call))))
         .onFailure(SupervisorStrategy.restart());
+  }
+
+  /**
+   * Answers the call of another node. The actor completes the stage, so a node whose actors hang
+   * fails the check.
+   */
+  public static CompletionStage<LoadReport> answerCall(ActorRef<Command> monitor) {
+    var reply = new CompletableFuture<LoadReport>();
+    monitor.tell(new Called(reply));
+    return reply;
   }
 
   private HealthMonitor(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Supplier<HealthSettings> settings,
-      Collaborators collaborators) {
+      Collaborators collaborators,
+      BiFunction<NodeInfo, Duration, CompletionStage<LoadReport>> call) {
     super(context);
+    this.call = call;
     this.timers = timers;
     this.settings = settings;
     this.interval = settings.get().checkInterval();
@@ -126,6 +164,8 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     return switch (command) {
       case AskLoad(ActorRef<LoadReport> replyTo) -> onAskLoad(replyTo);
       case Answered(LoadReport report) -> onAnswered(report);
+      case Called(CompletableFuture<LoadReport> reply) -> onCalled(reply);
+      case CallFailed(long incarnation) -> onCallFailed(incarnation);
       case NodesChanged(List<NodeInfo> nodes) -> onNodesChanged(nodes);
       case Round _ -> onRound();
     };
@@ -141,8 +181,18 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
   }
 
   private Behavior<Command> onAskLoad(ActorRef<LoadReport> replyTo) {
-    replyTo.tell(collaborators.metrics().read().with(collaborators.healthReports().own()));
+    replyTo.tell(ownReport());
     return this;
+  }
+
+  private Behavior<Command> onCalled(CompletableFuture<LoadReport> reply) {
+    // Runs here, and fails the call if the report cannot be created.
+    var _ = reply.completeAsync(this::ownReport, Runnable::run);
+    return this;
+  }
+
+  private LoadReport ownReport() {
+    return collaborators.metrics().read().with(collaborators.healthReports().own());
   }
 
   private Behavior<Command> onAnswered(LoadReport report) {
@@ -187,12 +237,14 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
   /**
    * Starts to monitor a worker, which is trusted at first. This clears a suspicion from before a
-   * restart, which nothing else would remove.
+   * restart, which nothing else would remove. The first check is an actor message, because a worker
+   * that has just joined may not accept calls yet.
    */
   private MonitoredNode startMonitoring(NodeInfo node) {
     collaborators.nodes().trust(node.incarnation(), Suspicion.UNHEALTHY);
     var monitoredNode = new MonitoredNode(node);
-    requestLoad(monitoredNode);
+    startCheck(monitoredNode);
+    sendAskLoad(monitoredNode);
     return monitoredNode;
   }
 
@@ -202,7 +254,8 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
       if (node.awaitingReply) {
         updateHealth(node, node.health.recordFailure(settings.get()));
       }
-      requestLoad(node);
+      startCheck(node);
+      callWorker(node);
     }
     return this;
   }
@@ -216,13 +269,37 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     }
   }
 
-  private void requestLoad(MonitoredNode node) {
+  private void startCheck(MonitoredNode node) {
     // The time of the oldest unanswered request. An answer may belong to any request since then, so
     // the comparison of clocks becomes less precise with time.
     if (!node.awaitingReply) {
       node.askedMillis = collaborators.healthReports().clock().millis();
     }
     node.awaitingReply = true;
+  }
+
+  private void callWorker(MonitoredNode node) {
+    long incarnation = node.info.incarnation();
+    if (incarnation == collaborators.metrics().incarnation()) {
+      sendAskLoad(node);
+      return;
+    }
+    ActorRef<Command> self = getContext().getSelf();
+    var _ =
+        call.apply(node.info, interval.dividedBy(2))
+            .whenComplete((report, failed) ->
+                self.tell(failed == null ? new Answered(report) : new CallFailed(incarnation)));
+  }
+
+  private Behavior<Command> onCallFailed(long incarnation) {
+    MonitoredNode node = monitored.get(incarnation);
+    if (node != null) {
+      sendAskLoad(node);
+    }
+    return this;
+  }
+
+  private void sendAskLoad(MonitoredNode node) {
     collaborators.monitorOf().apply(node.info).tell(new AskLoad(loadReportAdapter));
   }
 

@@ -17,6 +17,9 @@ public final class MemberRoles {
   /** Role of members that run a {@link PartitionResolver}, which earlier releases do not. */
   static final String RESOLVER = "cusinart-resolver";
 
+  /** Role of members that answer health checks over the service layer, unlike earlier releases. */
+  public static final String HEALTH_CALLS = "cusinart-health-calls";
+
   private static final String NAME = "cusinart-name-";
   private static final String LABEL = "cusinart-label-";
   private static final String PORT = "cusinart-port-";

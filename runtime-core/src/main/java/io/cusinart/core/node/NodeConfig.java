@@ -9,6 +9,7 @@ import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.SubmissionSettings;
 import io.cusinart.core.settings.TransportSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class NodeConfig {
             Map.of(
                 "pekko.remote.artery.transport", ArteryTls.transport(identity),
                 "pekko.remote.artery.canonical.hostname", settings.host(),
-                "pekko.cluster.roles", MemberRoles.of(settings, port),
+                "pekko.cluster.roles", roles(settings, port),
                 "pekko.cluster.seed-nodes", List.of()))
         .withFallback(ConfigFactory.parseMap(actorPorts(settings.kernel().transport())))
         .withFallback(ConfigFactory.defaultOverrides())
@@ -55,6 +56,14 @@ final class NodeConfig {
         .withFallback(
             ClassPathCheck.requireReference(Thread.currentThread().getContextClassLoader()))
         .resolve();
+  }
+
+  private static List<String> roles(NodeSettings settings, int port) {
+    var roles = new ArrayList<>(MemberRoles.of(settings, port));
+    if (settings.kernel().transport().enabled()) {
+      roles.add(MemberRoles.HEALTH_CALLS);
+    }
+    return roles;
   }
 
   /**

@@ -51,6 +51,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private final NodeHealthChecks checks;
   private final HealthCheckRunner runner;
   private final HealthReports healthReports;
+  private final HealthProtocol healthProtocol = new HealthProtocol();
   private final EventLog events;
   private final Optional<HealthServer> probeServer;
   private final MembershipDiff membershipDiff = new MembershipDiff();
@@ -161,6 +162,10 @@ final class NodeDiagnostics implements AutoCloseable {
   /** Returns this node's health reports and those of its peers. */
   HealthReports healthReports() {
     return healthReports;
+  }
+
+  HealthProtocol healthProtocol() {
+    return healthProtocol;
   }
 
   /** Sets the action that pings the current actor system. */

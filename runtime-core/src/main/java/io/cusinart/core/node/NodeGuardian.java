@@ -13,6 +13,7 @@ import io.cusinart.core.health.MetricsCollector;
 import io.cusinart.core.health.WorkerPoolLoad;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.routing.SubmitterActor;
@@ -37,6 +38,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.SelfUp;
 import org.apache.pekko.cluster.typed.Subscribe;
@@ -344,9 +346,28 @@ final class NodeGuardian {
             this::monitorOf,
             report -> submitterActor.tell(new SubmitterActor.LoadArrived(report)),
             diagnostics.healthReports());
-    context.spawn(
-        HealthMonitor.create(() -> dependencies.live().kernel().health(), surroundings),
-        HealthMonitor.NAME);
+    Cluster cluster = Cluster.get(context.getSystem());
+    HealthProtocol protocol = diagnostics.healthProtocol();
+    ActorRef<HealthMonitor.Command> monitor =
+        context.spawn(
+            HealthMonitor.create(
+                () -> dependencies.live().kernel().health(),
+                surroundings,
+                (worker, timeout) ->
+                    kernel.transport().enabled() && answersCalls(cluster, worker)
+                        ? protocol.check(worker, timeout)
+                        : HealthProtocol.unavailable()),
+            HealthMonitor.NAME);
+    protocol.setReporter(() -> HealthMonitor.answerCall(monitor));
+  }
+
+  private static boolean answersCalls(Cluster cluster, NodeInfo worker) {
+    for (Member member : cluster.state().getMembers()) {
+      if (member.uniqueAddress().longUid() == worker.incarnation()) {
+        return member.hasRole(MemberRoles.HEALTH_CALLS);
+      }
+    }
+    return false;
   }
 
   private ActorRef<HealthMonitor.Command> monitorOf(NodeInfo node) {

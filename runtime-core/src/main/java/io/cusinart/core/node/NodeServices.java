@@ -75,6 +75,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     this.shutdown = shutdown;
     this.incarnations = incarnations;
     this.peers = new NodePeers(rejoinState.streams(), rejoinState.membership(), scheduler);
+    healthProtocol().register(peers);
     this.storages = new ServiceStorages(rejoinState.data(), metrics());
     this.founding =
         new FoundingGuard(
@@ -288,6 +289,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
   /** Returns the operations that self-healing needs. */
   public NodeControl control() {
     return new RunningNodeControl(rejoinState, current, shutdown);
+  }
+
+  /** Returns the protocol of the health checks. */
+  HealthProtocol healthProtocol() {
+    return rejoinState.diagnostics().healthProtocol();
   }
 
   /** Returns the manager of the streams to and from other nodes. For tests. */
