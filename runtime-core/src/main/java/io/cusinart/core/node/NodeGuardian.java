@@ -153,6 +153,7 @@ final class NodeGuardian {
     NodeInfo self = MemberObserver.describe(cluster.selfMember());
     context.spawn(MemberObserver.create(nodes), MemberObserver.NAME);
     context.spawn(PartitionResolver.create(), PartitionResolver.NAME);
+    context.spawn(GossipPacer.create(nodes), GossipPacer.NAME);
     ActorRef<DeathWitness.Command> witness = startWitness(self);
     Optional<WorkerPools> pools =
         self.worker() ? Optional.of(createWorkerPools(self)) : Optional.empty();

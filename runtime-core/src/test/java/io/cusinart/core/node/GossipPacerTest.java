@@ -1,0 +1,83 @@
+package io.cusinart.core.node;
+
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.settings.NodeSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.actor.typed.receptionist.ServiceKey;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Turns red when a version of Pekko no longer reacts to the ticks of the pacer. */
+@Timeout(120)
+final class GossipPacerTest {
+
+  private static final Duration SOON = Duration.ofSeconds(30);
+  private static final ServiceKey<String> KEY = ServiceKey.create(String.class, "service");
+  private static final Config WITHOUT_TIMERS =
+      ConfigFactory.parseString(
+          """
+          pekko.cluster {
+            gossip-interval = 1h
+            leader-actions-interval = 1h
+            typed.receptionist.distributed-data {
+              gossip-interval = 1h
+              notify-subscribers-interval = 1h
+            }
+          }
+          """);
+
+  private final List<ActorTestKit> kits = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    kits.forEach(each -> ActorTestKit.shutdown(each.system(), SOON));
+  }
+
+  private ActorTestKit start(String name) {
+    Config config = NodeConfig.of(NodeSettings.defaults().withName(name), Optional.empty(), 1);
+    var kit = ActorTestKit.create("paced", WITHOUT_TIMERS.withFallback(config));
+    kits.add(kit);
+    kit.spawn(GossipPacer.create(new NodeManager()));
+    return kit;
+  }
+
+  private static void join(ActorTestKit joining, ActorTestKit seed) {
+    Cluster cluster = Cluster.get(joining.system());
+    cluster.join(Cluster.get(seed.system()).selfAddress());
+    await().atMost(SOON).until(() -> cluster.selfMember().status().equals(MemberStatus.up()));
+  }
+
+  @Test
+  void nodeJoinsAndFindsExistingServicesWithoutPekkosOwnTimers() {
+    ActorTestKit first = start("a");
+    ActorTestKit second = start("b");
+    join(first, first);
+    TestProbe<Receptionist.Registered> registered = first.createTestProbe();
+    first
+        .system()
+        .receptionist()
+        .tell(Receptionist.register(KEY, first.<String>createTestProbe().ref(), registered.ref()));
+    registered.receiveMessage(SOON);
+    TestProbe<Receptionist.Listing> listings = second.createTestProbe();
+    second.system().receptionist().tell(Receptionist.subscribe(KEY, listings.ref()));
+
+    join(second, first);
+
+    await()
+        .atMost(SOON)
+        .until(() -> !listings.receiveMessage(SOON).getServiceInstances(KEY).isEmpty());
+  }
+}
