@@ -91,6 +91,11 @@ final class DowningPolicy {
     return due;
   }
 
+  /** Returns whether a decision waits for its delay, which only {@link #update} can reset. */
+  boolean hasPendingDecisions() {
+    return !pending.isEmpty();
+  }
+
   /** Faults between workers are resolved first, since they may explain a client's bad links. */
   private static boolean isDeferred(Decision decision, ReachabilityGraph graph) {
     return decision.reason() != Reason.MINORITY

@@ -103,6 +103,9 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     long nowNanos = System.nanoTime();
     Duration elapsed = Duration.ofNanos(nowNanos - lastTickNanos);
     lastTickNanos = nowNanos;
+    if (!policy.hasPendingDecisions() && cluster.readView().reachability().isAllReachable()) {
+      return this;
+    }
     List<Member> members =
         StreamSupport.stream(cluster.state().getMembers().spliterator(), false)
             .filter(each -> !each.status().equals(MemberStatus.down()))
