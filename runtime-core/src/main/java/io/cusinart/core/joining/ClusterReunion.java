@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -50,6 +51,9 @@ final class ClusterReunion implements AutoCloseable {
 
   /** A node also declines for a moment while it follows an earlier invitation. */
   private static final int REFUSALS_BEFORE_WARNING = 12;
+
+  /** More than one, because a search may overlap with a change of the members. */
+  private static final int EMPTY_SEARCHES_BEFORE_PAUSE = 4;
 
   /** Runs DNS lookups, which may take long. */
   private static final Executor ON_VIRTUAL_THREADS = task -> Thread.ofVirtual().start(task);
@@ -97,6 +101,9 @@ final class ClusterReunion implements AutoCloseable {
   /** Addresses with a probe in flight. */
   private final Set<HostPort> probing = ConcurrentHashMap.newKeySet();
 
+  /** Consecutive searches that had no address to probe, since the members last changed. */
+  private final AtomicInteger emptySearches = new AtomicInteger();
+
   private final LocalNode localNode;
   private final NodeClient client;
   private volatile boolean closed;
@@ -127,17 +134,36 @@ final class ClusterReunion implements AutoCloseable {
   /** Resets the age of the membership, when the node has become a member. */
   void resetAge() {
     memberSinceNanos = System.nanoTime();
+    emptySearches.set(0);
   }
 
   /** Records the current members. */
   void onMembers(List<NodeInfo> members) {
     knownWorkers.update(members);
+    emptySearches.set(0);
   }
 
   private void scheduleSearch() {
-    CompletableFuture.delayedExecutor(
-            INTERVAL.toMillis(), TimeUnit.MILLISECONDS, ON_VIRTUAL_THREADS)
-        .execute(this::searchAndReschedule);
+    CompletableFuture.delayedExecutor(INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(this::onTimer);
+  }
+
+  /** Skips the search while its result cannot have changed. Runs on the JDK's timer thread. */
+  private void onTimer() {
+    if (!closed && emptySearches.get() >= EMPTY_SEARCHES_BEFORE_PAUSE && isConnectedToAll()) {
+      scheduleSearch();
+    } else {
+      ON_VIRTUAL_THREADS.execute(this::searchAndReschedule);
+    }
+  }
+
+  private boolean isConnectedToAll() {
+    for (Sighting each : sightings.values()) {
+      if (!client.isConnectedTo(each.address())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void searchAndReschedule() {
@@ -156,15 +182,20 @@ final class ClusterReunion implements AutoCloseable {
   private void search(Introduction self) {
     if (!isWorker(self) && ownSide().workers() > 0) {
       // Only workers invite: a client's outdated view must not make a worker leave its cluster.
+      emptySearches.incrementAndGet();
       return;
     }
     Set<HostPort> addresses = new HashSet<>(localNode.known().get());
     addresses.addAll(knownWorkers.addresses());
     addresses.remove(localNode.address());
     sightings.keySet().retainAll(addresses);
+    emptySearches.incrementAndGet();
     for (HostPort address : addresses) {
-      if (!isConnectedMember(address) && probing.add(address)) {
-        probe(self, address);
+      if (!isConnectedMember(address)) {
+        emptySearches.set(0);
+        if (probing.add(address)) {
+          probe(self, address);
+        }
       }
     }
   }
