@@ -65,7 +65,7 @@ class GuideSnippetsTest {
   void theFiguresOfTheReadmeAreThoseOfTheComparison() throws IOException {
     List<String> figures =
         Files.readAllLines(root().resolve("README.md")).stream()
-            .filter(line -> line.matches("\\| .*( \\| [0-9–][^|]*){6} \\|"))
+            .filter(line -> line.matches("\\| .*( \\| [0-9–][^|]*){3,} \\|"))
             .toList();
 
     assertThat(figures).isNotEmpty();
