@@ -54,7 +54,7 @@ final class DashboardViewer implements AutoCloseable {
   }
 
   private void poll() {
-    cursor = overview(cursor).path("cursor").asText();
+    cursor = overview(cursor).at("/changes/cursor").asText();
   }
 
   private JsonNode overview(String after) {
@@ -68,7 +68,7 @@ final class DashboardViewer implements AutoCloseable {
 
   /** Fails if the page was not open. The dashboard polls the workers only after a request. */
   void checkThatItShowsTasks() {
-    if (overview("").path("bars").isEmpty()) {
+    if (overview("").at("/changes/bars").isEmpty()) {
       throw new MeasurementFailure("the dashboard has shown no task, so its cost was not measured");
     }
   }

@@ -1,5 +1,7 @@
 package io.cusinart.dashboard.internal;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.history.TimelinePage;
 import io.cusinart.core.internal.history.TraceReport;
 import java.util.Locale;
@@ -17,16 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 record Bar(
     String node,
-    String task,
-    int attempt,
-    int elements,
-    String computation,
+    @JsonUnwrapped Work work,
     long start,
     double millis,
     String state,
-    String failedTask,
-    String failure,
+    TimelinePage.@Nullable Failure failure,
     @Nullable Predecessor repeats) {
+
+  /** The task or batch that an attempt runs; see {@link TimelinePage.Span}. */
+  record Work(String task, int attempt, int elements, String computation) {}
 
   /**
    * The attempt before another one.
@@ -59,14 +60,10 @@ record Bar(
     }
     return new Bar(
         node,
-        span.task(),
-        span.attempt(),
-        span.elements(),
-        span.computation(),
+        new Work(span.task(), span.attempt(), span.elements(), span.computation()),
         now - span.ageMicros() / 1_000,
         span.ranMicros() / 1_000.0,
         span.state().name().toLowerCase(Locale.ROOT),
-        span.failedTask(),
         span.failure(),
         repeats);
   }
@@ -75,22 +72,19 @@ record Bar(
     return start + (long) millis;
   }
 
+  /** Tests if this attempt has run a task, alone or in a batch. */
+  boolean includes(TaskId task) {
+    TaskId first = TaskId.parse(work.task());
+    long offset = task.sequence() - first.sequence();
+    return (first.submitter() == task.submitter() && offset >= 0 && offset < work.elements())
+        || (failure != null && failure.task().equals(task.toString()));
+  }
+
   boolean isExceptional() {
     return repeats != null || !state.equals("completed");
   }
 
   Bar asLost() {
-    return new Bar(
-        node,
-        task,
-        attempt,
-        elements,
-        computation,
-        start,
-        millis,
-        "lost",
-        failedTask,
-        failure,
-        repeats);
+    return new Bar(node, work, start, millis, "lost", failure, repeats);
   }
 }

@@ -209,12 +209,7 @@ final class ClusterState {
     Stream<Bar> running =
         lanes.values().stream().flatMap(each -> each.view(now).running().stream());
     return Stream.concat(running, Stream.concat(ordinary.newestFirst(), exceptional.newestFirst()))
-        .filter(each -> {
-          TaskId first = TaskId.parse(each.task());
-          long offset = task.sequence() - first.sequence();
-          return (first.submitter() == task.submitter() && offset >= 0 && offset < each.elements())
-              || each.failedTask().equals(task.toString());
-        })
+        .filter(each -> each.includes(task))
         .sorted(Comparator.comparingLong(Bar::start))
         .toList();
   }
@@ -222,14 +217,8 @@ final class ClusterState {
   /** Returns the present state, and the history since the reply that had this cursor. */
   synchronized Overview overview(String cursor) {
     long now = now();
-    boolean follows = cursor.matches(started + "(\\.[0-9]{1,18}){4}");
-    long[] seen =
-        follows ? Stream.of(cursor.split("\\.")).mapToLong(Long::parseLong).toArray() : new long[5];
     return new Overview(
         now,
-        "%s.%s.%s.%s.%s"
-            .formatted(started, ordinary.last(), exceptional.last(), samples.last(), eventsVersion),
-        !follows,
         new Overview.Cluster(
             status.cluster(),
             status.self(),
@@ -238,11 +227,23 @@ final class ClusterState {
             problem,
             List.copyOf(nodes.values())),
         lanes.values().stream().map(each -> each.view(now)).toList(),
+        changesSince(cursor, now),
+        Map.copyOf(topics));
+  }
+
+  /** A cursor consists of this object's start time and the reader's position in each history. */
+  private Overview.Changes changesSince(String cursor, long now) {
+    boolean follows = cursor.matches(started + "(\\.[0-9]{1,18}){4}");
+    long[] seen =
+        follows ? Stream.of(cursor.split("\\.")).mapToLong(Long::parseLong).toArray() : new long[5];
+    return new Overview.Changes(
+        "%s.%s.%s.%s.%s"
+            .formatted(started, ordinary.last(), exceptional.last(), samples.last(), eventsVersion),
+        !follows,
         Stream.concat(ordinary.after(seen[1]).stream(), exceptional.after(seen[2]).stream())
             .filter(each -> now - each.end() <= RETENTION_MILLIS)
             .toList(),
         samples.after(seen[3]),
-        follows && seen[4] == eventsVersion ? null : events.newestFirst().toList(),
-        Map.copyOf(topics));
+        follows && seen[4] == eventsVersion ? null : events.newestFirst().toList());
   }
 }

@@ -56,7 +56,7 @@ public final class Dashboard implements AutoCloseable {
               settings.host(),
               settings.port(),
               HttpEndpoint.Clients.CERTIFICATE,
-              _ -> new Routes(hosts, state, lookup, poller::keepAwake));
+              _ -> new DashboardRoutes(hosts, state, lookup, poller::keepAwake));
     } catch (RuntimeException failed) {
       admin.close();
       throw failed;

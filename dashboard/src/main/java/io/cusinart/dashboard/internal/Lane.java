@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of one worker's present, through its restarts: the attempts that it runs, its rate,
- * and the periods in which it did not reply. Not thread-safe.
+ * The present state of one worker, through its restarts: the attempts that it runs, its rate, and
+ * the periods in which it did not reply. Not thread-safe.
  */
 final class Lane {
   /** The age beyond which the last reply says nothing, because the worker was not polled since. */

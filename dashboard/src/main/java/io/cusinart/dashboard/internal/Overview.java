@@ -9,23 +9,25 @@ import org.jspecify.annotations.Nullable;
  * The reply to {@code /api/overview}. Immutable. All times except those of events are milliseconds
  * on the dashboard's clock.
  *
- * @param cursor the position to pass in the next request
- * @param reset whether the histories start over, because the request had no valid cursor
- * @param bars the ended attempts since the request's cursor
- * @param samples the samples since the request's cursor
- * @param events the latest events; null if they have not changed since the request's cursor
  * @param topics the latest reply for jobs, healing, shards, logs and files
  */
 record Overview(
-    long now,
-    String cursor,
-    boolean reset,
-    Cluster cluster,
-    List<Lane.View> lanes,
-    List<Bar> bars,
-    List<Sample> samples,
-    @Nullable List<Event> events,
-    Map<String, Topic> topics) {
+    long now, Cluster cluster, List<Lane.View> lanes, Changes changes, Map<String, Topic> topics) {
+
+  /**
+   * The additions to the histories since the request's cursor.
+   *
+   * @param cursor the position to pass in the next request
+   * @param reset whether the histories start over, because the request had no valid cursor
+   * @param bars the attempts that have ended
+   * @param events all of the latest events; null if they have not changed
+   */
+  record Changes(
+      String cursor,
+      boolean reset,
+      List<Bar> bars,
+      List<Sample> samples,
+      @Nullable List<Event> events) {}
 
   /**
    * The members as one node sees them.

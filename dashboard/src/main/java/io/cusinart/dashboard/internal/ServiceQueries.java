@@ -47,7 +47,7 @@ final class ServiceQueries {
     if (inventories.isEmpty()) {
       return;
     }
-    var shards = new ShardTable();
+    var shards = new ShardReports();
     inventories.forEach(
         (node, each) -> each.shards().forEach(shard -> shards.add(node.name(), shard)));
     String silent =

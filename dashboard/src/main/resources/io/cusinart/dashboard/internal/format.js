@@ -39,7 +39,7 @@ export function clock(epochMillis) {
 /** Describes what happened to an attempt on the timeline. */
 export function outcome(bar) {
   const state = bar.state === "lost" ? "was running when the worker stopped replying" : bar.state;
-  const failure = bar.failure ? ` with ${bar.failure.split(".").at(-1)}` : "";
+  const failure = bar.failure ? ` with ${bar.failure.type.split(".").at(-1)}` : "";
   if (!bar.repeats) {
     return state + failure;
   }

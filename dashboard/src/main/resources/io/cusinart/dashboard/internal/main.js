@@ -37,13 +37,14 @@ function pause(from, to) {
 }
 
 function remember(overview) {
+  const { changes } = overview;
   const oldest = overview.now - RETENTION_MILLIS;
-  const bars = [...(overview.reset ? [] : kept.bars), ...overview.bars].filter((bar) => bar.start + bar.millis >= oldest);
+  const bars = [...(changes.reset ? [] : kept.bars), ...changes.bars].filter((bar) => bar.start + bar.millis >= oldest);
   // Failures and re-dispatches are dropped last.
   const excess = bars.length - MAX_BARS;
   kept.bars = bars.filter((bar, index) => index >= excess || bar.repeats || bar.state !== "completed").slice(-2 * MAX_BARS);
-  kept.samples = [...(overview.reset ? [] : kept.samples), ...overview.samples].filter((each) => each.time >= oldest);
-  kept.events = overview.events ?? kept.events;
+  kept.samples = [...(changes.reset ? [] : kept.samples), ...changes.samples].filter((each) => each.time >= oldest);
+  kept.events = changes.events ?? kept.events;
   latest = overview;
 }
 
@@ -99,7 +100,7 @@ function showFreshness({ now, cluster }) {
 
 async function poll() {
   try {
-    remember(await fetchJson(`api/overview?cursor=${latest?.cursor ?? ""}`, TIMEOUT_MILLIS));
+    remember(await fetchJson(`api/overview?cursor=${latest?.changes.cursor ?? ""}`, TIMEOUT_MILLIS));
     showFreshness(latest);
   } catch (error) {
     showConnection("disconnected", `The connection is lost, and the page keeps trying: ${error.message}`);

@@ -94,7 +94,7 @@ export function exceptionalTasks(bars) {
     .slice(0, MAX_TASK_ROWS);
   return limitedTable([
     ["Started", (bar) => clock(bar.start)],
-    ["Task", (bar) => taskLink(bar.failedTask || bar.task)],
+    ["Task", (bar) => taskLink(bar.failure?.task ?? bar.task)],
     ["Worker", (bar) => bar.node],
     ["Attempt", outcome, "text"],
   ], rows, "None in the last 10 minutes.");

@@ -35,7 +35,7 @@ function attempts({ report, bars }) {
 }
 
 /** Returns the worker's record of the exception, or else what the timeline knows of it. */
-const failureOf = (details) => details.failure ?? details.bars.findLast((bar) => bar.failedTask === details.task);
+const failureOf = (details) => details.failure ?? details.bars.findLast((bar) => bar.failure?.task === details.task);
 
 function failure(details) {
   const failed = failureOf(details);
@@ -45,7 +45,7 @@ function failure(details) {
   const why = details.mayDebug ? "The worker does not have the message." : "The message and the stack trace need the role debug.";
   return [
     heading(`Failure on ${failed.node}`),
-    element("pre", { id: "failure" }, failed.stack || failed.failure),
+    element("pre", { id: "failure" }, details.failure ? failed.stack || failed.failure : failed.failure.type),
     details.failure && details.mayDebug ? null : note(why),
   ];
 }

@@ -99,7 +99,7 @@ export class Timeline {
     over.addEventListener("click", (event) => {
       const bar = this.#barAt(event);
       if (bar) {
-        location.hash = bar.failedTask || bar.task;
+        location.hash = bar.failure?.task ?? bar.task;
       }
     });
   }

@@ -43,7 +43,7 @@ final class ClusterStateTest {
   }
 
   private static Span span(String task, int attempt, State state) {
-    return new Span(task, attempt, 3, "Work", 500_000, 200_000, state, "", "");
+    return new Span(task, attempt, 3, "Work", 500_000, 200_000, state, null);
   }
 
   /** Lets a second pass, and then delivers a reply of the worker "a". */
@@ -74,8 +74,8 @@ final class ClusterStateTest {
 
     assertThat(lane().outages())
         .containsExactly(new Lane.Outage(1_001_000, 1_003_000L, "restarted"));
-    assertThat(state.overview("").bars())
-        .extracting(Bar::task, Bar::start, Bar::state)
+    assertThat(state.overview("").changes().bars())
+        .extracting(each -> each.work().task(), Bar::start, Bar::state)
         .containsExactly(tuple("t-1-1", 1_000_500L, "lost"));
     assertThat(state.members()).extracting(NodeRow::state).containsExactly("up");
   }
@@ -138,7 +138,7 @@ final class ClusterStateTest {
 
     reply("second", 50, List.of());
     assertThat(lane()).isEqualTo(new Lane.View("a", List.of(), List.of(), null, false, ""));
-    assertThat(state.overview("").bars()).isEmpty();
+    assertThat(state.overview("").changes().bars()).isEmpty();
   }
 
   @Test
@@ -175,7 +175,7 @@ final class ClusterStateTest {
         0,
         Collections.nCopies(ClusterState.MAX_BARS + 9, span("t-1-5", 1, State.COMPLETED)));
 
-    assertThat(state.overview("").bars())
+    assertThat(state.overview("").changes().bars())
         .hasSize(ClusterState.MAX_BARS + 1)
         .anyMatch(each -> each.state().equals("failed"));
   }
@@ -183,16 +183,16 @@ final class ClusterStateTest {
   @Test
   void aPageWithACursorGetsOnlyWhatIsNewAndAnyOtherStartsOver() {
     reply("first", 0, List.of(span("t-1-1", 1, State.COMPLETED)));
-    String cursor = state.overview("").cursor();
+    String cursor = state.overview("").changes().cursor();
     reply("first", 0, List.of(span("t-1-4", 1, State.COMPLETED)));
 
-    Overview next = state.overview(cursor);
+    Overview.Changes next = state.overview(cursor).changes();
     assertThat(next.reset()).isFalse();
     assertThat(next.events()).isNull();
-    assertThat(next.bars()).extracting(Bar::task).containsExactly("t-1-4");
+    assertThat(next.bars()).extracting(each -> each.work().task()).containsExactly("t-1-4");
     for (String foreign : List.of("7.1.0.0.0", "x", cursor + "9".repeat(30))) {
-      assertThat(state.overview(foreign).reset()).isTrue();
-      assertThat(state.overview(foreign).bars()).hasSize(2);
+      assertThat(state.overview(foreign).changes().reset()).isTrue();
+      assertThat(state.overview(foreign).changes().bars()).hasSize(2);
     }
   }
 
@@ -205,7 +205,9 @@ final class ClusterStateTest {
     assertThat(state.lastEvent()).isZero();
 
     state.eventsReceived(eventPage("of b", 1), 0);
-    assertThat(state.overview("").events()).extracting(Event::text).containsExactly("of b");
+    assertThat(state.overview("").changes().events())
+        .extracting(Event::text)
+        .containsExactly("of b");
   }
 
   private static EventPage eventPage(String log, long sequence) {

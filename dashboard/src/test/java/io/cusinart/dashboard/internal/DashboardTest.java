@@ -163,6 +163,7 @@ final class DashboardTest {
               assertThat(observer.json("/api/task?id=" + task).at("/bars/0/state").asText())
                   .isEqualTo("failed"));
       JsonNode details = observer.json("/api/task?id=" + task);
+      assertThat(details.at("/bars/0/task").asText()).isEqualTo(task);
       assertThat(details.at("/report/placement").asText()).contains("attempt 1 -> worker");
       assertThat(details.at("/failure/failure").asText())
           .isEqualTo("java.lang.IllegalStateException");

@@ -49,7 +49,11 @@ record AttemptRecord(
         Math.max(0, nowNanos - startNanos) / 1_000,
         Math.max(0, endNanos - startNanos) / 1_000,
         state,
-        failure.map(each -> each.task().toString()).orElse(""),
-        failure.map(each -> HealthIssue.oneLine(each.type(), MAX_NAME_CHARS)).orElse(""));
+        failure.map(AttemptRecord::describe).orElse(null));
+  }
+
+  private static TimelinePage.Failure describe(RunningAttempt.Failure failure) {
+    return new TimelinePage.Failure(
+        failure.task().toString(), HealthIssue.oneLine(failure.type(), MAX_NAME_CHARS));
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.history;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The attempts that a worker has run since an earlier page. Immutable. Times are relative to the
@@ -41,8 +42,7 @@ public record TimelinePage(
    * @param elements the number of inputs
    * @param ageMicros the time since the attempt started
    * @param ranMicros its duration so far
-   * @param failedTask the id of the first task that has thrown an exception, or empty
-   * @param failure the class name of that exception, or empty
+   * @param failure the first exception; null if there was none
    */
   public record Span(
       String task,
@@ -52,8 +52,15 @@ public record TimelinePage(
       long ageMicros,
       long ranMicros,
       State state,
-      String failedTask,
-      String failure) {}
+      @Nullable Failure failure) {}
+
+  /**
+   * An exception, without its message, which may contain users' data.
+   *
+   * @param task the id of the task that has thrown it
+   * @param type its class name
+   */
+  public record Failure(String task, String type) {}
 
   /** Copies the lists. */
   public TimelinePage {

@@ -55,8 +55,7 @@ final class AttemptHistoryTest {
     assertThat(first.sampled()).isFalse();
     assertThat(first.ended())
         .containsExactly(
-            new TimelinePage.Span(
-                "t-1-1", 1, 1, "Work", 9, 3, TimelinePage.State.COMPLETED, "", ""));
+            new TimelinePage.Span("t-1-1", 1, 1, "Work", 9, 3, TimelinePage.State.COMPLETED, null));
     assertThat(second.ended())
         .extracting(TimelinePage.Span::task)
         .containsExactly("t-1-2", "t-1-3");

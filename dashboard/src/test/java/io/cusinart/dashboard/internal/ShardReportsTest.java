@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import org.junit.jupiter.api.Test;
 
-final class ShardTableTest {
+final class ShardReportsTest {
   private static JsonNode report(int shard, int term, String leader, String note) {
     return JsonNodeFactory.instance
         .objectNode()
@@ -19,7 +19,7 @@ final class ShardTableTest {
 
   @Test
   void theLeaderOfTheHighestTermDescribesAShard() {
-    var table = new ShardTable();
+    var table = new ShardReports();
     table.add("a", report(1, 4, "a", "deposed leader"));
     table.add("c", report(1, 5, "b", "follower"));
     table.add("b", report(1, 5, "b", "leader"));

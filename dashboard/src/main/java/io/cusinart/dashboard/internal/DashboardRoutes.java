@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks and answers the requests of browsers. Called on the event loop. No route has an effect.
  */
-final class Routes implements Handler<HttpServerRequest> {
-  private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
+final class DashboardRoutes implements Handler<HttpServerRequest> {
+  private static final Logger LOG = LoggerFactory.getLogger(DashboardRoutes.class);
   private static final int MAX_CONCURRENT_REPLIES = 32;
   private static final int MAX_MESSAGE_CHARS = 400;
   private static final String POLICY =
@@ -36,7 +36,8 @@ final class Routes implements Handler<HttpServerRequest> {
   private final TaskLookup lookup;
   private final Runnable onDataRequest;
 
-  Routes(AllowedHosts hosts, ClusterState state, TaskLookup lookup, Runnable onDataRequest) {
+  DashboardRoutes(
+      AllowedHosts hosts, ClusterState state, TaskLookup lookup, Runnable onDataRequest) {
     this.hosts = hosts;
     this.state = state;
     this.lookup = lookup;

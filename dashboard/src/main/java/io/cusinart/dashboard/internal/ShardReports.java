@@ -11,7 +11,7 @@ import java.util.function.BinaryOperator;
  * Selects one report for each shard from those of its replicas: the one with the highest term, and
  * within a term that of the leader, which knows the lag of the followers. Not thread-safe.
  */
-final class ShardTable {
+final class ShardReports {
   private record ShardId(String space, int shard, String store) {}
 
   private record Report(long term, boolean ofLeader, JsonNode shard) {}
