@@ -61,6 +61,7 @@ final class RepairTest {
     try (var cluster = new FilesCluster(directory, "").start("a")) {
       fill(cluster.store("a"));
       awaitCopies(cluster.start("b", "c"), "a", "b", "c");
+      await(() -> assertThat(cluster.votersOf("a")).containsOnly(3));
 
       cluster.stop("c");
       await(() -> assertThat(cluster.status("a").missingCopies()).isEqualTo(4));
@@ -121,6 +122,7 @@ final class RepairTest {
   void aDeadNodeIsReplacedAndDropsItsCopiesWhenItReturns() throws IOException {
     try (var cluster = new FilesCluster(directory, "replace-after = 1s").start("a", "b", "c")) {
       fill(cluster.store("a"));
+      await(() -> assertThat(cluster.votersOf("a")).containsOnly(3));
       cluster.start("d").stop("a");
 
       awaitCopies(cluster, "b", "c", "d");
