@@ -99,8 +99,10 @@ final class SelfHealingIT {
         Cusinart client = up.startClient()) {
       long incarnation = client.self().incarnation();
       var load = new Load(client.engine());
-      load.keepOpen(2);
+      // Round robin skips busy workers, so two open tasks could stay on two of them forever.
+      load.keepOpen(3);
       Awaitility.await().atMost(UpProcess.TIMEOUT).until(() -> load.nodesUsed().size() >= 3);
+      load.keepOpen(2);
 
       up.injectFault("kill", "node-2");
       up.awaitOutput("events", "node-2 is gone", "node-2 works again");
