@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user of the archive watches a cluster in a browser while one of its nodes is killed. */
+@Tag("long")
 final class DashboardIT {
   private static final Map<String, String> QUICK_START =
       Map.of(
@@ -150,7 +151,6 @@ final class DashboardIT {
   }
 
   @Test
-  @Tag("long")
   void theProgramOfTheReadmeFinishesAlthoughANodeIsKilled(@TempDir Path directory)
       throws IOException {
     try (var browser = new Browser();
