@@ -53,7 +53,7 @@ final class Leader {
     this.host = state.host;
     this.stepDown = stepDown;
     this.firstIndex = log.lastIndex() + 1;
-    this.nextHeartbeat = state.now + state.settings.heartbeatMillis();
+    this.nextHeartbeat = nextHeartbeatTime();
     updateFollowers();
   }
 
@@ -70,6 +70,10 @@ final class Leader {
 
   @Nullable FollowerProgress progressOf(long member) {
     return followers.get(member);
+  }
+
+  boolean isIdle() {
+    return reads.isEmpty() && state.commitIndex == log.lastIndex();
   }
 
   boolean isSendingSnapshot() {
@@ -201,9 +205,15 @@ final class Leader {
     if (contact + state.settings.electionMillis() < state.now) {
       stepDown.run();
     } else if (state.now >= nextHeartbeat) {
-      nextHeartbeat = state.now + state.settings.heartbeatMillis();
+      nextHeartbeat = nextHeartbeatTime();
       followers.values().forEach(this::sendHeartbeat);
     }
+  }
+
+  /** Returns the next multiple of the interval, so that all leaders on a node send together. */
+  private long nextHeartbeatTime() {
+    int interval = state.settings.heartbeatMillis();
+    return (Math.floorDiv(state.now, interval) + 1) * interval;
   }
 
   /**

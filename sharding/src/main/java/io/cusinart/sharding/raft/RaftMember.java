@@ -140,6 +140,11 @@ public final class RaftMember {
     return role == Role.LEADER;
   }
 
+  /** Returns whether the member leads, and no entry or read waits for a majority. */
+  public boolean isIdleLeader() {
+    return leader != null && leader.isIdle();
+  }
+
   /** Returns the leader of the current term, or {@link #NOBODY}. */
   public long leaderId() {
     return leaderId;

@@ -93,7 +93,13 @@ final class ShardFormatTest {
     return Stream.<ShardRequest>concat(
             messages.map(each -> new ShardRequest.Raft(11, each, 1_000)),
             Stream.of(
-                new ShardRequest.Execute(11, COMMAND), new ShardRequest.Query(11, COMMAND.data())))
+                new ShardRequest.Execute(11, COMMAND),
+                new ShardRequest.Query(11, COMMAND.data()),
+                new ShardRequest.Heartbeats(
+                    List.of(
+                        new ShardRequest.Raft(
+                            11, new AppendEntries(3, 1, 4, 9, 3, 9, List.of()), 1_000, true),
+                        new ShardRequest.Raft(12, new AppendReply(3, 1, 4, true, 7), 0, true)))))
         .toList();
   }
 

@@ -57,6 +57,7 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
   private final LocalReplicas replicas;
   private final Map<Integer, LeaderHint> hints = new ConcurrentHashMap<>();
   private final AtomicLongArray leaderCommits;
+  private final HeartbeatCoalescer heartbeats;
   private volatile boolean fenced = true;
   private volatile @Nullable PeerClient<ShardRequest, ShardReply> peers;
 
@@ -72,6 +73,9 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
     this.directory = directory;
     this.replicas = replicas;
     this.leaderCommits = new AtomicLongArray(context.settings().space().shards());
+    this.heartbeats =
+        new HeartbeatCoalescer(
+            context.host()::schedule, (peer, message) -> requireNonNull(peers).send(peer, message));
   }
 
   /** Starts to exchange messages with other nodes. Called before anything is sent. */
@@ -177,9 +181,8 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
 
   public void sendRaft(long to, ShardRequest.Raft message) {
     PeerId peer = directory.peerOf(to);
-    PeerClient<ShardRequest, ShardReply> client = peers;
-    if (client != null && peer != null && registry.isVerified()) {
-      client.send(peer, message);
+    if (peers != null && peer != null && registry.isVerified()) {
+      heartbeats.send(peer, message);
     }
   }
 
@@ -204,7 +207,7 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
     return switch (request) {
       case ShardRequest.Execute execute -> replica.execute(execute.command());
       case ShardRequest.Query query -> replica.query(query.query());
-      case ShardRequest.Raft _ -> redirect(request.shard());
+      case ShardRequest.Raft _, ShardRequest.Heartbeats _ -> redirect(request.shard());
     };
   }
 
@@ -221,12 +224,22 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
   @Override
   public void onMessages(PeerId from, List<ShardRequest> messages) {
     for (ShardRequest each : messages) {
-      if (each instanceof ShardRequest.Raft raft
-          && registry.isVerified()
-          && from.equals(directory.peerOf(raft.message().from()))) {
-        deliver(raft);
+      if (each instanceof ShardRequest.Raft raft) {
+        onRaft(from, raft);
+      } else if (each instanceof ShardRequest.Heartbeats(var combined)) {
+        combined.forEach(raft -> onRaft(from, raft));
       }
     }
+  }
+
+  private void onRaft(PeerId from, ShardRequest.Raft message) {
+    if (!registry.isVerified() || !from.equals(directory.peerOf(message.message().from()))) {
+      return;
+    }
+    if (message.idle() && heartbeats.addCapable(from)) {
+      heartbeats.retain(peer -> directory.memberOf(peer).isPresent());
+    }
+    deliver(message);
   }
 
   private void deliver(ShardRequest.Raft message) {

@@ -10,6 +10,8 @@ import io.cusinart.core.services.Scheduler;
 import io.cusinart.core.settings.ProgramClassLoader;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,6 +56,12 @@ final class ReplicaActors implements ReplicaHost {
   private final Scheduler scheduler;
   private final AtomicLong spawned = new AtomicLong();
   private final ThreadPoolExecutor fileThreads = newFileThreads();
+
+  /** Pekko's scheduler is too coarse for delays of a few milliseconds. */
+  private final ScheduledThreadPoolExecutor timer =
+      new ScheduledThreadPoolExecutor(
+          1, daemons("cusinart-replica-timer-"), new ThreadPoolExecutor.DiscardPolicy());
+
   private @Nullable ActorSystem<Command> system;
   private volatile boolean ended;
 
@@ -70,13 +78,17 @@ final class ReplicaActors implements ReplicaHost {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            Thread.ofPlatform()
-                .daemon()
-                .inheritInheritableThreadLocals(false)
-                .name("cusinart-replica-files-", 1)
-                .factory());
+            daemons("cusinart-replica-files-"));
     threads.allowCoreThreadTimeOut(true);
     return threads;
+  }
+
+  private static ThreadFactory daemons(String prefix) {
+    return Thread.ofPlatform()
+        .daemon()
+        .inheritInheritableThreadLocals(false)
+        .name(prefix, 1)
+        .factory();
   }
 
   /** Returns the instance that all services of a node share. */
@@ -92,7 +104,7 @@ final class ReplicaActors implements ReplicaHost {
     }
   }
 
-  /** Spawns the replicas, and ticks them together so that their heartbeats share writes. */
+  /** Spawns the replicas, and ticks them together so that their heartbeats can be combined. */
   private static final class Parent extends AbstractMatchingBehavior<Command> {
 
     Parent(ActorContext<Command> context) {
@@ -175,12 +187,18 @@ final class ReplicaActors implements ReplicaHost {
   }
 
   @Override
+  public void schedule(Duration delay, Runnable action) {
+    var _ = timer.schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  @Override
   public boolean sendsTicks() {
     return true;
   }
 
   private synchronized void terminate() {
     ended = true;
+    var _ = timer.shutdownNow();
     if (system != null) {
       system.terminate();
       var _ =

@@ -2,6 +2,7 @@ package io.cusinart.sharding.internal.replica;
 
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Delivers the messages of replicas, one at a time for each replica. Thread-safe. */
@@ -23,6 +24,9 @@ public interface ReplicaHost {
 
   /** Runs an action that waits for the disk. */
   void executeBlocking(Runnable action);
+
+  /** Runs an action that does not block after a short delay. Busy tasks cannot postpone it. */
+  void schedule(Duration delay, Runnable action);
 
   /** Returns whether this host sends the regular ticks by itself. */
   boolean sendsTicks();

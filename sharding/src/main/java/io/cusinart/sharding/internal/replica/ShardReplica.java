@@ -71,6 +71,9 @@ public final class ShardReplica extends JournaledHost {
 
   private boolean hadLeader;
 
+  /** True during a tick of an idle leader, and while a follower handles its heartbeat. */
+  private boolean idle;
+
   /** The last command that {@link #stateBytes} accounts for. */
   private long measuredIndex;
 
@@ -286,7 +289,9 @@ public final class ShardReplica extends JournaledHost {
     RaftMessage message = request.message();
     if (Epochs.startOf(message.term()) <= raft.term()) {
       clock.onReceived(request, raft.term());
+      idle = request.idle() && request.isFromLeader();
       raft.receive(state.admit(message));
+      idle = false;
       watches.onReceived(message, nowMillis());
       stopIfFailedAlone(request);
     } else if (request.isFromLeader()) {
@@ -307,7 +312,9 @@ public final class ShardReplica extends JournaledHost {
   }
 
   private void tick() {
+    idle = raft.isIdleLeader();
     raft.tick(nowMillis());
+    idle = false;
     requests.addDueCommand();
     watches.tick(nowMillis());
     state.proposeSkipIfDue(raft);
@@ -416,8 +423,10 @@ public final class ShardReplica extends JournaledHost {
   @Override
   public void send(long to, RaftMessage message) {
     long timeMillis = clock.onSending(message, requests.leads());
+    boolean mayWait = idle && !(message instanceof InstallSnapshot);
     Consumer<RaftMessage> network =
-        complete -> context.network().send(to, new ShardRequest.Raft(shard, complete, timeMillis));
+        complete ->
+            context.network().send(to, new ShardRequest.Raft(shard, complete, timeMillis, mayWait));
     switch (message) {
       case InstallSnapshot install -> transfer.addData(install, network::accept);
       case SnapshotReply _ -> transfer.afterReceived(() -> network.accept(message));

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.internal.replica;
 
 import io.cusinart.core.services.Scheduler;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,11 @@ record SimulatedReplicaHost(Scheduler scheduler) implements ReplicaHost {
   @Override
   public void executeBlocking(Runnable action) {
     scheduler.execute(action);
+  }
+
+  @Override
+  public void schedule(Duration delay, Runnable action) {
+    var _ = scheduler.after(delay, action);
   }
 
   @Override
