@@ -2,12 +2,12 @@ package io.cusinart.dashboard.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.junit.jupiter.api.Test;
 
 final class ShardReportsTest {
-  private static JsonNode report(int shard, int term, String leader, String note) {
+  private static ObjectNode report(int shard, int term, String leader, String note) {
     return JsonNodeFactory.instance
         .objectNode()
         .put("space", "kvs")
@@ -29,5 +29,25 @@ final class ShardReportsTest {
     assertThat(table.rows())
         .extracting(each -> each.path("note").asText())
         .containsExactly("only replica", "leader");
+  }
+
+  @Test
+  void aShardHasOneRowWhileNodesOfAnEarlierReleaseNameNoStore() {
+    var table = new ShardReports();
+    table.add("new", report(0, 2, "old", "follower").put("store", "first"));
+    table.add("old", report(0, 2, "old", "leader"));
+
+    assertThat(table.rows()).containsExactly(report(0, 2, "old", "leader"));
+  }
+
+  @Test
+  void shardsOfDifferentStoresAreNotMerged() {
+    var table = new ShardReports();
+    table.add("a", report(0, 1, "a", "").put("store", "first"));
+    table.add("b", report(0, 1, "b", "").put("store", "second"));
+
+    assertThat(table.rows())
+        .extracting(each -> each.path("space").asText())
+        .containsExactly("kvs/first", "kvs/second");
   }
 }
