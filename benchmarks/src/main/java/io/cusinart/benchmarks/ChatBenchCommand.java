@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "chat",
     mixinStandardHelpOptions = true,
-    description = "Measures the chat server beside a bare broadcast of lines by Netty.")
+    description = "Measures the chat server against a bare broadcast of lines by Netty.")
 final class ChatBenchCommand implements Callable<Integer> {
 
   @Option(

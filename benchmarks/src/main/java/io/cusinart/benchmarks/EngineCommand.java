@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     name = "engine",
     mixinStandardHelpOptions = true,
     description =
-        "Measures the engine between JVMs of this machine, beside a bare echo, and prints a table.")
+        "Measures the engine between JVMs of this machine, against a bare echo, and prints a table.")
 final class EngineCommand implements Callable<Integer> {
 
   @Option(
@@ -68,7 +68,8 @@ final class EngineCommand implements Callable<Integer> {
 
   @Option(
       names = "--tls",
-      description = "Also the channel with TLS, between new certificates, beside it without.")
+      description =
+          "Also the channel with TLS, between new certificates, against the channel without.")
   private boolean tls;
 
   @Option(

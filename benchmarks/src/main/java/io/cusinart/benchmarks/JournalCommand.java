@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     name = "journal",
     mixinStandardHelpOptions = true,
     description =
-        "Measures changes of 100 bytes that get to the disk, beside a file that is appended to.")
+        "Measures changes of 100 bytes that get to the disk, against a file that is appended to.")
 final class JournalCommand implements Callable<Integer> {
 
   private static final int[] IN_FLIGHT = {1, 64, 1_024};

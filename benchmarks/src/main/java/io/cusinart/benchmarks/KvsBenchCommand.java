@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kvs",
     mixinStandardHelpOptions = true,
-    description = "Measures the key-value store of three nodes beside etcd, Hazelcast and Redis.")
+    description = "Measures the key-value store of three nodes against etcd, Hazelcast and Redis.")
 final class KvsBenchCommand implements Callable<Integer> {
   @Option(
       names = "--rounds",

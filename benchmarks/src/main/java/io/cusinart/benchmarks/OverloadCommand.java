@@ -71,7 +71,7 @@ final class OverloadCommand implements Callable<Integer> {
     OverloadReport report = result.report();
     double completed = (double) report.completed() / seconds;
     return List.of(
-        line("bodies of 1 ms, 64 in flight", "1/s", (double) report.maximum()),
+        line("tasks of 1 ms, 64 in flight", "1/s", (double) report.maximum()),
         line("asked for after that", "1/s", (double) report.submitted() / seconds),
         line("  completed while it lasted", "1/s", completed),
         line("  of what 64 in flight did before", "%", 100 * completed / report.maximum()),
@@ -82,7 +82,7 @@ final class OverloadCommand implements Callable<Integer> {
         line("  processors used by the client", "", cores(result.clientCpu())),
         line("  processors used by the workers", "", cores(result.workersCpu())),
         line("until 80 % of the rate before", "ms", (double) report.recoveryMillis()),
-        line("bodies of 1 ms, 64 in flight, at the end", "1/s", (double) report.maximumAfter()));
+        line("tasks of 1 ms, 64 in flight, at the end", "1/s", (double) report.maximumAfter()));
   }
 
   private double cores(Duration cpu) {

@@ -78,8 +78,7 @@ final class PoisonCommand implements Callable<Integer> {
         "workers: 3; one client; all on this machine; JVMs of workers: "
             + String.join(" ", jvmArgs));
     out.println(
-        String.format(
-            Locale.ROOT, "%d bodies of 1 ms a second; each poison %d times", rate, times));
+        String.format(Locale.ROOT, "%d tasks of 1 ms a second; each poison %d times", rate, times));
     PrintWriter err = spec.commandLine().getErr();
     var plan = new Plan(rate, times, kinds, Duration.ofSeconds(baseline), jvmArgs);
     List<TimeWindow> windows = PoisonMeasurement.run(plan, err::println);

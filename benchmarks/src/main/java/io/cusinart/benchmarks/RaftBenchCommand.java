@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     showDefaultValues = true,
     description =
-        "Measures Raft on three JVMs beside Apache Ratis, its failover and its idle cost.")
+        "Measures Raft on three JVMs against Apache Ratis, its failover and its idle cost.")
 final class RaftBenchCommand implements Callable<Integer> {
 
   private static final int MAX_SECONDS = 60;
@@ -41,7 +41,7 @@ final class RaftBenchCommand implements Callable<Integer> {
   @Option(
       names = "--idle",
       paramLabel = "SECONDS",
-      description = "Length of the measurement at rest; 0 for none.")
+      description = "Length of the idle measurement; 0 for none.")
   private int idle = 10;
 
   @Option(names = "--ratis-rpc", paramLabel = "netty|grpc", description = "Transport of Ratis.")

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
     name = "serialization",
     mixinStandardHelpOptions = true,
     description =
-        "Measures by JMH what encoding and decoding a value costs, beside Kryo without a guard.")
+        "Measures by JMH what encoding and decoding a value costs, against Kryo without a guard.")
 final class SerializationCommand implements Callable<Integer> {
 
   private static final int MAX_COUNT = 100;

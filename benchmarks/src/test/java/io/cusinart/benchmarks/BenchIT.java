@@ -104,7 +104,8 @@ final class BenchIT {
           .singleElement()
           .satisfies(file ->
               assertThat(Files.readString(file))
-                  .containsPattern("room: 64 lines out \\| lines/s \\| [1-9].* \\| [1-9].* \\|")
+                  .containsPattern(
+                      "room: 64 lines in flight \\| lines/s \\| [1-9].* \\| [1-9].* \\|")
                   .containsPattern("crowd: server resident \\| MB \\| [1-9].* \\| [1-9].* \\|"));
     }
     assertThat(childrenLeft()).isZero();

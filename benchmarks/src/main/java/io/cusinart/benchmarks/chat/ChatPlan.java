@@ -87,7 +87,7 @@ public record ChatPlan(
     return List.of(
         String.format(
             Locale.ROOT,
-            "%d rounds, every second one the other way round; new JVMs for each system, and for the crowd",
+            "rounds: %d, every second one in reverse order; new JVMs for each system, and for the crowd",
             rounds),
         String.format(
             Locale.ROOT,

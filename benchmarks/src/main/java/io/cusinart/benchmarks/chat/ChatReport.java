@@ -31,7 +31,7 @@ public record ChatReport(ChatPlan plan, Results<ChatRow, ChatSystem> figures, Li
    * @param environment lines about the machine and the software
    */
   public List<String> markdown(List<String> environment) {
-    var lines = new ArrayList<>(List.of("# The chat server", "", "## How it was made", ""));
+    var lines = new ArrayList<>(List.of("# The chat server", "", "## Method", ""));
     Stream.of(
             environment,
             plan.lines(),

@@ -6,12 +6,12 @@ import java.util.List;
 /** A row of the results: a measured quantity with its unit. */
 enum ChatRow {
   RATE_1(
-      "room: 1 line out",
+      "room: 1 line in flight",
       "lines/s",
       "lines delivered to all clients together; one client writes"
           + " the next line when it has received its own"),
-  RATE_8("room: 8 lines out", "lines/s", "the same, with the writer 8 lines ahead"),
-  RATE_64("room: 64 lines out", "lines/s", "the same, with the writer 64 lines ahead"),
+  RATE_8("room: 8 lines in flight", "lines/s", "the same, with the writer 8 lines ahead"),
+  RATE_64("room: 64 lines in flight", "lines/s", "the same, with the writer 64 lines ahead"),
   P50(
       "room, 100 lines/s: p50",
       "ms",

@@ -101,7 +101,7 @@ public final class EngineMeasurement {
     progress.accept("nothing in flight");
     double idle = measureIdleCpu();
     results.put(Row.IDLE_CPU, subject, 100 * idle);
-    progress.accept("bodies of 1 ms");
+    progress.accept("tasks of 1 ms");
     measureOverhead(idle);
   }
 
@@ -187,7 +187,7 @@ public final class EngineMeasurement {
     double bodies = Math.max(1, bodiesNanos.sum());
     results.put(Row.OVERHEAD, subject, 100 * (allNanos / bodies - 1));
     results.put(Row.OVERHEAD_BESIDE_IDLE, subject, 100 * ((allNanos - idleNanos) / bodies - 1));
-    addNotes("bodies of 1 ms", outcomes);
+    addNotes("tasks of 1 ms", outcomes);
   }
 
   private ClosedLoopLoad<Integer, Long> burns() {

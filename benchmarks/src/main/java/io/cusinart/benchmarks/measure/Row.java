@@ -17,13 +17,13 @@ public enum Row {
   /** CPU time of all processes for each of these tasks. */
   MAP_CPU("  CPU of all processes, each", "µs"),
   /** Throughput of arguments and results together, in 10^6 bytes. */
-  BIG_RATE("1 MiB there and back, 4 in flight", "MB/s"),
+  BIG_RATE("round trips of 1 MiB, 4 in flight", "MB/s"),
   /** CPU use of all processes without load, relative to one core. */
   IDLE_CPU("nothing in flight: CPU of all processes", "%"),
   /** CPU time outside task bodies, relative to that of the bodies. */
-  OVERHEAD("bodies of 1 ms, 64 in flight: other CPU", "%"),
+  OVERHEAD("tasks of 1 ms, 64 in flight: other CPU", "%"),
   /** That overhead, less the CPU use of all processes without load. */
-  OVERHEAD_BESIDE_IDLE("  beside that of nothing in flight", "%"),
+  OVERHEAD_BESIDE_IDLE("  the same, minus idle CPU", "%"),
   /** Median latency of a no-op task on the node that submits it. */
   LOCAL_P50("run locally, one at a time: p50", "µs"),
   /** Throughput of no-op tasks with 1,024 in flight, on the node that submits them. */

@@ -29,7 +29,7 @@ public final class CusinartCounters implements CounterPeer {
     return List.of(
         "StateManager.pnCounter(name).increment(), at Consistency.local() and"
             + " Consistency.majority(5 s)",
-        "cusinart.cluster.size = 3; in memory, as all others are; else as it comes");
+        "cusinart.cluster.size = 3; in memory, as all others are; other settings are defaults");
   }
 
   @Override

@@ -41,7 +41,7 @@ public final class CusinartPeer implements Peer {
             MemberAddress.bodyThreads()),
         "bulk: ExecutionEngine.map over an endless iterable, unlimited demand",
         "cusinart.transport.compression = none, as the payload is random;"
-            + " cusinart.serialization.max-bytes = 2MiB; else as it comes; all members are seeds;"
+            + " cusinart.serialization.max-bytes = 2MiB; other settings are defaults; all members are seeds;"
             + " no AOT cache, as no peer has one");
   }
 

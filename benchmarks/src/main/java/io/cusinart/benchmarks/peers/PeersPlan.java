@@ -68,7 +68,7 @@ public record PeersPlan(
     return List.of(
         String.format(
             Locale.ROOT,
-            "%d rounds, %s; every second round the other way round; new JVMs for each",
+            "rounds: %d, %s, in reverse order in every second round; new JVMs for each",
             rounds,
             systems.stream().map(BenchmarkedSystem::title).toList()),
         "%s, a JVM each, all on this machine's loopback, one system at a time"
@@ -97,14 +97,14 @@ public record PeersPlan(
       case TASKS ->
           String.format(
                   Locale.ROOT,
-                  "idle: %.1f s of nothing, then %.1f s; then a warm-up of %.1f s of no-ops, %.1f s at 64 in",
+                  "idle: %.1f s of waiting, then %.1f s; then a warm-up of %.1f s of no-ops, %.1f s at 64 in",
                   4 * seconds,
                   4 * seconds,
                   2 * seconds,
                   seconds / 3)
               + String.format(
                   Locale.ROOT,
-                  " flight and as much of bodies; a measurement is %.1f s, bulk %.1f s, each after",
+                  " flight and as long of 1 ms tasks; a measurement is %.1f s, bulk %.1f s, each after",
                   seconds,
                   2 * seconds)
               + String.format(Locale.ROOT, " %.1f s of the same load", seconds / 3);

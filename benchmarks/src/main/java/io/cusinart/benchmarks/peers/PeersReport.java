@@ -32,8 +32,8 @@ public final class PeersReport {
       PeersPlan plan, List<String> environment, PeersResults results) {
     var table = new PeersTable(results.figures(), plan);
     var lines = new ArrayList<String>();
-    lines.add("# Beside the peers: " + plan.suite().name().toLowerCase(Locale.ROOT));
-    section(lines, "How it was made");
+    lines.add("# Comparison with other systems: " + plan.suite().name().toLowerCase(Locale.ROOT));
+    section(lines, "Method");
     bullets(lines, environment);
     bullets(lines, plan.lines());
     bullets(lines, List.of("load average before each: " + String.join("; ", results.loads())));

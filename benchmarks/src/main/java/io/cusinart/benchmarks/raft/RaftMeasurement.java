@@ -109,7 +109,7 @@ public record RaftMeasurement(
       List<List<Double>> nodes =
           List.of(jvms.next().values(), jvms.next().values(), jvms.next().values());
       return List.of(
-          "* 12 idle groups, ms of processor time a second and node: "
+          "* 12 idle groups, ms of CPU time a second and node: "
               + spread(nodes.stream().map(List::getFirst).toList()),
           "* threads that they add to a node under load: "
               + spread(nodes.stream().map(List::getLast).toList()));

@@ -105,7 +105,7 @@ class GuideTest {
   // end::blocking
 
   // tag::subscriber
-  /** Adds up what comes. At most eight tasks are out: it asks for one more when one has ended. */
+  /** Sums the results. It requests one more after each, so at most eight tasks are in flight. */
   static final class Total implements Flow.Subscriber<Outcome<Long>> {
 
     final CompletableFuture<Long> sum = new CompletableFuture<>();

@@ -48,10 +48,10 @@ public final class CoherencePeer implements Peer {
             Locale.ROOT,
             "thread-count-min and -max of both services: %d; serializer pof",
             MemberAddress.bodyThreads()),
-        "bulk: AsyncNamedCache.invokeAll of 1,000 keys, 8 such calls out, an EntryProcessor with"
+        "bulk: AsyncNamedCache.invokeAll of 1,000 keys, 8 such calls in flight, an EntryProcessor with"
             + " its own processAll, no backups (InvocationService has no form for many inputs)",
         "coherence.wka=127.0.0.1, a cluster port of its own, coherence.join.timeout=1000; management"
-            + " none; mode prod; failure detection as it comes");
+            + " none; mode prod; default failure detection");
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class CpuBurn {
     long fromNanos = THREADS.getCurrentThreadCpuTime();
     if (fromNanos < 0) {
       // Virtual threads have no CPU time, so the loop below would never end.
-      throw new IllegalStateException("no processor time of " + Thread.currentThread());
+      throw new IllegalStateException("no CPU time of " + Thread.currentThread());
     }
     long x = seed | 1L;
     long passed = 0;

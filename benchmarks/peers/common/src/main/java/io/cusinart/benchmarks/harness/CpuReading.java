@@ -39,7 +39,7 @@ public record CpuReading(Map<Long, Duration> used) {
         used.put(pid, parse(Files.readString(Path.of("/proc", Long.toString(pid), "stat"))));
       } catch (IOException gone) {
         throw new MeasurementFailure(
-            "cannot read the processor time of process %d: %s".formatted(pid, gone.getMessage()));
+            "cannot read the CPU time of process %d: %s".formatted(pid, gone.getMessage()));
       }
     }
     return new CpuReading(used);
@@ -66,7 +66,7 @@ public record CpuReading(Map<Long, Duration> used) {
   public Duration since(CpuReading earlier) {
     if (!used.keySet().equals(earlier.used.keySet())) {
       throw new MeasurementFailure(
-          "processor times of processes %s and %s cannot be compared"
+          "CPU times of processes %s and %s cannot be compared"
               .formatted(earlier.used.keySet(), used.keySet()));
     }
     return sum().minus(earlier.sum());

@@ -59,7 +59,7 @@ final class DriverRun {
         Metric.CPU_1024);
     results.runStep("1 MiB", () -> measureLargeValues(driver), Metric.BIG_RATE);
     results.runStep(
-        "bodies of 1 ms", () -> measureBodies(driver), Metric.BODIES_RATE, Metric.BODIES_CPU);
+        "tasks of 1 ms", () -> measureBodies(driver), Metric.BODIES_RATE, Metric.BODIES_CPU);
     results.runStep("bulk", () -> measureBulk(driver), Metric.BULK_RATE);
     results.runStep(
         "kill",

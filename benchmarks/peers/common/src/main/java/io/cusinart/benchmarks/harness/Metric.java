@@ -5,7 +5,7 @@ public enum Metric {
   FORMED(
       "members formed",
       "ms",
-      "from the start of the first process until the driver sees all members; all are started at once"),
+      "from the start of the first process until the driver sees all members; all are started together"),
   IDLE_CPU(
       "idle: CPU a node",
       "ms/s",
@@ -32,17 +32,17 @@ public enum Metric {
   RATE_1024("no-ops, 1,024 in flight", "1/s", "the same with 1,024 in flight"),
   CPU_1024("  CPU of all processes, each", "µs", "the same"),
   BIG_RATE(
-      "1 MiB there and back, 4 in flight",
+      "round trips of 1 MiB, 4 in flight",
       "MB/s",
       "random bytes as argument and as result; 10^6 bytes, both directions counted"),
   BODIES_RATE(
-      "bodies of 1 ms, 64 in flight",
+      "tasks of 1 ms, 64 in flight",
       "1/s",
       "each task uses 1 ms of CPU time and returns how much it was"),
   BODIES_CPU(
-      "  CPU outside bodies, each",
+      "  CPU outside task code, each",
       "µs",
-      "CPU time of driver and members less that of the task bodies, for each task"),
+      "CPU time of driver and members less that of the tasks' code, for each task"),
   BULK_RATE(
       "bulk form, no-ops",
       "1/s",
@@ -53,7 +53,7 @@ public enum Metric {
       "ms",
       "one member is killed while 64 tasks of 1 ms are in flight (a queue of about 32 ms on two cores);"
           + " from then until the last of these tasks has a result. The driver submits tasks that the"
-          + " system fails again: at once, then every 10 ms"),
+          + " system fails again: immediately, then every 10 ms"),
   KILL_GAP(
       "kill -9: longest gap",
       "ms",

@@ -58,11 +58,11 @@ public final class HazelcastPeer implements Peer {
                 "executor pool of %d threads a member, its statistics off; tasks are",
                 MemberAddress.bodyThreads())
             + " IdentifiedDataSerializable",
-        "bulk: IMap.submitToKeys of 10,000 keys, 4 such calls out, a read-only EntryProcessor, no"
+        "bulk: IMap.submitToKeys of 10,000 keys, 4 such calls in flight, a read-only EntryProcessor, no"
             + " backups, format OBJECT (IExecutorService has no form for many inputs; Jet is left"
             + " out, as its inputs do not come from the caller nor its results go there one by one)",
         "TCP/IP join on the loopback, multicast off; hazelcast.wait.seconds.before.join=0; phone"
-            + " home, metrics collection off; failure detection as it comes");
+            + " home, metrics collection off; default failure detection");
   }
 
   @Override

@@ -57,11 +57,11 @@ public final class IgnitePeer implements Peer {
         "IgniteCompute.callAsync(IgniteCallable), round robin; what a dead node had is sent again by"
             + " Ignite's failover",
         String.format(Locale.ROOT, "publicThreadPoolSize %d", MemberAddress.bodyThreads()),
-        "bulk: IgniteCache.invokeAllAsync of 1,000 keys, 8 such calls out, a CacheEntryProcessor on"
+        "bulk: IgniteCache.invokeAllAsync of 1,000 keys, 8 such calls in flight, a CacheEntryProcessor on"
             + " an ATOMIC cache without backups (IgniteCompute.apply of a collection was some 2,500"
             + " tasks/s here, an order below this)",
         "TcpDiscoveryVmIpFinder with the loopback's ports, localPortRange 0; no update notifier;"
-            + " metrics log off; failure detection as it comes");
+            + " metrics log off; default failure detection");
   }
 
   @Override

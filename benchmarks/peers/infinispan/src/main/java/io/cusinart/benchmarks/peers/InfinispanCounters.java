@@ -24,7 +24,7 @@ public final class InfinispanCounters implements CounterPeer {
   public List<String> settings() {
     return List.of(
         "here and majority: SyncWeakCounter.increment(), the faster of its two kinds, in memory with"
-            + " two owners as it comes; it is acknowledged when both have it, which is two of three"
+            + " the default of two owners; it is acknowledged when both have it, which is two of three"
             + " members, and it has no way to wait for less");
   }
 

@@ -48,11 +48,11 @@ public final class InfinispanPeer implements Peer {
         "the driver is a zero capacity member, and submits to the other members only",
         "ClusterExecutor.filterTargets(others).singleNodeSubmission().submitConsumer: a random"
             + " member runs it; what a dead member had fails and the driver submits it again",
-        "bulk: ReadWriteMap.evalMany of 1,000 keys, 4 such calls out, DIST_SYNC with one owner"
+        "bulk: ReadWriteMap.evalMany of 1,000 keys, 4 such calls in flight, DIST_SYNC with one owner"
             + " (ClusterExecutor has no form for many inputs)",
-        "ProtoStream with marshallers by hand; platform threads, as a body measures its own thread",
+        "ProtoStream with marshallers by hand; platform threads, as a task measures its own thread",
         "Infinispan's stack for TCP with TCPPING of the loopback's ports in the place of MPING, and"
-            + " GMS join_timeout 500 ms; failure detection as it comes (FD_SOCK2, FD_ALL3)");
+            + " GMS join_timeout 500 ms; default failure detection (FD_SOCK2, FD_ALL3)");
   }
 
   @Override

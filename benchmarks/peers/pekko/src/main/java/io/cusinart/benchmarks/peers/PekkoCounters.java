@@ -35,7 +35,7 @@ public final class PekkoCounters implements CounterPeer {
     return List.of(
         "Patterns.ask of the replicator to update a PNCounter, by WriteLocal and by"
             + " WriteMajority(5 s)",
-        "distributed-data.gossip-interval 1 s, as ours has it: deltas travel each 200 ms; Artery and"
+        "distributed-data.gossip-interval 1 s, as ours has it: deltas are sent every 200 ms; Artery and"
             + " membership as for tasks");
   }
 

@@ -56,7 +56,7 @@ public final class PekkoPeer implements Peer {
             "%d worker actors a member on a dispatcher with as many threads",
             MemberAddress.bodyThreads()),
         "Artery TCP, Jackson CBOR without compression, maximum-frame-size 2 MiB (1 MiB would not"
-            + " travel else); the membership settings of ours: heartbeats each 500 ms, acceptable"
+            + " be sent otherwise); the membership settings of ours: heartbeats each 500 ms, acceptable"
             + " pause 2 s, gossip each 200 ms, split brain resolver with stable-after 3 s",
         "bulk: none");
   }
