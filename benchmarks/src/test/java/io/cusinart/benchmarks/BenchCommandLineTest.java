@@ -85,6 +85,20 @@ final class BenchCommandLineTest {
   }
 
   @Test
+  void scaleOptionsOutOfRangeAreRefused() {
+    assertThat(run("scale", "--sizes", "12,3")).isEqualTo(2);
+    assertThat(run("scale", "--only", "ignite")).isEqualTo(2);
+    assertThat(run("scale", "--deadline", "0")).isEqualTo(2);
+    assertThat(err)
+        .hasToString(
+            """
+            cusinart bench scale: --sizes must be ascending numbers from 2 to 200 but is [12, 3]
+            cusinart bench scale: --only must be of cusinart, hazelcast, pekko, with commas between, but has [ignite]
+            cusinart bench scale: --deadline must be 1 to 3600 but is 0
+            """);
+  }
+
+  @Test
   void placementOfZeroSecondsIsRefused() {
     assertThat(run("placement", "--seconds", "0")).isEqualTo(2);
     assertThat(err)

@@ -89,7 +89,7 @@ public enum BenchmarkedSystem {
   }
 
   /** Returns the heading of the column. */
-  String title() {
+  public String title() {
     return title;
   }
 
@@ -137,8 +137,16 @@ public enum BenchmarkedSystem {
    * @throws IllegalArgumentException if a name is unknown
    */
   public static List<BenchmarkedSystem> parse(BenchmarkSuite suite, String list) {
+    return parse(of(suite), list);
+  }
+
+  /**
+   * Parses a comma-separated list; returns the systems in the order of {@code all}.
+   *
+   * @throws IllegalArgumentException if a name is not that of one of {@code all}
+   */
+  public static List<BenchmarkedSystem> parse(List<BenchmarkedSystem> all, String list) {
     List<String> wanted = Arrays.stream(list.split(",", -1)).map(String::strip).toList();
-    List<BenchmarkedSystem> all = of(suite);
     for (String word : wanted) {
       if (all.stream().noneMatch(each -> each.word().equals(word))) {
         throw new IllegalArgumentException(

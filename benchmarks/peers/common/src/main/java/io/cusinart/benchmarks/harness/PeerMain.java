@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * {@code driver PORTS DIRECTORY LENGTH-NANOS FORKED-MILLIS VICTIM PIDS}; or a member that runs the
  * counter program, {@code counter INDEX PORTS DIRECTORY LENGTH-NANOS}. Jobs have workers, {@code
  * worker INDEX PORTS DIRECTORY}, and a driver of their own, {@code jobs PORTS DIRECTORY SCENARIOS
- * LENGTH-NANOS SUBMITTER-PORTS VICTIM-PID}. Lists are comma-separated.
+ * LENGTH-NANOS SUBMITTER-PORTS VICTIM-PID}. A member that only reports its view of the cluster is
+ * {@code scale INDEX PORTS DIRECTORY}. Lists are comma-separated.
  */
 public final class PeerMain {
 
@@ -41,6 +42,7 @@ public final class PeerMain {
             new JobWorkers(parseAddress(Integer.parseInt(args[1]), args[2], args[3]))
                 .serve(loadService(JobPeer.class));
         case "jobs" -> runJobs(loadService(JobPeer.class), args);
+        case "scale" -> runScale(loadService(ScalePeer.class), args);
         default -> throw new IllegalArgumentException(String.join(" ", args));
       }
     } catch (Exception failed) {
@@ -86,6 +88,13 @@ public final class PeerMain {
             Long.parseLong(args[6]));
     new JobsRun(peer, parseAddress(0, args[1], args[2]), plan, PeerMain::send).run();
     finish();
+  }
+
+  private static void runScale(ScalePeer peer, String[] args) throws InterruptedException {
+    System.out.println(ScalePeer.DESCRIPTION + peer.description());
+    MemberAddress address = parseAddress(Integer.parseInt(args[1]), args[2], args[3]);
+    peer.join(address, view -> System.out.println(view.line()));
+    new CountDownLatch(1).await();
   }
 
   private static void finish() {

@@ -1,0 +1,5 @@
+/** The pure parts of the comparison with the scale. */
+@NullMarked
+package io.cusinart.benchmarks.scale;
+
+import org.jspecify.annotations.NullMarked;
