@@ -27,6 +27,9 @@ public record ScalePlan(
   /** The number of nodes that start together. */
   static final int GROUP = 3;
 
+  /** How often a measurement is extended by the settling time while the cluster is still busy. */
+  static final int MAX_EXTENSIONS = 4;
+
   private static final int MAX_SIZE = 200;
   private static final int MAX_SECONDS = 3600;
 

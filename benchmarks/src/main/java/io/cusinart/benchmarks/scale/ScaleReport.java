@@ -120,21 +120,24 @@ public final class ScaleReport {
             * Time to form: from the start of the first process until every node sees all as up, \
             without the time spent measuring smaller sizes. Nodes start %d at a time, when those \
             before them are up.
-            * Idle: the mean of all nodes over %d s, beginning %4$s s after the cluster has formed.
+            * Idle: the mean of all nodes over %d s, beginning %4$s s after the cluster has formed, \
+            or up to %5$d times that much later while its message rate is still falling.
             * Messages are TCP segments with data, and new connections are accepted TCP \
             connections. Both are counted by the kernel for the whole machine. A segment can \
             carry several messages. A connection of a node is an established socket of its process.
             * One join: one more node starts, and leaves again before the cluster grows. The time \
-            ends when every node sees it. The costs are counted for %4$s s longer, less the idle \
-            rate before the join, so noise can make them negative. The CPU time is the mean of the \
-            earlier members.
+            ends when every node sees it. The costs are counted for %4$s s longer, extended up to \
+            %5$d times while the message rate is well above the idle rate. The idle rate before \
+            the join is subtracted, so noise can make them negative. The CPU time is the mean of \
+            the earlier members.
             * Removed or exited: all nodes so far whose process ended, that reported their own \
             removal, or that most other nodes dropped.
             """,
             String.join(" ", ScaleCluster.JVM.jvmArgs()),
             ScalePlan.GROUP,
             plan.sample().toSeconds(),
-            Table.number(plan.settling().toMillis() / 1e3))
+            Table.number(plan.settling().toMillis() / 1e3),
+            ScalePlan.MAX_EXTENSIONS)
         .lines()
         .toList();
   }

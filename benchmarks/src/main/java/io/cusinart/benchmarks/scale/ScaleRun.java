@@ -57,11 +57,8 @@ public final class ScaleRun {
     timeToForm = timeToForm.plus(cluster.growTo(size));
     report.put(size, ScaleRow.FORMED, system, seconds(timeToForm));
     List<Long> members = cluster.pids();
-    Thread.sleep(plan.settling());
 
-    Counters beforeIdle = Counters.read(members);
-    Thread.sleep(plan.sample());
-    Usage idle = Counters.read(members).since(beforeIdle);
+    Usage idle = measureIdle(members);
     double connections = (double) TcpStatistics.countEstablished(members);
     report.put(size, ScaleRow.IDLE_CPU, system, idle.cpuMillis() / idle.seconds() / size);
     report.put(size, ScaleRow.IDLE_SEGMENTS, system, idle.segments() / idle.seconds() / size);
@@ -69,8 +66,7 @@ public final class ScaleRun {
 
     Counters beforeJoin = Counters.read(members);
     report.put(size, ScaleRow.JOIN_TIME, system, seconds(cluster.growTo(size + 1)));
-    Thread.sleep(plan.settling());
-    Usage join = Counters.read(members).since(beforeJoin).minusIdle(idle);
+    Usage join = awaitQuiet(members, idle).since(beforeJoin).minusIdle(idle);
     report.put(size, ScaleRow.JOIN_SEGMENTS, system, Math.rint(join.segments()));
     report.put(size, ScaleRow.JOIN_CONNECTIONS, system, Math.rint(join.connections()));
     report.put(size, ScaleRow.JOIN_CPU, system, Math.rint(join.cpuMillis() / size));
@@ -78,6 +74,42 @@ public final class ScaleRun {
     if (size < plan.sizes().getLast()) {
       cluster.removeNewest();
     }
+  }
+
+  /** Measures two intervals, and moves on by one while the first is busier than the second. */
+  private Usage measureIdle(List<Long> members) throws IOException, InterruptedException {
+    Counters start = readAfterSettling(members);
+    Counters middle = readAfterSettling(members);
+    Counters end = readAfterSettling(members);
+    for (int i = 0; i < ScalePlan.MAX_EXTENSIONS; i++) {
+      if (!middle.since(start).busierThan(end.since(middle), members.size())) {
+        break;
+      }
+      start = middle;
+      middle = end;
+      end = readAfterSettling(members);
+    }
+    return end.since(start);
+  }
+
+  /** Returns the counters after the first interval that is not busier than the idle cluster. */
+  private Counters awaitQuiet(List<Long> members, Usage idle)
+      throws IOException, InterruptedException {
+    Counters start = Counters.read(members);
+    Counters end = readAfterSettling(members);
+    for (int i = 0; i < ScalePlan.MAX_EXTENSIONS; i++) {
+      if (!end.since(start).busierThan(idle, members.size() + 1)) {
+        break;
+      }
+      start = end;
+      end = readAfterSettling(members);
+    }
+    return end;
+  }
+
+  private Counters readAfterSettling(List<Long> members) throws IOException, InterruptedException {
+    Thread.sleep(plan.settling());
+    return Counters.read(members);
   }
 
   /** Keeps the nodes that Ctrl-C stops from being reported as failures of their system. */

@@ -31,6 +31,13 @@ final class ScaleReportTest {
   }
 
   @Test
+  void aBurstOfMessagesIsBusyButAnUnevenHeartbeatIsNot() {
+    assertThat(new Usage(4, 0, 1000, 0).busierThan(new Usage(8, 0, 480, 0), 3)).isTrue();
+    assertThat(new Usage(4, 0, 300, 0).busierThan(new Usage(8, 0, 480, 0), 3)).isFalse();
+    assertThat(new Usage(4, 0, 6, 0).busierThan(new Usage(4, 0, 0, 0), 3)).isFalse();
+  }
+
+  @Test
   void figuresAreComparedWithPlainPekko() {
     report.put(3, ScaleRow.FORMED, CUSINART, 15);
     report.put(3, ScaleRow.FORMED, HAZELCAST, 5);
