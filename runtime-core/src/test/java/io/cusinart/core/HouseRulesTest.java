@@ -51,6 +51,7 @@ final class HouseRulesTest {
           "ClusterJoiner.pauseBeforeRetry",
           "ClusterJoiner.awaitReplies",
           "Incarnation.awaitMember",
+          "Incarnation.startFirst",
           "Incarnation.terminateFailedStart",
           "RunningNode.await",
           // On a separate thread, for as long as a network partition lasts.

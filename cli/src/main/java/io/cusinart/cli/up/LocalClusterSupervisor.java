@@ -7,7 +7,6 @@ import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;
 import io.cusinart.testkit.process.ProcessGroup;
 import io.cusinart.testkit.process.ShutdownGuard;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +50,8 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private final SupervisorLoop loop;
   private final ShutdownGuard guard;
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final StartQueue<SupervisedNode> starts =
+      new StartQueue<>(Runtime.getRuntime().availableProcessors(), this::startInTurn);
 
   /** Number of changes so far. Used only on the loop. */
   private long version;
@@ -75,7 +75,8 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   }
 
   /**
-   * Starts the nodes and returns without waiting for them; see {@link #awaitAllUp}.
+   * Starts the nodes, a few at a time, and returns without waiting for them; see {@link
+   * #awaitAllUp}.
    *
    * @throws DirectoryInUseException if another supervisor uses the directory
    * @throws java.io.UncheckedIOException if the directory cannot be written
@@ -117,6 +118,11 @@ public final class LocalClusterSupervisor implements AutoCloseable {
 
   private void discardRequestAndStart(SupervisedNode node) {
     boolean _ = StartRequests.consume(settings.directory(), node.name());
+    starts.add(node);
+  }
+
+  private void startInTurn(SupervisedNode node) {
+    loop.runAfter(StartQueue.MAX_TURN, () -> starts.finish(node));
     startNode(node);
   }
 
@@ -175,6 +181,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     node.markUp(endpoint, now);
     publish();
     emit(new SupervisorEvent.NodeUp(node.name(), endpoint, process.pid(), now));
+    starts.finish(node);
   }
 
   private void onRemoved(SupervisedNode node, JavaProcess process) {
@@ -222,6 +229,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     node.markEnded(decision);
     publish();
     emit(new SupervisorEvent.NodeDied(node.name(), status, now));
+    starts.finish(node);
     switch (decision) {
       case RestartPolicy.Restart(Duration delay, int failures) -> {
         loop.runAfter(delay, () -> restart(node));
@@ -320,6 +328,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
 
   private void forgetNode(SupervisedNode node) {
     nodes.remove(node);
+    starts.finish(node);
     publish();
     emit(new SupervisorEvent.NodeRetired(node.name(), System.nanoTime()));
     loop.runGuarded(node.log()::close);
@@ -359,34 +368,11 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   /**
    * Waits until every node is up. Blocks.
    *
+   * @param timeout the longest time in which no further node comes up
    * @throws ProcessFailure when the timeout expires, or as soon as a node has failed for good
    */
   public void awaitAllUp(Duration timeout) {
-    List<NodeStatus> last;
-    try {
-      last = board.await(all -> allUp(all) || anyFailed(all), timeout);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ProcessFailure("interrupted while waiting for the nodes to be up", e);
-    }
-    if (!allUp(last)) {
-      String states =
-          last.stream()
-              .map(node -> node.name() + " " + node.state().word())
-              .collect(Collectors.joining(", "));
-      throw new ProcessFailure(
-          "not every node is up%s (%s): see %s"
-              .formatted(
-                  anyFailed(last)
-                      ? ""
-                      : " after "
-                          + BigDecimal.valueOf(timeout.toMillis(), 3)
-                              .stripTrailingZeros()
-                              .toPlainString()
-                          + " s",
-                  states,
-                  settings.directory().resolve("logs")));
-    }
+    board.awaitAllUp(timeout, settings.directory().resolve("logs"));
   }
 
   /** Prints a line after those of all events so far. Does not block. */
@@ -401,14 +387,6 @@ public final class LocalClusterSupervisor implements AutoCloseable {
       publish();
       settings.out().accept("dashboard at " + url);
     });
-  }
-
-  private static boolean allUp(List<NodeStatus> all) {
-    return all.stream().allMatch(node -> node.state() == NodeStatus.State.UP);
-  }
-
-  private static boolean anyFailed(List<NodeStatus> all) {
-    return all.stream().anyMatch(node -> node.state() == NodeStatus.State.FAILED);
   }
 
   /**

@@ -1,10 +1,14 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.testkit.process.ProcessFailure;
+import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Publishes the latest status of all nodes to waiting threads. Thread-safe. */
 final class NodeStatusBoard {
@@ -52,5 +56,51 @@ final class NodeStatusBoard {
     } finally {
       lock.unlock();
     }
+  }
+
+  /**
+   * Waits until every node is up, for as long as another one comes up within each timeout. Blocks.
+   *
+   * @throws ProcessFailure when the timeout expires, or as soon as a node has failed for good
+   */
+  void awaitAllUp(Duration timeout, Path logs) {
+    long mostUp = -1;
+    List<NodeStatus> last = statuses();
+    while (countUp(last) < last.size()) {
+      if (anyFailed(last) || countUp(last) <= mostUp) {
+        throw notAllUp(last, timeout, logs);
+      }
+      mostUp = countUp(last);
+      last = awaitMoreUp(mostUp, timeout);
+    }
+  }
+
+  private List<NodeStatus> awaitMoreUp(long before, Duration timeout) {
+    try {
+      return await(
+          all -> countUp(all) > before || countUp(all) == all.size() || anyFailed(all), timeout);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ProcessFailure("interrupted while waiting for the nodes to be up", e);
+    }
+  }
+
+  private static ProcessFailure notAllUp(List<NodeStatus> all, Duration timeout, Path logs) {
+    String seconds = BigDecimal.valueOf(timeout.toMillis(), 3).stripTrailingZeros().toPlainString();
+    String states =
+        all.stream()
+            .map(node -> node.name() + " " + node.state().word())
+            .collect(Collectors.joining(", "));
+    return new ProcessFailure(
+        "not every node is up%s (%s): see %s"
+            .formatted(anyFailed(all) ? "" : " after " + seconds + " s", states, logs));
+  }
+
+  private static long countUp(List<NodeStatus> all) {
+    return all.stream().filter(node -> node.state() == NodeStatus.State.UP).count();
+  }
+
+  private static boolean anyFailed(List<NodeStatus> all) {
+    return all.stream().anyMatch(node -> node.state() == NodeStatus.State.FAILED);
   }
 }

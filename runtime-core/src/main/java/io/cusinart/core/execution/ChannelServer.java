@@ -17,6 +17,7 @@ import io.cusinart.core.transport.TransportStream;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -26,15 +27,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The executor's end of its channels: streams whose requests are carried out on the event loop,
  * without passing through the actor. Thread-safe.
  *
- * <p>The actor grants a submitter the right to open channels, identified by a random token. When
- * the actor stops or restarts, its channels are closed and its tokens expire.
+ * <p>The actor grants a submitter the right to open channels, identified by a random token. A
+ * submitter that knows this node's profile needs no token: it names the actor for its replies
+ * instead. When the actor stops or restarts, its channels are closed and its tokens expire.
  */
 public final class ChannelServer implements StreamHandler {
 
@@ -42,6 +46,9 @@ public final class ChannelServer implements StreamHandler {
   public static final int MAGIC = 'T';
 
   private static final int GREETING_BYTES = 3 * Long.BYTES;
+
+  /** The token of a greeting that is followed by the path of the submitter's actor for replies. */
+  public static final long NO_TOKEN = 0;
 
   /**
    * Limit of grants, far above the number of submitters in any cluster. Beyond it the oldest grant
@@ -70,6 +77,9 @@ public final class ChannelServer implements StreamHandler {
   private final DeferredReplies deferredReplies;
   private final AtomicReference<StreamManager.Registration> registration =
       new AtomicReference<>(() -> {});
+
+  /** Creates the grant of a submitter without a token; null while the actor does not run. */
+  private volatile @Nullable Function<String, Grant> directGrants;
 
   private ChannelServer(StreamManager streams, long incarnation, long maxMessageBytes) {
     this.streams = streams;
@@ -107,6 +117,15 @@ public final class ChannelServer implements StreamHandler {
   }
 
   /**
+   * Lets submitters open channels without a token.
+   *
+   * @param resolver returns the actor at a path
+   */
+  void grantAll(RequestHandler handler, Function<String, ActorRef<Reply>> resolver) {
+    directGrants = path -> new Grant(handler, replies(resolver.apply(path)));
+  }
+
+  /**
    * Returns a sender that uses actor messages to reply to this submitter. Replies that are too
    * large for them are deferred until a channel opens.
    */
@@ -130,6 +149,7 @@ public final class ChannelServer implements StreamHandler {
 
   /** Closes all channels and revokes all tokens. */
   public void revokeAll() {
+    directGrants = null;
     grants.clear();
     openChannels.forEach(each -> each.stream.close());
   }
@@ -160,15 +180,26 @@ public final class ChannelServer implements StreamHandler {
         .array();
   }
 
+  /** Returns the greeting of a submitter without a token, whose replies go to this actor path. */
+  public static byte[] directGreeting(long incarnation, long maxReplyBytes, String repliesPath) {
+    byte[] path = repliesPath.getBytes(StandardCharsets.UTF_8);
+    return ByteBuffer.allocate(GREETING_BYTES + path.length)
+        .put(greeting(NO_TOKEN, incarnation, maxReplyBytes))
+        .put(path)
+        .array();
+  }
+
   @Override
   public StreamListener accept(TransportStream stream, ByteBuf opening) {
-    if (opening.readableBytes() != GREETING_BYTES) {
+    boolean direct =
+        opening.readableBytes() > GREETING_BYTES
+            && opening.getLong(opening.readerIndex()) == NO_TOKEN;
+    if (!direct && opening.readableBytes() != GREETING_BYTES) {
       throw new StreamRejectedException(
           "the greeting of a channel must be %d bytes (token, incarnation, limit) but is %d"
               .formatted(GREETING_BYTES, opening.readableBytes()));
     }
     long token = opening.readLong();
-    Grant grant = grants.get(token);
     if (opening.readLong() != incarnation) {
       throw new StreamRejectedException("another incarnation of the node listens here now");
     }
@@ -176,6 +207,8 @@ public final class ChannelServer implements StreamHandler {
     if (maxSentBytes < 1) {
       throw new StreamRejectedException("the reply limit of a channel must be positive");
     }
+    Grant grant =
+        direct ? directGrant(opening.toString(StandardCharsets.UTF_8)) : grants.get(token);
     if (grant == null) {
       throw new StreamRejectedException(RESTARTED);
     }
@@ -183,7 +216,7 @@ public final class ChannelServer implements StreamHandler {
     openChannels.add(requests);
     // Checked again after the registration: if the actor stops in between, either its revocation
     // finds the stream or this check fails.
-    if (!grants.containsKey(token)) {
+    if (direct ? directGrants == null : !grants.containsKey(token)) {
       openChannels.remove(requests);
       throw new StreamRejectedException(RESTARTED);
     }
@@ -194,6 +227,11 @@ public final class ChannelServer implements StreamHandler {
     var channel = new CommunicationChannel<>(stream, format, settings, requests);
     requests.useChannel(new ChannelReplies(channel, grant.submitter()));
     return channel;
+  }
+
+  private @Nullable Grant directGrant(String repliesPath) {
+    Function<String, Grant> granting = directGrants;
+    return granting == null ? null : granting.apply(repliesPath);
   }
 
   /** Receives the requests of one channel. */

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -23,11 +24,11 @@ import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 
 /**
- * The actor that runs tasks on this node. Submitters find it through the receptionist and watch it.
+ * The actor that runs tasks on this node. Submitters find it by the profile of its node; those that
+ * cannot read profiles find it through the receptionist and watch it.
  *
  * <p>Task bodies run in the worker pools, whose threads reply to the submitter directly. The actor
  * only passes on the requests that arrive as its messages. Requests that arrive over a channel
@@ -36,7 +37,7 @@ import org.apache.pekko.actor.typed.receptionist.ServiceKey;
  */
 public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Command> {
 
-  /** Key under which the executor of every worker is registered. */
+  /** Key under which executors are registered with the receptionist. */
   public static final ServiceKey<Command> KEY =
       ServiceKey.create(Command.class, "cusinart-task-executor");
 
@@ -170,7 +171,8 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
     this.subscription = nodes.onChange(list -> self.tell(new NodesChanged(list)));
     this.server = server;
     this.incarnation = incarnationOf(context.getSelf()).orElse(0L);
-    context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
+    ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
+    server.ifPresent(channels -> channels.grantAll(pools, resolver::resolveActorRef));
   }
 
   /** Returns the name of the executor of this incarnation. */

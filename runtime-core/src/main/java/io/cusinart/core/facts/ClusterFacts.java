@@ -1,5 +1,6 @@
 package io.cusinart.core.facts;
 
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.serialization.LocalMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.Member;
+import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.ddata.Key;
 import org.apache.pekko.cluster.ddata.LWWMap;
 import org.apache.pekko.cluster.ddata.LWWMapKey;
@@ -35,10 +39,10 @@ import org.slf4j.LoggerFactory;
  * Publishes facts to all nodes and passes those of all nodes to a listener. Facts are kept in one
  * map of last-writer-wins registers in Pekko Distributed Data.
  *
- * <p>A node that joins reads the facts from a majority before it accepts tasks, so that it knows
- * what was published earlier. New facts are written to all reachable nodes immediately and reach
- * the others by gossip; callers never wait for that. The listener is called on virtual threads, one
- * call after the other, each time with all facts.
+ * <p>A node that joins reads the facts from the oldest members before it accepts tasks, so that it
+ * knows what was published earlier. New facts are written to all reachable nodes immediately and
+ * reach the others by gossip; callers never wait for that. The listener is called on virtual
+ * threads, one call after the other, each time with all facts.
  */
 public final class ClusterFacts extends AbstractMatchingBehavior<ClusterFacts.Command> {
 
@@ -54,6 +58,10 @@ public final class ClusterFacts extends AbstractMatchingBehavior<ClusterFacts.Co
   private static final Logger LOG = LoggerFactory.getLogger(ClusterFacts.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(300);
+
+  /** Facts are written to all members, so a read needs a second one only in case one missed it. */
+  private static final int MAX_READ_MEMBERS = 2;
+
   private static final Key<LWWMap<String, Fact>> KEY = LWWMapKey.create("cusinart-facts");
   private static final Executor ON_VIRTUAL_THREADS = task -> Thread.ofVirtual().start(task);
 
@@ -80,8 +88,8 @@ public final class ClusterFacts extends AbstractMatchingBehavior<ClusterFacts.Co
   }
 
   /**
-   * Reads the published facts from a majority, and retries without a time limit. Answered when the
-   * listener has received them.
+   * Reads the published facts from other members, and retries without a time limit. Answered when
+   * the listener has received them.
    */
   public record ReadFacts(ActorRef<FactsRead> replyTo) implements Command, LocalMessage {}
 
@@ -183,6 +191,11 @@ public final class ClusterFacts extends AbstractMatchingBehavior<ClusterFacts.Co
   }
 
   private void onRetain(Set<Long> incarnations) {
+    if (lastFacts.values().stream()
+        .flatMap(each -> each.about().stream())
+        .allMatch(incarnations::contains)) {
+      return;
+    }
     update(map -> {
       LWWMap<String, Fact> next = map;
       for (Fact fact : new ArrayList<>(map.getEntries().values())) {
@@ -209,9 +222,26 @@ public final class ClusterFacts extends AbstractMatchingBehavior<ClusterFacts.Co
     }
   }
 
+  /** Does not count clients, because a node need not be able to reach them. */
+  private Replicator.ReadConsistency readConsistency() {
+    Cluster cluster = Cluster.get(getContext().getSystem());
+    int workers = 0;
+    for (Member each : cluster.state().getMembers()) {
+      if (each.hasRole(MemberRoles.WORKER)
+          && each.status().equals(MemberStatus.up())
+          && !each.uniqueAddress().equals(cluster.selfUniqueAddress())) {
+        workers++;
+      }
+    }
+    return workers == 0
+        ? new Replicator.ReadMajority(TIMEOUT)
+        : new Replicator.ReadFrom(1 + Math.min(MAX_READ_MEMBERS, (workers + 1) / 2), TIMEOUT);
+  }
+
   private void onReadFacts(ActorRef<FactsRead> replyTo) {
+    Replicator.ReadConsistency consistency = readConsistency();
     replicator.askGet(
-        reply -> new Replicator.Get<>(KEY, new Replicator.ReadMajority(TIMEOUT), reply),
+        reply -> new Replicator.Get<>(KEY, consistency, reply),
         got -> new ReadCompleted(replyTo, got));
   }
 
@@ -224,9 +254,7 @@ public final class ClusterFacts extends AbstractMatchingBehavior<ClusterFacts.Co
       }
       case Replicator.NotFound<LWWMap<String, Fact>> _ -> replyAfterListener(replyTo);
       default -> {
-        getContext()
-            .getLog()
-            .info("The facts could not be read from a majority of nodes; retrying");
+        getContext().getLog().info("The facts could not be read from other nodes; retrying");
         timers.startSingleTimer(new ReadFacts(replyTo), new ReadFacts(replyTo), RETRY_DELAY);
       }
     }

@@ -9,11 +9,14 @@ import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.serialization.WireMessage;
+import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.HealthSettings;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -32,12 +35,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Checks the health of all workers: asks each for its load periodically, answers the same request
- * of others, and tells the {@link NodeManager} which nodes to suspect.
+ * Checks the health of workers: asks them for their load periodically, answers the same request of
+ * others, and tells the {@link NodeManager} which nodes to suspect.
  *
- * <p>Each round checks every worker that is up; a worker that has not answered by the next round
- * has failed the check. Answers also go to {@code reports} for placement, and the node's report
- * about itself goes to the {@link HealthReports}.
+ * <p>Each round checks the workers on the node's watch list, and those that have failed a check.
+ * Every fifth round also checks the node's neighbors, so that a worker whose actors hang is noticed
+ * in an idle cluster too. A worker that has not answered by the next round has failed the check.
+ * Answers also go to {@code reports} for placement, and the node's report about itself goes to the
+ * {@link HealthReports}.
  *
  * <p>A check is a call over a channel. If the call fails or takes half a round, the check is sent
  * as the actor message {@link AskLoad}, so that a worker is not suspected for a broken channel.
@@ -46,6 +51,9 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
   /** The name of this actor, by which other nodes address it. */
   public static final String NAME = "health-monitor";
+
+  /** The number of rounds from one check of an idle neighbor to the next. */
+  static final int IDLE_ROUNDS = 5;
 
   public sealed interface Command {}
 
@@ -57,7 +65,15 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     }
   }
 
-  private record Answered(LoadReport report) implements Command, LocalMessage {}
+  /** An answer. {@code calledMillis} is empty for the answer to an actor message. */
+  private record Answered(LoadReport report, OptionalLong calledMillis)
+      implements Command, LocalMessage {}
+
+  private record Refresh(CompletableFuture<Void> answered) implements Command, LocalMessage {}
+
+  private enum WatchListGrew implements Command, LocalMessage {
+    INSTANCE
+  }
 
   private record Called(CompletableFuture<LoadReport> reply) implements Command, LocalMessage {}
 
@@ -67,18 +83,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
   private enum Round implements Command, LocalMessage {
     INSTANCE
-  }
-
-  /** The state of one monitored worker. */
-  private static final class MonitoredNode {
-    final NodeInfo info;
-    NodeHealth health = NodeHealth.NEW;
-    boolean awaitingReply;
-    long askedMillis;
-
-    MonitoredNode(NodeInfo info) {
-      this.info = info;
-    }
   }
 
   /**
@@ -99,7 +103,10 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
   private final BiFunction<NodeInfo, Duration, CompletionStage<LoadReport>> call;
   private final ActorRef<LoadReport> loadReportAdapter;
   private final NodeDirectory.Listening nodeListener;
+  private final Registration watchListener;
   private final Map<Long, MonitoredNode> monitored = new HashMap<>();
+  private Set<Long> neighbors = Set.of();
+  private long roundNanos = System.nanoTime();
 
   /**
    * Creates a monitor, whose first round starts after one interval. Settings are read in each
@@ -141,6 +148,16 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     return reply;
   }
 
+  /**
+   * Checks the workers whose reports are not current. The stage completes when those that are not
+   * suspected have answered, which may be never.
+   */
+  public static CompletionStage<Void> refresh(ActorRef<Command> monitor) {
+    var answered = new CompletableFuture<Void>();
+    monitor.tell(new Refresh(answered));
+    return answered;
+  }
+
   private HealthMonitor(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
@@ -154,16 +171,22 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     this.interval = settings.get().checkInterval();
     timers.startTimerWithFixedDelay(Round.INSTANCE, interval);
     this.collaborators = collaborators;
-    this.loadReportAdapter = context.messageAdapter(LoadReport.class, Answered::new);
+    this.loadReportAdapter =
+        context.messageAdapter(
+            LoadReport.class, report -> new Answered(report, OptionalLong.empty()));
     ActorRef<Command> self = context.getSelf();
     this.nodeListener = collaborators.nodes().onChange(nodes -> self.tell(new NodesChanged(nodes)));
+    this.watchListener =
+        collaborators.nodes().watchList().onAdded(() -> self.tell(WatchListGrew.INSTANCE));
   }
 
   @Override
   public Behavior<Command> onMessage(Command command) {
     return switch (command) {
       case AskLoad(ActorRef<LoadReport> replyTo) -> onAskLoad(replyTo);
-      case Answered(LoadReport report) -> onAnswered(report);
+      case Answered(LoadReport report, var calledMillis) -> onAnswered(report, calledMillis);
+      case Refresh(CompletableFuture<Void> answered) -> onRefresh(answered);
+      case WatchListGrew _ -> onWatchListGrew();
       case Called(CompletableFuture<LoadReport> reply) -> onCalled(reply);
       case CallFailed(long incarnation) -> onCallFailed(incarnation);
       case NodesChanged(List<NodeInfo> nodes) -> onNodesChanged(nodes);
@@ -171,11 +194,12 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     };
   }
 
-  /** Removes the node listener when the actor stops or restarts. */
+  /** Removes the listeners when the actor stops or restarts. */
   @Override
   public Behavior<Command> onSignal(Signal signal) {
     if (signal instanceof PreRestart || signal instanceof PostStop) {
       nodeListener.close();
+      watchListener.close();
     }
     return this;
   }
@@ -195,13 +219,13 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     return collaborators.metrics().read().with(collaborators.healthReports().own());
   }
 
-  private Behavior<Command> onAnswered(LoadReport report) {
+  private Behavior<Command> onAnswered(LoadReport report, OptionalLong calledMillis) {
     MonitoredNode node = monitored.get(report.incarnation());
     if (node != null) {
-      node.awaitingReply = false;
       updateHealth(node, node.health.recordSuccess(settings.get()));
-      storeHealthReport(report, node);
+      storeHealthReport(report, calledMillis.isPresent() ? calledMillis : node.takeOldestMessage());
       collaborators.reports().accept(report.with(null));
+      node.onAnswer(report);
     }
     return this;
   }
@@ -210,18 +234,27 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
    * Stores the node's report about itself. This node's own report is skipped, and older versions
    * send none.
    */
-  private void storeHealthReport(LoadReport report, MonitoredNode node) {
+  private void storeHealthReport(LoadReport report, OptionalLong askedMillis) {
     HealthReport own = report.self();
-    if (own != null && report.incarnation() != collaborators.metrics().incarnation()) {
-      HealthReports healthReports = collaborators.healthReports();
+    if (own != null && !isSelf(report.incarnation())) {
       long skew =
-          HealthRules.skewMillis(
-              node.askedMillis, healthReports.clock().millis(), own.wallMillis());
-      healthReports.others().put(report.incarnation(), own, skew);
+          askedMillis.isEmpty()
+              ? 0
+              : HealthRules.skewMillis(askedMillis.getAsLong(), nowMillis(), own.wallMillis());
+      collaborators.healthReports().others().put(report.incarnation(), own, skew);
     }
   }
 
+  private boolean isSelf(long incarnation) {
+    return incarnation == collaborators.metrics().incarnation();
+  }
+
+  private long nowMillis() {
+    return collaborators.healthReports().clock().millis();
+  }
+
   private Behavior<Command> onNodesChanged(List<NodeInfo> nodes) {
+    neighbors = collaborators.nodes().neighborsOf(collaborators.metrics().incarnation());
     var stillMonitored = new HashMap<Long, MonitoredNode>();
     for (NodeInfo node : nodes) {
       if (node.worker() && node.state() != NodeState.JOINING && node.state() != NodeState.DOWN) {
@@ -237,26 +270,80 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
   /**
    * Starts to monitor a worker, which is trusted at first. This clears a suspicion from before a
-   * restart, which nothing else would remove. The first check is an actor message, because a worker
-   * that has just joined may not accept calls yet.
+   * restart, which nothing else would remove. The first check of a worker without a profile is an
+   * actor message, because it may not accept calls.
    */
-  private MonitoredNode startMonitoring(NodeInfo node) {
-    collaborators.nodes().trust(node.incarnation(), Suspicion.UNHEALTHY);
-    var monitoredNode = new MonitoredNode(node);
-    startCheck(monitoredNode);
-    sendAskLoad(monitoredNode);
-    return monitoredNode;
+  private MonitoredNode startMonitoring(NodeInfo info) {
+    collaborators.nodes().trust(info.incarnation(), Suspicion.UNHEALTHY);
+    var node = new MonitoredNode(info);
+    if (!hasProfile(node)) {
+      node.startCheck();
+      sendAskLoad(node);
+    } else if (isInUse(node) || isNeighbor(node)) {
+      check(node);
+    }
+    return node;
+  }
+
+  private boolean hasProfile(MonitoredNode node) {
+    return collaborators.nodes().profileOf(node.info.incarnation()).isPresent();
+  }
+
+  /** Workers without a profile are always in use, because a route to each of them is kept. */
+  private boolean isInUse(MonitoredNode node) {
+    return collaborators.nodes().watchList().contains(node.info.incarnation()) || !hasProfile(node);
+  }
+
+  private boolean isNeighbor(MonitoredNode node) {
+    return neighbors.contains(node.info.incarnation()) || isSelf(node.info.incarnation());
   }
 
   private Behavior<Command> onRound() {
+    long nowNanos = System.nanoTime();
+    // If this node was paused or starved, answers may be waiting that it has not read yet.
+    boolean onTime = nowNanos - roundNanos < interval.multipliedBy(2).plusSeconds(1).toNanos();
+    roundNanos = nowNanos;
     updateInterval();
     for (MonitoredNode node : monitored.values()) {
-      if (node.awaitingReply) {
+      if (node.isAwaited() && onTime) {
         updateHealth(node, node.health.recordFailure(settings.get()));
       }
-      startCheck(node);
-      callWorker(node);
+      boolean stale = node.countRound() >= IDLE_ROUNDS;
+      if (node.isAwaited()
+          || !node.health.trusted()
+          || isInUse(node)
+          || (stale && isNeighbor(node))) {
+        check(node);
+      } else if (stale) {
+        node.takeIdleReport().ifPresent(this::replaceStaleReport);
+      }
     }
+    return this;
+  }
+
+  private void replaceStaleReport(LoadReport idle) {
+    collaborators.reports().accept(idle);
+    collaborators.healthReports().others().remove(idle.incarnation());
+  }
+
+  private Behavior<Command> onWatchListGrew() {
+    monitored.values().stream()
+        .filter(each -> !each.isAwaited() && each.isOutdated() && isInUse(each))
+        .forEach(this::check);
+    return this;
+  }
+
+  private Behavior<Command> onRefresh(CompletableFuture<Void> answered) {
+    Set<Long> suspected = collaborators.nodes().suspectedFor(Set.of(Suspicion.values()));
+    List<MonitoredNode> outdated =
+        monitored.values().stream()
+            .filter(each -> each.isOutdated() && !suspected.contains(each.info.incarnation()))
+            .toList();
+    outdated.stream().filter(each -> !each.isAwaited()).forEach(this::check);
+    var _ =
+        CompletableFuture.allOf(
+                outdated.stream().map(MonitoredNode::nextAnswer).toArray(CompletableFuture[]::new))
+            .thenRun(() -> answered.complete(null));
     return this;
   }
 
@@ -269,26 +356,22 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     }
   }
 
-  private void startCheck(MonitoredNode node) {
-    // The time of the oldest unanswered request. An answer may belong to any request since then, so
-    // the comparison of clocks becomes less precise with time.
-    if (!node.awaitingReply) {
-      node.askedMillis = collaborators.healthReports().clock().millis();
-    }
-    node.awaitingReply = true;
-  }
-
-  private void callWorker(MonitoredNode node) {
+  private void check(MonitoredNode node) {
+    node.startCheck();
     long incarnation = node.info.incarnation();
-    if (incarnation == collaborators.metrics().incarnation()) {
+    if (isSelf(incarnation)) {
       sendAskLoad(node);
       return;
     }
     ActorRef<Command> self = getContext().getSelf();
+    var calledMillis = OptionalLong.of(nowMillis());
     var _ =
         call.apply(node.info, interval.dividedBy(2))
             .whenComplete((report, failed) ->
-                self.tell(failed == null ? new Answered(report) : new CallFailed(incarnation)));
+                self.tell(
+                    failed == null
+                        ? new Answered(report, calledMillis)
+                        : new CallFailed(incarnation)));
   }
 
   private Behavior<Command> onCallFailed(long incarnation) {
@@ -300,6 +383,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
   }
 
   private void sendAskLoad(MonitoredNode node) {
+    node.onMessageSent(nowMillis());
     collaborators.monitorOf().apply(node.info).tell(new AskLoad(loadReportAdapter));
   }
 

@@ -19,6 +19,11 @@ public final class PeerHealthReports {
     reports.put(incarnation, new ReceivedReport(report, skewMillis));
   }
 
+  /** Removes the report of a node that is no longer checked. */
+  void remove(long incarnation) {
+    reports.remove(incarnation);
+  }
+
   /** Removes the reports of all other incarnations. */
   void retainAll(Set<Long> incarnations) {
     reports.keySet().retainAll(incarnations);

@@ -38,6 +38,9 @@ final class ClusterJoiner {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+  /** Pekko sends its request to join, with its configuration, to every member that it is given. */
+  private static final int MAX_CONTACTS = 3;
+
   /**
    * The node that wants to join.
    *
@@ -133,6 +136,7 @@ final class ClusterJoiner {
   private void joinThrough(List<String> actors) {
     List<Address> addresses =
         actors.stream()
+            .limit(MAX_CONTACTS)
             .map(each -> "pekko://%s@%s".formatted(self.cluster(), each))
             .map(AddressFromURIString::parse)
             .toList();

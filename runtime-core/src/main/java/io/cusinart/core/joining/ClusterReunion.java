@@ -2,6 +2,8 @@ package io.cusinart.core.joining;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.monitoring.MonitoringRing;
+import io.cusinart.core.internal.monitoring.Peer;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorReply.Introduction;
@@ -21,10 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +42,9 @@ import org.slf4j.LoggerFactory;
  * invitation. It accepts if it is alone: it leaves its cluster and joins that of the inviting node.
  *
  * <p>A process can restart before the failure detector notices its crash, so a member's address is
- * also probed as soon as the connection to it has closed.
+ * also probed as soon as the connection to it has closed. Only the member's predecessors on the
+ * {@link MonitoringRing} keep that connection, and in a large cluster the workers take turns with
+ * the other addresses, so that the search costs the cluster the same at any size.
  */
 final class ClusterReunion implements AutoCloseable {
 
@@ -188,16 +194,41 @@ final class ClusterReunion implements AutoCloseable {
     Set<HostPort> addresses = new HashSet<>(localNode.known().get());
     addresses.addAll(knownWorkers.addresses());
     addresses.remove(localNode.address());
+    addresses.removeAll(membersOfOthers(self));
     sightings.keySet().retainAll(addresses);
     emptySearches.incrementAndGet();
     for (HostPort address : addresses) {
       if (!isConnectedMember(address)) {
         emptySearches.set(0);
-        if (probing.add(address)) {
+        if (isOwnTurn(address) && probing.add(address)) {
           probe(self, address);
         }
       }
     }
+  }
+
+  /** Returns the addresses of the members that are not suspected, and that others monitor. */
+  private Set<HostPort> membersOfOthers(Introduction self) {
+    List<NodeInfo> nodes = localNode.nodes().get();
+    List<Peer> peers =
+        nodes.stream()
+            .filter(each -> each.state() == NodeState.UP)
+            .map(each -> new Peer(each.incarnation(), each.worker(), Peer.Phase.UP))
+            .toList();
+    Set<Long> neighbors =
+        new MonitoringRing(self.incarnation(), peers)
+            .neighbors(_ -> true).stream().map(Peer::incarnation).collect(Collectors.toSet());
+    return nodes.stream()
+        .filter(each -> each.state() == NodeState.UP && !neighbors.contains(each.incarnation()))
+        .flatMap(each -> HostPort.parse(each.address()).stream())
+        .collect(Collectors.toSet());
+  }
+
+  /** An address is probed at each search once a node has answered there, otherwise in turns. */
+  private boolean isOwnTurn(HostPort address) {
+    int workers = Math.max(1, ownSide().workers());
+    return sightings.containsKey(address)
+        || ThreadLocalRandom.current().nextInt(workers) <= MonitoringRing.MONITORS;
   }
 
   private boolean isWorker(Introduction self) {

@@ -75,6 +75,11 @@ public final class ClusterMembership implements Membership {
     listeners.forEach(Listener::deliver);
   }
 
+  /** Has this node check a peer for a while, because a service could not connect to it. */
+  public void requestChecks(PeerId peer) {
+    nodes.watchList().add(peer.incarnation());
+  }
+
   /**
    * Returns whether this is the latest incarnation of this node, and the cluster has not removed
    * it. Returns true before this node itself knows that it is a member, because others may know

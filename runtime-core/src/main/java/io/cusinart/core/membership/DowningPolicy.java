@@ -1,5 +1,6 @@
 package io.cusinart.core.membership;
 
+import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.membership.ReachabilityGraph.Vertex;
 import io.cusinart.core.membership.ReachabilityGraph.Vote;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,11 @@ import java.util.stream.Stream;
  * <p>A node removes other workers and stays a member only if it reaches a majority directly. Two
  * such nodes have a neighbor in common that relays their gossip, so they remain one cluster. A
  * decision takes effect after it has been unchanged for long enough that all reports have arrived.
+ *
+ * <p>Each member has only a few monitors, so the absence of a report proves nothing. A node
+ * therefore acts on its own {@link Evidence}: it removes only members that it has missed itself for
+ * long enough, and only while a majority answers it. While the cluster has workers of an earlier
+ * release, all members monitor each other and decide as early as those workers do.
  */
 final class DowningPolicy {
 
@@ -39,6 +46,9 @@ final class DowningPolicy {
     /** Leaves time for a better connected worker to resolve the fault. */
     NO_DIRECT_MAJORITY(200, "no direct connection to a majority of workers"),
     CLIENT_LINK(100, "a client without a connection to another member"),
+    SILENT_CLIENT(100, "a client that no worker reaches"),
+    /** A client of an earlier release publishes its reports, which keep new members out. */
+    REPORTING_CLIENT(600, "a client of an earlier release that cannot reach another member"),
     /** Workers of earlier releases leave all decisions to the leader, even if it is a client. */
     FOR_WORKERS(100, "reported as unreachable by workers");
 
@@ -72,11 +82,12 @@ final class DowningPolicy {
    *     release and wait for its decision
    * @param elapsed time since the previous call
    */
-  List<Decision> update(ReachabilityGraph graph, Vertex self, boolean leader, Duration elapsed) {
+  List<Decision> update(
+      ReachabilityGraph graph, Vertex self, Evidence evidence, boolean leader, Duration elapsed) {
     Duration step = elapsed.compareTo(MAX_STEP) < 0 ? elapsed : MAX_STEP;
     var due = new ArrayList<Decision>();
     var next = new HashMap<Decision, Duration>();
-    for (Decision decision : decide(graph, self, leader)) {
+    for (Decision decision : decide(graph, self, evidence, leader)) {
       Duration before = pending.get(decision);
       Duration age = before == null ? Duration.ZERO : before.plus(step);
       if (age.multipliedBy(100).compareTo(stableAfter.multipliedBy(decision.reason().delayPercent))
@@ -103,21 +114,35 @@ final class DowningPolicy {
         && !graph.retain(Vertex::isWorker).reports().isEmpty();
   }
 
-  private static List<Decision> decide(ReachabilityGraph graph, Vertex self, boolean leader) {
+  private static List<Decision> decide(
+      ReachabilityGraph graph, Vertex self, Evidence evidence, boolean leader) {
+    if (!self.isWorker() && !evidence.fullMesh()) {
+      return decideOwnDeparture(graph, self, evidence);
+    }
     if (graph.reports().isEmpty()) {
       return List.of();
     }
     if (!self.isWorker()) {
       return decideAsClient(graph, self, leader);
     }
+    List<Decision> aboutClients =
+        evidence.fullMesh()
+            ? decideAboutClientLinks(graph, self)
+            : decideAboutClients(graph, self, evidence);
     return Stream.concat(
-            decideAboutWorkers(graph.retain(Vertex::isWorker), self).stream(),
-            decideAboutClients(graph, self).stream())
+            decideAboutWorkers(graph.retain(Vertex::isWorker), self, evidence).stream(),
+            aboutClients.stream())
+        .filter(each -> !each.members().isEmpty())
         .toList();
   }
 
-  private static List<Decision> decideAboutWorkers(ReachabilityGraph workers, Vertex self) {
-    if (workers.reports().isEmpty()) {
+  private static List<Decision> decideAboutWorkers(
+      ReachabilityGraph workers, Vertex self, Evidence evidence) {
+    Set<Vertex> overdue =
+        workers.select(each ->
+            evidence.fullMesh()
+                || (evidence.isOverdue(each.incarnation()) && workers.hasReport(self, each)));
+    if (workers.reports().isEmpty() || overdue.isEmpty()) {
       return List.of();
     }
     Set<Vertex> neighbors = workers.select(each -> !workers.hasReport(self, each));
@@ -129,11 +154,57 @@ final class DowningPolicy {
           ? List.of(new Decision(neighbors, Reason.MINORITY), leave)
           : List.of(leave);
     }
-    if (!silent.isEmpty()) {
-      return List.of(new Decision(silent, Reason.UNREACHABLE));
+    if (!evidence.fullMesh()
+        && !workers.isMajority(each -> evidence.answering().contains(each.incarnation()))) {
+      return List.of();
     }
-    Reason reason = workers.isSymmetric() ? Reason.BAD_LINK : Reason.ONE_WAY_LINK;
-    return List.of(new Decision(workers.coverBadLinks(), reason));
+    Set<Vertex> lost = intersection(silent, overdue);
+    if (!lost.isEmpty()) {
+      return List.of(new Decision(lost, Reason.UNREACHABLE));
+    }
+    // All nodes compute the same cover, and each removes only the ends of its own overdue links.
+    Set<Vertex> cover = workers.coverBadLinks();
+    Set<Vertex> down =
+        cover.contains(self) && !evidence.fullMesh() && !cover.containsAll(overdue)
+            ? Set.of(self)
+            : intersection(cover, overdue);
+    return List.of(
+        new Decision(down, workers.isSymmetric() ? Reason.BAD_LINK : Reason.ONE_WAY_LINK));
+  }
+
+  private static Set<Vertex> intersection(Set<Vertex> one, Set<Vertex> other) {
+    return one.stream().filter(other::contains).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** A client is removed if all workers miss it. A worker's own link to it does not count. */
+  private static List<Decision> decideAboutClients(
+      ReachabilityGraph graph, Vertex self, Evidence evidence) {
+    var decisions = new ArrayList<Decision>();
+    for (Vertex each : silentMembers(graph, self)) {
+      if (!each.isWorker() && evidence.isOverdue(each.incarnation())) {
+        decisions.add(new Decision(Set.of(each), Reason.SILENT_CLIENT));
+      }
+    }
+    Set<Vertex> reportedByWorkers =
+        graph.reports().stream()
+            .filter(each -> each.observer().isWorker())
+            .map(ReachabilityGraph.Report::subject)
+            .collect(Collectors.toUnmodifiableSet());
+    graph.reports().stream()
+        .filter(each -> !each.observer().isWorker() && !reportedByWorkers.contains(each.subject()))
+        .map(each -> new Decision(Set.of(each.observer()), Reason.REPORTING_CLIENT))
+        .distinct()
+        .forEach(decisions::add);
+    return decisions;
+  }
+
+  /** A client that publishes no reports leaves if most workers are lost to it and its helpers. */
+  private static List<Decision> decideOwnDeparture(
+      ReachabilityGraph graph, Vertex self, Evidence evidence) {
+    boolean lost =
+        !evidence.overdue().isEmpty()
+            && !graph.isMajority(each -> !evidence.unreachable().contains(each.incarnation()));
+    return lost ? List.of(new Decision(Set.of(self), Reason.MINORITY)) : List.of();
   }
 
   /**
@@ -151,8 +222,8 @@ final class DowningPolicy {
         subject -> observers.stream().allMatch(each -> graph.hasReport(each, subject)));
   }
 
-  /** A worker judges its own links to clients, and links between two clients. */
-  private static List<Decision> decideAboutClients(ReachabilityGraph graph, Vertex self) {
+  /** In a full mesh, a worker judges its own links to clients, and links between two clients. */
+  private static List<Decision> decideAboutClientLinks(ReachabilityGraph graph, Vertex self) {
     var decisions = new ArrayList<Decision>();
     for (Vertex client : graph.select(each -> !each.isWorker() && graph.hasBadLink(self, each))) {
       boolean mutual = graph.hasReport(self, client) && graph.hasReport(client, self);

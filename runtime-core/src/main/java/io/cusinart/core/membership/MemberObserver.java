@@ -2,9 +2,10 @@ package io.cusinart.core.membership;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.serialization.LocalMessage;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.Address;
@@ -17,9 +18,11 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.Reachability;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Subscribe;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Updates the {@link NodeManager} from the membership events of Pekko Cluster.
@@ -94,26 +97,28 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
 
   /**
    * Suspects the members that this node or a worker cannot reach. Reports of other clients are
-   * ignored, so that a client's bad network does not take workers out of service.
+   * ignored, so that a client's bad network does not take workers out of service. Two other members
+   * that report each other are both running, so only the link between them is bad.
    */
   private void updateSuspicions() {
-    Member self = cluster.selfMember();
-    List<Member> observers =
-        members.values().stream()
-            .filter(each ->
-                each.equals(self)
-                    || (each.hasRole(MemberRoles.WORKER) && state(each) != NodeState.DOWN))
-            .toList();
-    for (Member subject : members.values()) {
-      if (subject.equals(self)
-          || observers.stream()
-              .allMatch(each ->
-                  reachability.isReachable(each.uniqueAddress(), subject.uniqueAddress()))) {
-        nodes.trust(incarnation(subject), Suspicion.UNREACHABLE);
-      } else {
-        nodes.suspect(incarnation(subject), Suspicion.UNREACHABLE);
+    UniqueAddress self = cluster.selfMember().uniqueAddress();
+    var unreachable = new HashSet<Long>();
+    for (Reachability.Record report : CollectionConverters.asJava(reachability.records())) {
+      UniqueAddress observer = report.observer();
+      UniqueAddress subject = report.subject();
+      boolean counts =
+          observer.equals(self)
+              || (isLiveWorker(observer) && reachability.isReachable(subject, observer));
+      if (counts && !subject.equals(self) && !reachability.isReachable(observer, subject)) {
+        unreachable.add(subject.longUid());
       }
     }
+    nodes.suspectOnly(unreachable, Suspicion.UNREACHABLE);
+  }
+
+  private boolean isLiveWorker(UniqueAddress address) {
+    Member member = members.get(address.longUid());
+    return member != null && member.hasRole(MemberRoles.WORKER) && state(member) != NodeState.DOWN;
   }
 
   /**
@@ -122,7 +127,7 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
    */
   private void onChanged(Member member) {
     NodeInfo node = describe(member);
-    nodes.register(node, actorsOf(member.address()));
+    nodes.register(node, actorsOf(member.address()), MemberProfile.of(member.getRoles()));
     members.put(node.incarnation(), member);
     updateSuspicions();
     for (Member other : cluster.state().getMembers()) {

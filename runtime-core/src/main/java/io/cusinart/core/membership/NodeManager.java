@@ -5,6 +5,11 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure.NoAvailableNodes;
 import io.cusinart.api.RuntimeFailure.NodeNotFound;
+import io.cusinart.core.internal.monitoring.MemberProfile;
+import io.cusinart.core.internal.monitoring.MonitoringRing;
+import io.cusinart.core.internal.monitoring.Peer;
+import io.cusinart.core.internal.monitoring.WatchList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -43,6 +48,7 @@ public final class NodeManager implements NodeDirectory {
   private final Set<Long> draining = new HashSet<>();
   private final List<Registration> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger nextIndex = new AtomicInteger();
+  private final WatchList watchList = new WatchList(System::nanoTime);
   private volatile List<NodeInfo> nodes = List.of();
   private volatile Set<Long> members = Set.of();
   private volatile boolean leaving;
@@ -73,7 +79,8 @@ public final class NodeManager implements NodeDirectory {
     }
   }
 
-  private record Entry(NodeInfo info, String actors, Set<Suspicion> suspicions) {
+  private record Entry(
+      NodeInfo info, String actors, Optional<MemberProfile> profile, Set<Suspicion> suspicions) {
     NodeInfo describe(boolean hasExecutor, boolean drains) {
       if (info.state() != NodeState.UP) {
         return info;
@@ -93,9 +100,46 @@ public final class NodeManager implements NodeDirectory {
    *
    * @param actors prefix of the paths of its actors; empty if they cannot be addressed
    */
-  public synchronized void register(NodeInfo info, String actors) {
+  public void register(NodeInfo info, String actors) {
+    register(info, actors, Optional.empty());
+  }
+
+  /** Adds or updates a node together with the profile that it has announced. */
+  synchronized void register(NodeInfo info, String actors, Optional<MemberProfile> profile) {
     Entry known = entries.get(info.incarnation());
-    put(new Entry(info, actors, known == null ? Set.of() : known.suspicions()));
+    put(new Entry(info, actors, profile, known == null ? Set.of() : known.suspicions()));
+  }
+
+  /** Returns the profile of an incarnation; empty if it has none or is not known. */
+  public synchronized Optional<MemberProfile> profileOf(long incarnation) {
+    return Optional.ofNullable(entries.get(incarnation)).flatMap(Entry::profile);
+  }
+
+  /**
+   * Returns whether a member has no profile. Such a member reads no profiles either, so it needs
+   * the receptionist and the facts to learn about executors.
+   */
+  public synchronized boolean hasMemberWithoutProfile() {
+    return entries.values().stream().anyMatch(each -> each.profile().isEmpty());
+  }
+
+  /** Returns the next few members after {@code self} on the {@link MonitoringRing}. */
+  public synchronized Set<Long> neighborsOf(long self) {
+    List<Peer> up =
+        entries.values().stream()
+            .map(Entry::info)
+            .filter(each -> each.state() == NodeState.UP)
+            .map(each -> new Peer(each.incarnation(), each.worker(), Peer.Phase.UP))
+            .toList();
+    return new MonitoringRing(self, up)
+        .neighbors(_ -> true).stream()
+            .map(Peer::incarnation)
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns the workers that this node's tasks and services currently depend on. */
+  public WatchList watchList() {
+    return watchList;
   }
 
   /** Returns the prefix of the actor paths of an incarnation; empty if it is not known. */
@@ -164,6 +208,27 @@ public final class NodeManager implements NodeDirectory {
   /** Removes one suspicion against an incarnation. */
   public void trust(long incarnation, Suspicion reason) {
     changeSuspicions(incarnation, reasons -> reasons.remove(reason));
+  }
+
+  /** Suspects these incarnations for a reason, and removes that suspicion from all others. */
+  public synchronized void suspectOnly(Set<Long> incarnations, Suspicion reason) {
+    for (long suspected : suspectedFor(Set.of(reason))) {
+      if (!incarnations.contains(suspected)) {
+        trust(suspected, reason);
+      }
+    }
+    incarnations.forEach(each -> suspect(each, reason));
+  }
+
+  /** Returns the incarnations that are suspected for one of these reasons. */
+  public synchronized Set<Long> suspectedFor(Set<Suspicion> reasons) {
+    var suspected = new HashSet<Long>();
+    for (Entry entry : entries.values()) {
+      if (!entry.suspicions().isEmpty() && !Collections.disjoint(entry.suspicions(), reasons)) {
+        suspected.add(entry.info().incarnation());
+      }
+    }
+    return suspected;
   }
 
   /** Returns the suspicions against an incarnation; empty if it is not known. */
@@ -250,7 +315,7 @@ public final class NodeManager implements NodeDirectory {
       Set<Suspicion> reasons = EnumSet.noneOf(Suspicion.class);
       reasons.addAll(known.suspicions());
       change.accept(reasons);
-      put(new Entry(known.info(), known.actors(), Set.copyOf(reasons)));
+      put(new Entry(known.info(), known.actors(), known.profile(), Set.copyOf(reasons)));
     }
   }
 

@@ -2,6 +2,7 @@ package io.cusinart.core.membership;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.membership.ReachabilityGraph.Report;
 import io.cusinart.core.membership.ReachabilityGraph.Vertex;
 import io.cusinart.core.membership.ReachabilityGraph.Vote;
@@ -12,6 +13,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
@@ -46,6 +49,7 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
 
   private final Cluster cluster;
   private final DowningPolicy policy;
+  private final Supplier<Evidence> evidence;
   private long lastTickNanos = System.nanoTime();
 
   /**
@@ -76,8 +80,20 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     return ConfigFactory.parseMap(overrides).withFallback(config);
   }
 
-  /** Creates the resolver. It restarts immediately and without limit, which resets its delays. */
+  /** Returns the delay of the resolver's decisions; empty if Pekko decides instead. */
+  public static Optional<Duration> stableAfter(Config config) {
+    return config.hasPath(STABLE_AFTER)
+        ? Optional.of(config.getDuration(STABLE_AFTER))
+        : Optional.empty();
+  }
+
+  /** Creates the resolver for a node whose failure detector monitors all members. */
   public static Behavior<Tick> create() {
+    return create(() -> Evidence.FULL_MESH);
+  }
+
+  /** Creates the resolver. It restarts immediately and without limit, which resets its delays. */
+  public static Behavior<Tick> create(Supplier<Evidence> evidence) {
     return Behaviors.<Tick>supervise(
             Behaviors.setup(context -> {
               Config config = context.getSystem().settings().config();
@@ -86,14 +102,16 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
               }
               return Behaviors.withTimers(timers -> {
                 timers.startTimerWithFixedDelay(Tick.INSTANCE, INTERVAL);
-                return new PartitionResolver(context, config.getDuration(STABLE_AFTER));
+                return new PartitionResolver(context, config.getDuration(STABLE_AFTER), evidence);
               });
             }))
         .onFailure(SupervisorStrategy.restart());
   }
 
-  private PartitionResolver(ActorContext<Tick> context, Duration stableAfter) {
+  private PartitionResolver(
+      ActorContext<Tick> context, Duration stableAfter, Supplier<Evidence> evidence) {
     super(context);
+    this.evidence = evidence;
     this.cluster = Cluster.get(context.getSystem());
     this.policy = new DowningPolicy(stableAfter);
   }
@@ -103,7 +121,10 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     long nowNanos = System.nanoTime();
     Duration elapsed = Duration.ofNanos(nowNanos - lastTickNanos);
     lastTickNanos = nowNanos;
-    if (!policy.hasPendingDecisions() && cluster.readView().reachability().isAllReachable()) {
+    Evidence observed = evidence.get();
+    if (!policy.hasPendingDecisions()
+        && observed.overdue().isEmpty()
+        && cluster.readView().reachability().isAllReachable()) {
       return this;
     }
     List<Member> members =
@@ -114,10 +135,25 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     if (self >= 0 && !members.get(self).status().equals(MemberStatus.exiting())) {
       policy
           .update(
-              graphOf(members), vertexOf(members.get(self)), leadsEarlierRelease(members), elapsed)
+              graphOf(members),
+              vertexOf(members.get(self)),
+              withoutDebugged(observed, members),
+              leadsEarlierRelease(members),
+              elapsed)
           .forEach(decision -> apply(decision, members));
     }
     return this;
+  }
+
+  private static Evidence withoutDebugged(Evidence observed, List<Member> members) {
+    var unreachable = new HashSet<>(observed.unreachable());
+    for (Member each : members) {
+      long incarnation = each.uniqueAddress().longUid();
+      if (unreachable.contains(incarnation) && DebuggedMembers.mayBeSuspended(each.getRoles())) {
+        unreachable.remove(incarnation);
+      }
+    }
+    return new Evidence(observed.fullMesh(), observed.answering(), unreachable, observed.overdue());
   }
 
   private boolean leadsEarlierRelease(List<Member> members) {

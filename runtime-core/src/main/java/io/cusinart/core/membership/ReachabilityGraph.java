@@ -2,6 +2,7 @@ package io.cusinart.core.membership;
 
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -103,9 +104,14 @@ record ReachabilityGraph(List<Vertex> members, Set<Report> reports) {
   }
 
   private Vertex worstMember() {
+    var badLinks = new HashMap<Vertex, Set<Vertex>>();
+    for (Report each : reports) {
+      badLinks.computeIfAbsent(each.observer(), _ -> new HashSet<>()).add(each.subject());
+      badLinks.computeIfAbsent(each.subject(), _ -> new HashSet<>()).add(each.observer());
+    }
     return Collections.max(
-        members,
-        Comparator.comparingInt((Vertex each) -> select(other -> hasBadLink(each, other)).size())
+        badLinks.keySet(),
+        Comparator.comparingInt((Vertex each) -> badLinks.getOrDefault(each, Set.of()).size())
             .thenComparingInt(Vertex::upNumber)
             .thenComparingLong(Vertex::incarnation));
   }

@@ -7,5 +7,7 @@ public enum Suspicion {
   /** It does not answer health checks. */
   UNHEALTHY,
   /** Its connection broke, and new connections to its address are refused. */
-  DISCONNECTED
+  DISCONNECTED,
+  /** This node is a client and misses its heartbeats, which it does not report to other nodes. */
+  SILENT
 }

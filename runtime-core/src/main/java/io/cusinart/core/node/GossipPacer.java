@@ -1,8 +1,10 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeState;
-import io.cusinart.core.membership.NodeDirectory;
+import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.serialization.LocalMessage;
+import java.util.Set;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.Behavior;
@@ -15,6 +17,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.InternalClusterAction;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.ddata.Replicator;
 import org.apache.pekko.cluster.typed.Subscribe;
@@ -45,23 +48,32 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   }
 
   private final TimerScheduler<Command> timers;
-  private final NodeDirectory nodes;
+  private final NodeManager nodes;
+  private final IntSupplier slowdown;
   private final Cluster cluster;
   private final ActorSelection replicator;
   private final Object replicatorTick;
   private final GossipSchedule schedule = new GossipSchedule();
 
-  /** Creates the actor. It restarts immediately and without limit, and ticks after each start. */
-  static Behavior<Command> create(NodeDirectory nodes) {
+  /**
+   * Creates the actor. It restarts immediately and without limit, and ticks after each start.
+   *
+   * @param slowdown supplies how much slower than normal this node runs
+   */
+  static Behavior<Command> create(NodeManager nodes, IntSupplier slowdown) {
     return Behaviors.<Command>supervise(
-            Behaviors.setup(
-                context -> Behaviors.withTimers(timers -> new GossipPacer(context, timers, nodes))))
+            Behaviors.setup(context ->
+                Behaviors.withTimers(timers -> new GossipPacer(context, timers, nodes, slowdown))))
         .onFailure(SupervisorStrategy.restart());
   }
 
   private GossipPacer(
-      ActorContext<Command> context, TimerScheduler<Command> timers, NodeDirectory nodes) {
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      NodeManager nodes,
+      IntSupplier slowdown) {
     super(context);
+    this.slowdown = slowdown;
     this.timers = timers;
     this.nodes = nodes;
     this.cluster = Cluster.get(context.getSystem());
@@ -92,11 +104,14 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
 
   private void onChanged() {
     if (schedule.onChange()) {
-      timers.startTimerWithFixedDelay(Command.TICK, GossipSchedule.TICK);
+      timers.startTimerWithFixedDelay(Command.TICK, schedule.interval());
     }
   }
 
   private void onTick() {
+    if (schedule.adapt(cluster.state().members().size(), slowdown.getAsInt())) {
+      timers.startTimerWithFixedDelay(Command.TICK, schedule.interval());
+    }
     switch (schedule.onTick(isStable())) {
       case ROUND -> startRound();
       case SPEED_UP -> tellCluster(InternalClusterAction.GossipSpeedupTick$.MODULE$);
@@ -107,20 +122,38 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   private void startRound() {
     tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
     tellCluster(InternalClusterAction.GossipTick$.MODULE$);
-    replicator.tell(replicatorTick, ActorRef.noSender());
-    replicator.tell(Replicator.flushChanges(), ActorRef.noSender());
+    if (nodes.hasMemberWithoutProfile()) {
+      replicator.tell(replicatorTick, ActorRef.noSender());
+      replicator.tell(Replicator.flushChanges(), ActorRef.noSender());
+    }
   }
 
   private void tellCluster(Object tick) {
     cluster.clusterCore().tell(tick, ActorRef.noSender());
   }
 
-  /** The node's own directory also tells whether it has found the executor of each worker. */
+  /**
+   * An unreachable member that is not down blocks the leader, so further gossip is useless once all
+   * others know of it. The node's own directory tells whether the receptionist has listed all
+   * executors.
+   */
   private boolean isStable() {
     CurrentClusterState state = cluster.state();
-    return cluster.selfMember().status().equals(MemberStatus.up())
-        && state.unreachable().isEmpty()
-        && state.seenBy().size() == state.members().size()
-        && nodes.nodes().stream().noneMatch(each -> each.state() != NodeState.UP);
+    Set<Member> unreachable = state.getUnreachable();
+    boolean blocked = unreachable.stream().anyMatch(GossipPacer::blocksLeader);
+    for (Member each : state.getMembers()) {
+      boolean informed = state.seenBy().contains(each.address()) || unreachable.contains(each);
+      if (!informed || !(blocked || each.status().equals(MemberStatus.up()))) {
+        return false;
+      }
+    }
+    return !state.members().isEmpty()
+        && !(nodes.hasMemberWithoutProfile()
+            && nodes.nodes().stream().anyMatch(each -> each.state() == NodeState.JOINING));
+  }
+
+  private static boolean blocksLeader(Member unreachable) {
+    MemberStatus status = unreachable.status();
+    return !status.equals(MemberStatus.down()) && !status.equals(MemberStatus.exiting());
   }
 }

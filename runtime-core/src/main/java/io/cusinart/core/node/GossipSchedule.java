@@ -4,15 +4,24 @@ import java.time.Duration;
 
 /**
  * Decides when a node gossips in addition to Pekko's own slow timers: from each change of the
- * membership until it has been stable for two seconds. Counts ticks and has no clock. Not
+ * membership until it has been stable for two seconds. The ticks are slower in a large cluster,
+ * where each round costs more, and on a node that falls behind. Counts ticks and has no clock. Not
  * thread-safe.
  */
 final class GossipSchedule {
 
-  /** The interval of the ticks: a third of a round, and two ticks of the node's scheduler. */
+  /**
+   * The shortest interval of the ticks: a third of a round, and two ticks of the node's scheduler.
+   */
   static final Duration TICK = Duration.ofMillis(60);
 
   static final int TICKS_PER_ROUND = 3;
+
+  /** Each further group of this many members lengthens the interval by {@link #TICK}. */
+  private static final int MEMBERS_PER_STEP = 8;
+
+  /** Limits a round in a large cluster to about a second, which is Pekko's default. */
+  private static final int MAX_STEPS = 5;
 
   /** Covers the time in which this node sees a stable membership and others do not yet. */
   static final int STABLE_TICKS = 30;
@@ -31,6 +40,25 @@ final class GossipSchedule {
   private int phase;
   private int stableTicks;
 
+  /** The interval of the ticks, as a multiple of {@link #TICK}. */
+  private int pace = 1;
+
+  /**
+   * Adapts the interval of the ticks, and returns whether it has changed.
+   *
+   * @param slowdown how much slower than normal this node runs
+   */
+  boolean adapt(int members, int slowdown) {
+    int before = pace;
+    pace = Math.clamp(Math.ceilDiv(members, MEMBERS_PER_STEP), 1, MAX_STEPS) * slowdown;
+    return pace != before;
+  }
+
+  /** Returns the interval of the ticks. */
+  Duration interval() {
+    return TICK.multipliedBy(pace);
+  }
+
   /** Records a change of the membership, and returns whether the ticks have to be started. */
   boolean onChange() {
     stableTicks = 0;
@@ -45,10 +73,10 @@ final class GossipSchedule {
   /**
    * Returns the step for a tick.
    *
-   * @param stable whether all members are up and reachable, and have seen the latest change
+   * @param stable whether gossip has nothing to deliver, and the leader nothing to do
    */
   Step onTick(boolean stable) {
-    stableTicks = stable ? stableTicks + 1 : 0;
+    stableTicks = stable ? stableTicks + pace : 0;
     if (stableTicks > STABLE_TICKS) {
       ticking = false;
       return Step.STOP;

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,6 +26,8 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One membership of a node in the cluster, from joining until removal. It has its own actor system.
@@ -31,7 +35,9 @@ import org.apache.pekko.cluster.typed.Down;
  */
 final class Incarnation {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+  private static final Duration NEXT_ATTEMPT_DELAY = Duration.ofMillis(500);
 
   /**
    * Time that an actor system has to terminate after our own actors have stopped. Its streams wait
@@ -41,14 +47,19 @@ final class Incarnation {
 
   private static final Duration FAILED_START_TIMEOUT = Duration.ofSeconds(15);
 
-  /** The components that an incarnation consists of. Immutable. */
+  /**
+   * The components that an incarnation consists of. Immutable.
+   *
+   * @param refreshLoads fetches the load reports that are not current; its stage never fails
+   */
   record Components(
       NodeSettings settings,
       NodeInfo self,
       NodeManager nodes,
       ClusterViewBuilder views,
       ClusterExecutionEngine engine,
-      Optional<WorkerPools> pools) {}
+      Optional<WorkerPools> pools,
+      Supplier<CompletionStage<Void>> refreshLoads) {}
 
   private final ActorSystem<NodeGuardian.Command> system;
   private final Components components;
@@ -87,6 +98,42 @@ final class Incarnation {
     } catch (RuntimeException | Error failed) {
       terminateFailedStart(system, ended);
       throw failed;
+    }
+  }
+
+  /**
+   * Starts a node's first incarnation. If the cluster removes it during the start, as it may on
+   * busy processors, another one is started, until the time for admission is over.
+   */
+  static Incarnation startFirst(RejoinState rejoinState, StartTimeouts timeouts) {
+    long deadlineNanos = System.nanoTime() + timeouts.admission().toNanos();
+    boolean removed = false;
+    while (true) {
+      try {
+        return start(rejoinState, timeouts);
+      } catch (RuntimeFailure.Unavailable failed) {
+        removed |= failed.getCause() instanceof RemovedException;
+        if (!removed
+            || System.nanoTime() - deadlineNanos >= 0
+            || Thread.currentThread().isInterrupted()) {
+          throw failed;
+        }
+        LOG.warn(
+            "Node [{}] could not join yet and tries again: [{}]",
+            rejoinState.settings().name(),
+            failed.getMessage());
+        LockSupport.parkNanos(NEXT_ATTEMPT_DELAY.toNanos());
+        rejoinState.prepareNextStart();
+      }
+    }
+  }
+
+  /** The cause of a start that failed because the cluster has marked the node as down. */
+  private static final class RemovedException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    RemovedException() {
+      super("the cluster has marked the node as down", null, false, false);
     }
   }
 
@@ -158,6 +205,15 @@ final class Incarnation {
   private static RuntimeFailure endedEarly(
       NodeSettings settings, ActorSystem<NodeGuardian.Command> system) {
     var reason = CoordinatedShutdown.get(system).getShutdownReason();
+    if (reason.filter(CoordinatedShutdown.clusterDowningReason()::equals).isPresent()) {
+      var removed =
+          new RuntimeFailure.Unavailable(
+              "node %s was removed from cluster %s while it was starting; check the network between it and the workers"
+                  .formatted(settings.name(), settings.cluster()),
+              RETRY_DELAY);
+      removed.initCause(new RemovedException());
+      return removed;
+    }
     return reason.filter(CoordinatedShutdown.clusterJoinUnsuccessfulReason()::equals).isPresent()
         ? notAdmitted(settings, Duration.ofMillis(system.uptime() * 1_000))
         : new RuntimeFailure.Unavailable(

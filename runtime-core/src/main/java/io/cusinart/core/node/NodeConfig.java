@@ -4,8 +4,10 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import io.cusinart.core.artery.ArteryTls;
+import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.SubmissionSettings;
 import io.cusinart.core.settings.TransportSettings;
@@ -24,6 +26,8 @@ final class NodeConfig {
   private static final int MAX_QUEUE_LENGTH = 131_072;
 
   private static final int MIN_QUEUE_LENGTH = 32_768;
+
+  private static final int MESSAGE_OVERHEAD = 64 * 1_024;
 
   private NodeConfig() {}
 
@@ -62,8 +66,18 @@ final class NodeConfig {
     var roles = new ArrayList<>(MemberRoles.of(settings, port));
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
+      roles.add(profile(settings).toRole());
     }
     return roles;
+  }
+
+  /** Returns the limits and resources of a node. */
+  static MemberProfile profile(NodeSettings settings) {
+    KernelSettings kernel = settings.kernel();
+    return new MemberProfile(
+        (long) kernel.serialization().maxBytes() + MESSAGE_OVERHEAD,
+        settings.worker() ? kernel.execution().effectiveCpuThreads() : 0,
+        Runtime.getRuntime().maxMemory());
   }
 
   /**

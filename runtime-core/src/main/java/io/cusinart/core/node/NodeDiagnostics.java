@@ -12,11 +12,13 @@ import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.health.HealthCheckRunner;
 import io.cusinart.core.health.HealthReports;
 import io.cusinart.core.health.PeerHealthReports;
+import io.cusinart.core.internal.heartbeats.PingProtocol;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.operator.EventsRequestHandler;
 import io.cusinart.core.operator.OperatorService;
+import io.cusinart.core.peers.NodePeers;
 import io.cusinart.core.probes.HealthServer;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.HealthIssue;
@@ -52,6 +54,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private final HealthCheckRunner runner;
   private final HealthReports healthReports;
   private final HealthProtocol healthProtocol = new HealthProtocol();
+  private final PingProtocol pingProtocol = new PingProtocol();
   private final EventLog events;
   private final Optional<HealthServer> probeServer;
   private final MembershipDiff membershipDiff = new MembershipDiff();
@@ -166,6 +169,18 @@ final class NodeDiagnostics implements AutoCloseable {
 
   HealthProtocol healthProtocol() {
     return healthProtocol;
+  }
+
+  PingProtocol pingProtocol() {
+    return pingProtocol;
+  }
+
+  /** Registers the protocols by which nodes check each other. */
+  void registerProtocols(NodePeers peers) {
+    healthProtocol.register(peers);
+    pingProtocol.register(peers);
+    peers.closeWhenUnused(HealthProtocol.PROTOCOL.name());
+    peers.closeWhenUnused(PingProtocol.NAME);
   }
 
   /** Sets the action that pings the current actor system. */

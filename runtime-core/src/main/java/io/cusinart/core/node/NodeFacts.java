@@ -31,6 +31,9 @@ final class NodeFacts {
   private final NodeDirectory.Listening registration;
   private Set<Long> known = Set.of();
 
+  /** Whether this node's resources wait for a member that cannot read them from its profile. */
+  private boolean resourcesPending;
+
   /**
    * Creates the facts of an incarnation. Nothing is published before {@link #startPublishing}.
    *
@@ -48,7 +51,13 @@ final class NodeFacts {
     this.cluster = Cluster.get(context.getSystem());
     this.submitterActor = submitterActor;
     this.clusterFacts = context.spawn(ClusterFacts.create(this::applyFacts), ClusterFacts.NAME);
-    this.registration = nodes.onChange(this::removeFactsOfGoneNodes);
+    this.registration =
+        nodes.onChange(seen -> {
+          removeFactsOfGoneNodes(seen);
+          if (nodes.hasMemberWithoutProfile()) {
+            publishResources();
+          }
+        });
   }
 
   /**
@@ -84,17 +93,34 @@ final class NodeFacts {
 
   /** Publishes this node's own facts, after it has received those of the others. */
   void startPublishing() {
-    publish(self);
+    setResourcesPending(self.processors() > 0);
+    if (nodes.hasMemberWithoutProfile()) {
+      publishResources();
+    }
     settings.publishTo(this::publish);
+  }
+
+  private synchronized void setResourcesPending(boolean pending) {
+    resourcesPending = pending;
+  }
+
+  private synchronized void publishResources() {
+    if (resourcesPending) {
+      resourcesPending = false;
+      publish(self);
+    }
   }
 
   void publish(Fact fact) {
     clusterFacts.tell(new ClusterFacts.Publish(fact));
   }
 
-  /** Publishes that this node drains. */
+  /** Publishes that this node drains, unless it is a client, to which nobody sends tasks. */
   void publishDraining() {
-    publish(self.thatDrains());
+    setResourcesPending(false);
+    if (self.processors() > 0) {
+      publish(self.thatDrains());
+    }
   }
 
   void close() {

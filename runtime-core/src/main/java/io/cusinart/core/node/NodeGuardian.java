@@ -11,11 +11,11 @@ import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.HealthMonitor;
 import io.cusinart.core.health.MetricsCollector;
 import io.cusinart.core.health.WorkerPoolLoad;
+import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.routing.SubmitterActor;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.serialization.LocalMessage;
@@ -30,10 +30,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -49,9 +49,10 @@ import org.apache.pekko.cluster.typed.Subscribe;
  */
 final class NodeGuardian {
 
-  private static final int MESSAGE_OVERHEAD = 64 * 1_024;
+  /** The longest time for which a request for the status waits for the reports of the workers. */
+  private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Delay before the facts are requested again, longer than the timeout of a majority read. */
+  /** Delay before the facts are requested again, longer than the timeout of a read. */
   private static final Duration FACTS_RETRY_DELAY = Duration.ofSeconds(5);
 
   sealed interface Command {}
@@ -151,10 +152,13 @@ final class NodeGuardian {
       CompletableFuture<Incarnation.Components> ready) {
     Cluster cluster = Cluster.get(context.getSystem());
     NodeInfo self = MemberObserver.describe(cluster.selfMember());
-    context.spawn(MemberObserver.create(nodes), MemberObserver.NAME);
-    context.spawn(PartitionResolver.create(), PartitionResolver.NAME);
-    context.spawn(GossipPacer.create(nodes), GossipPacer.NAME);
-    ActorRef<DeathWitness.Command> witness = startWitness(self);
+    ActorRef<DeathWitness.Command> witness =
+        MembershipActors.start(
+            context, nodes, streams, diagnostics.pingProtocol(), kernel.cluster());
+    if (!self.worker()) {
+      // A client is started in order to submit tasks.
+      nodes.watchList().addAll();
+    }
     Optional<WorkerPools> pools =
         self.worker() ? Optional.of(createWorkerPools(self)) : Optional.empty();
     MetricsCollector metrics = pools.map(WorkerPools::metrics).orElseGet(() -> clientMetrics(self));
@@ -171,7 +175,7 @@ final class NodeGuardian {
                 new SubmitterActor.Dependencies(
                     views, nodes, pools, channelParts, fact -> guardian.tell(new Publish(fact)))),
             "submitter");
-    startHealthMonitor(metrics, submitterActor);
+    ActorRef<HealthMonitor.Command> monitor = startHealthMonitor(metrics, submitterActor);
     ClusterExecutionEngine started = createEngine(submissions);
     var facts =
         new NodeFacts(
@@ -184,7 +188,14 @@ final class NodeGuardian {
                 each -> each.execution().submission().hedgeBudget(),
                 next -> started.setHedgeBudget(next.execution().submission().hedgeBudget())));
     var components =
-        new Incarnation.Components(dependencies.live().now(), self, nodes, views, started, pools);
+        new Incarnation.Components(
+            dependencies.live().now(),
+            self,
+            nodes,
+            views,
+            started,
+            pools,
+            () -> refreshLoads(monitor, submitterActor));
     onStarted.accept(components, cluster);
     cluster
         .subscriptions()
@@ -192,6 +203,16 @@ final class NodeGuardian {
             Subscribe.create(
                 context.messageAdapter(SelfUp.class, BecameMember::new), SelfUp.class));
     return running(ready, components, facts, submitterActor);
+  }
+
+  /** The echo follows the reports through the mailbox of the actor that stores them. */
+  private static CompletionStage<Void> refreshLoads(
+      ActorRef<HealthMonitor.Command> monitor, ActorRef<SubmitterActor.Command> submitterActor) {
+    var stored = new CompletableFuture<Void>();
+    var _ =
+        HealthMonitor.refresh(monitor)
+            .thenRun(() -> submitterActor.tell(new SubmitterActor.Echo(stored)));
+    return stored.completeOnTimeout(null, REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private ClusterExecutionEngine createEngine(PendingTasks submissions) {
@@ -207,8 +228,8 @@ final class NodeGuardian {
   }
 
   private Fact.OfNode describeSelf(NodeInfo self) {
-    int processors = self.worker() ? kernel.execution().effectiveCpuThreads() : 0;
-    return new Fact.OfNode(self.incarnation(), false, processors, Runtime.getRuntime().maxMemory());
+    MemberProfile profile = NodeConfig.profile(dependencies.live().now());
+    return new Fact.OfNode(self.incarnation(), false, profile.processors(), profile.heapMaxBytes());
   }
 
   /**
@@ -338,7 +359,7 @@ final class NodeGuardian {
         diagnostics.metrics());
   }
 
-  private void startHealthMonitor(
+  private ActorRef<HealthMonitor.Command> startHealthMonitor(
       MetricsCollector metrics, ActorRef<SubmitterActor.Command> submitterActor) {
     var surroundings =
         new HealthMonitor.Collaborators(
@@ -360,6 +381,7 @@ final class NodeGuardian {
                         : HealthProtocol.unavailable()),
             HealthMonitor.NAME);
     protocol.setReporter(() -> HealthMonitor.answerCall(monitor));
+    return monitor;
   }
 
   private static boolean answersCalls(Cluster cluster, NodeInfo worker) {
@@ -372,35 +394,12 @@ final class NodeGuardian {
   }
 
   private ActorRef<HealthMonitor.Command> monitorOf(NodeInfo node) {
-    return actorOf(node, HealthMonitor.NAME);
-  }
-
-  /**
-   * Resolves an actor of another node by its path, which consists of the member's address and a
-   * fixed name.
-   */
-  private <T> ActorRef<T> actorOf(NodeInfo node, String name) {
-    return nodes
-        .actorsOf(node.incarnation())
-        .map(actors -> ActorRefResolver.get(context.getSystem()).<T>resolveActorRef(actors + name))
-        .orElseGet(context.getSystem()::deadLetters);
-  }
-
-  private ActorRef<DeathWitness.Command> startWitness(NodeInfo self) {
-    var surroundings =
-        new DeathWitness.Collaborators(
-            self.incarnation(),
-            nodes,
-            streams,
-            node -> actorOf(node, DeathWitness.NAME),
-            MemberObserver.downing(Cluster.get(context.getSystem())),
-            DeathWitness.REPLY_TIMEOUT);
-    return context.spawn(DeathWitness.create(surroundings), DeathWitness.NAME);
+    return MembershipActors.actorOf(context.getSystem(), nodes, node, HealthMonitor.NAME);
   }
 
   /** Returns the size limit of a task or result, including its message header. */
   private long maxMessageBytes() {
-    return (long) kernel.serialization().maxBytes() + MESSAGE_OVERHEAD;
+    return NodeConfig.profile(dependencies.live().now()).maxMessageBytes();
   }
 
   private ExecutionEngine engine() {

@@ -75,7 +75,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     this.shutdown = shutdown;
     this.incarnations = incarnations;
     this.peers = new NodePeers(rejoinState.streams(), rejoinState.membership(), scheduler);
-    healthProtocol().register(peers);
+    rejoinState.diagnostics().registerProtocols(peers);
     this.storages = new ServiceStorages(rejoinState.data(), metrics());
     this.founding =
         new FoundingGuard(

@@ -9,6 +9,7 @@ import io.cusinart.core.console.ConsoleCommandHandler;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.console.SettingsRequestHandler;
 import io.cusinart.core.datadir.DataDirectory;
+import io.cusinart.core.internal.heartbeats.HeartbeatConfig;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.joining.ClusterDiscovery;
@@ -334,8 +335,10 @@ final class RejoinState {
     boolean portReleased = systemTerminated.isDone();
     try {
       Config config =
-          PartitionResolver.configure(
-              NodeConfig.of(settings, dependencies.identity(), streams.advertised().getPort()));
+          HeartbeatConfig.configure(
+              PartitionResolver.configure(
+                  NodeConfig.of(
+                      settings, dependencies.identity(), streams.advertised().getPort())));
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(
               NodeGuardian.create(
@@ -370,7 +373,8 @@ final class RejoinState {
                 () -> discovery.introduction(cluster),
                 () -> MemberObserver.leader(cluster),
                 components.nodes(),
-                new NodeStatusView(components.views(), diagnostics.healthReports()),
+                new NodeStatusView(
+                    components.views(), diagnostics.healthReports(), components.refreshLoads()),
                 components.engine(),
                 components.pools(),
                 dependencies.loader(),

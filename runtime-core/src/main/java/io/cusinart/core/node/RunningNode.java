@@ -173,7 +173,7 @@ public final class RunningNode implements AutoCloseable {
   }
 
   private static RunningNode start(RejoinState rejoinState, CompletionStage<?> servicesStarted) {
-    var node = new RunningNode(rejoinState, Incarnation.start(rejoinState, START_TIMEOUTS));
+    var node = new RunningNode(rejoinState, Incarnation.startFirst(rejoinState, START_TIMEOUTS));
     UserObjectCodec codec = rejoinState.programs().codec();
     var shared = new SharedValues(node.services, codec, codec.settings().maxBytes());
     node.engine.startServices(

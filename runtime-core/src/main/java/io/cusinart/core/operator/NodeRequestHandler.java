@@ -58,7 +58,7 @@ public final class NodeRequestHandler implements OperatorService.RequestHandler 
   public CompletionStage<OperatorReply> handle(OperatorRequest request) {
     return switch (request) {
       case OperatorRequest.Introduce _ -> completed(context.introduction().get());
-      case OperatorRequest.GetStatus _ -> completed(status());
+      case OperatorRequest.GetStatus _ -> context.statusView().refresh().thenApply(_ -> status());
       case OperatorRequest.GetTasks _ ->
           completed(
               TaskList.of(

@@ -7,6 +7,9 @@ import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.submission.ClusterViewBuilder;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The load and the health issues of every node, as far as this node knows them. Thread-safe. */
@@ -14,11 +17,24 @@ public final class NodeStatusView {
 
   private final ClusterViewBuilder views;
   private final HealthReports health;
+  private final Supplier<CompletionStage<Void>> refresh;
 
   /** Creates a view of the loads that placement uses and of the health that nodes report. */
   public NodeStatusView(ClusterViewBuilder views, HealthReports health) {
+    this(views, health, () -> CompletableFuture.completedStage(null));
+  }
+
+  /** Creates a view that calls {@code refresh} to fetch the reports that are not current. */
+  public NodeStatusView(
+      ClusterViewBuilder views, HealthReports health, Supplier<CompletionStage<Void>> refresh) {
     this.views = views;
     this.health = health;
+    this.refresh = refresh;
+  }
+
+  /** Returns a stage that completes when the workers have reported, or after a short time. */
+  CompletionStage<Void> refresh() {
+    return refresh.get();
   }
 
   /**
@@ -38,6 +54,8 @@ public final class NodeStatusView {
     return views.view().nodes().stream()
         .filter(view -> view.info().incarnation() == node.incarnation())
         .flatMap(view -> view.load().stream())
+        // Until a node has reported, placement assumes an idle node with an empty heap.
+        .filter(load -> load.heapUsedBytes() > 0 || load.cpuLoad() >= 0)
         .findFirst()
         .orElse(null);
   }

@@ -13,6 +13,7 @@ import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.StreamRejectedException;
 import io.cusinart.core.transport.TransportStream;
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,8 @@ public final class NodePeers implements Peers {
 
   /** The parts of the node that its protocols use. */
   record LocalNode(StreamManager streams, ClusterMembership membership, Scheduler scheduler) {}
+
+  private static final Duration UNUSED_AFTER = Duration.ofSeconds(10);
 
   private final LocalNode node;
   private final Map<String, ProtocolClient<?, ?>> protocols = new ConcurrentHashMap<>();
@@ -91,6 +94,22 @@ public final class NodePeers implements Peers {
           node.streams().registerHandler(replaced, new ReplacedProtocol(name, node.membership())));
     }
     return client;
+  }
+
+  /**
+   * Closes the connections of a protocol whenever they have had no call for 10 to 20 s, so that
+   * they cost an idle node no keep-alives. Only for protocols that send nothing but calls.
+   */
+  public void closeWhenUnused(String protocol) {
+    var _ =
+        node.scheduler()
+            .after(
+                UNUSED_AFTER,
+                () -> {
+                  Optional.ofNullable(protocols.get(protocol))
+                      .ifPresent(ProtocolClient::closeUnused);
+                  closeWhenUnused(protocol);
+                });
   }
 
   /**

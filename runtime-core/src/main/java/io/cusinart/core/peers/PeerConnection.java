@@ -60,6 +60,7 @@ final class PeerConnection {
   private volatile @Nullable CommunicationChannel<Object, Object> channel;
 
   private volatile Phase phase = Phase.IDLE;
+  private volatile boolean used = true;
 
   // The following fields, and changes of those above, are guarded by this object's monitor.
   private Duration pause = MIN_PAUSE;
@@ -89,6 +90,9 @@ final class PeerConnection {
    * @param bytes approximate size of the request
    */
   CompletableFuture<Object> call(Object request, int bytes, Duration timeout) {
+    if (!used) {
+      used = true;
+    }
     if (pending.incrementAndGet() > limits.maxPendingCalls()) {
       pending.decrementAndGet();
       return CompletableFuture.failedFuture(
@@ -100,6 +104,13 @@ final class PeerConnection {
     var outcome = new CompletableFuture<Object>();
     var _ = reply.whenComplete((value, failed) -> complete(outcome, value, failed));
     return outcome;
+  }
+
+  /** Returns whether a call is pending, or was made since the last invocation. */
+  boolean takeUse() {
+    boolean wasUsed = used;
+    used = false;
+    return wasUsed || pending.get() > 0;
   }
 
   private void complete(

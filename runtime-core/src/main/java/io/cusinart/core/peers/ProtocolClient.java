@@ -14,6 +14,7 @@ import io.cusinart.core.settings.ChannelSettings;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.transport.ChannelListener;
 import io.cusinart.core.transport.CommunicationChannel;
+import io.cusinart.core.transport.NegotiationFailure;
 import io.cusinart.core.transport.StreamListener;
 import io.cusinart.core.transport.TransportStream;
 import java.net.InetSocketAddress;
@@ -265,7 +266,28 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
       PeerId peer, ChannelListener<Object, Object> listener) {
     return CompletableFuture.supplyAsync(
             () -> addressOf(peer), task -> Thread.ofVirtual().name("cusinart-peers").start(task))
-        .thenCompose(address -> open(peer, address, listener));
+        .thenCompose(address -> open(peer, address, listener))
+        .whenComplete((_, failed) -> {
+          if (failed != null && isConnectionFailure(failed)) {
+            node.membership().requestChecks(peer);
+          }
+        });
+  }
+
+  /** A peer that refuses the stream is reachable, and only lacks the protocol. */
+  private static boolean isConnectionFailure(Throwable failed) {
+    return NegotiationFailure.causeOf(failed) instanceof NegotiationFailure known
+        && known.kind() != NegotiationFailure.Kind.STREAM_REFUSED;
+  }
+
+  /** Closes the connections that had no call since the last invocation. A call opens them again. */
+  void closeUnused() {
+    connections.forEach((peer, connection) -> {
+      if (!connection.takeUse()) {
+        connections.remove(peer, connection);
+        connection.close();
+      }
+    });
   }
 
   private InetSocketAddress addressOf(PeerId peer) {

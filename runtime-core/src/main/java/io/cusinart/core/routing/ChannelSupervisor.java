@@ -1,5 +1,6 @@
 package io.cusinart.core.routing;
 
+import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.execution.TaskExecutor.ChannelOffered;
 import io.cusinart.core.membership.DeathWitness;
@@ -15,9 +16,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -40,14 +45,29 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
   private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(2);
 
+  /** The interval of attempts to open a channel to a member whose executor has not started yet. */
+  private static final Duration START_POLL_INTERVAL = Duration.ofMillis(100);
+
   /** The messages that this actor accepts. */
   public sealed interface Command {}
 
-  /** Requests a channel to an executor that was found. */
-  record OpenChannel(long incarnation, ActorRef<TaskExecutor.Command> executor)
-      implements Command, LocalMessage {}
+  /**
+   * Requests a channel to an executor that was found.
+   *
+   * @param directOffer supplies the offer if it follows from the profile of the executor's node;
+   *     otherwise the executor is asked for one
+   */
+  record OpenChannel(
+      long incarnation,
+      ActorRef<TaskExecutor.Command> executor,
+      Optional<Supplier<CompletionStage<ChannelOffered>>> directOffer)
+      implements Command, LocalMessage {
+    OpenChannel(long incarnation, ActorRef<TaskExecutor.Command> executor) {
+      this(incarnation, executor, Optional.empty());
+    }
+  }
 
-  /** Closes the channel to an executor that is gone. */
+  /** Closes the channel to an executor that is gone or no longer needed. */
   record CloseChannel(long incarnation) implements Command, LocalMessage {}
 
   private record Offered(ChannelOffered offer) implements Command, LocalMessage {}
@@ -90,12 +110,18 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
 
   private static final class Target {
     final ActorRef<TaskExecutor.Command> executor;
+    final Optional<Supplier<CompletionStage<ChannelOffered>>> directOffer;
     @Nullable ChannelOffered offer;
     @Nullable CommunicationChannel<Request, Reply> channel;
     Duration backoff = MIN_BACKOFF;
 
-    Target(ActorRef<TaskExecutor.Command> executor) {
-      this.executor = executor;
+    /** Whether the executor is known to exist. A profile is announced before it has started. */
+    boolean started;
+
+    Target(OpenChannel request) {
+      this.executor = request.executor();
+      this.directOffer = request.directOffer();
+      this.started = directOffer.isEmpty();
     }
 
     Duration nextBackoff() {
@@ -131,7 +157,10 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     this.timers = timers;
     this.dependencies = dependencies;
     this.offers = context.messageAdapter(ChannelOffered.class, Offered::new);
-    this.connector = new TaskChannelConnector(dependencies);
+    ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
+    this.connector =
+        new TaskChannelConnector(
+            dependencies, () -> resolver.toSerializationFormat(dependencies.replies()));
     this.suspicions =
         new DisconnectionSuspicions<>(dependencies.nodes(), timers, SuspicionExpired::new);
     dependencies.submitter().tell(SubmitterActor.ChannelsReset.INSTANCE);
@@ -140,7 +169,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
   @Override
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
-      case OpenChannel(long incarnation, var executor) -> onOpenChannel(incarnation, executor);
+      case OpenChannel request -> onOpenChannel(request);
       case CloseChannel(long incarnation) -> onCloseChannel(incarnation);
       case Offered(ChannelOffered offer) -> onOffered(offer);
       case OfferTimedOut(long incarnation) -> onOfferTimedOut(incarnation);
@@ -163,10 +192,10 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     return this;
   }
 
-  private void onOpenChannel(long incarnation, ActorRef<TaskExecutor.Command> executor) {
-    onCloseChannel(incarnation);
-    targets.put(incarnation, new Target(executor));
-    requestOffer(incarnation);
+  private void onOpenChannel(OpenChannel request) {
+    onCloseChannel(request.incarnation());
+    targets.put(request.incarnation(), new Target(request));
+    requestOffer(request.incarnation());
   }
 
   private void onCloseChannel(long incarnation) {
@@ -188,9 +217,17 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     Target target = targets.get(incarnation);
     if (target != null) {
       target.offer = null;
-      target.executor.tell(new TaskExecutor.OpenChannel(offers, dependencies.replies()));
+      target.directOffer.ifPresentOrElse(
+          direct -> {
+            var _ = direct.get().thenAccept(offers::tell);
+          },
+          () -> askExecutor(target));
       timers.startSingleTimer(incarnation, new OfferTimedOut(incarnation), OFFER_TIMEOUT);
     }
+  }
+
+  private void askExecutor(Target target) {
+    target.executor.tell(new TaskExecutor.OpenChannel(offers, dependencies.replies()));
   }
 
   /** Requests the channel again, because the request or the offer was lost, or the node is slow. */
@@ -201,6 +238,14 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
 
   private void onOffered(ChannelOffered offer) {
     Target target = targets.get(offer.incarnation());
+    if (target != null
+        && target.directOffer.isPresent()
+        && offer.token() != ChannelServer.NO_TOKEN) {
+      // The executor's actor has answered, so tasks can be sent to it while there is no channel.
+      target.started = true;
+      dependencies.submitter().tell(new SubmitterActor.ExecutorAnswered(offer.incarnation()));
+      return;
+    }
     if (target == null || target.channel != null || target.offer != null) {
       return;
     }
@@ -241,6 +286,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       return;
     }
     target.channel = channel;
+    target.started = true;
     target.backoff = MIN_BACKOFF;
     suspicions.clear(incarnation);
     dependencies
@@ -258,6 +304,13 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       return;
     }
     long incarnation = offer.incarnation();
+    if (!target.started) {
+      if (kindOf(failure) == NegotiationFailure.Kind.STREAM_REFUSED) {
+        timers.startSingleTimer(incarnation, new RetryConnect(incarnation), START_POLL_INTERVAL);
+        return;
+      }
+      askExecutor(target);
+    }
     reportSettled(incarnation);
     getContext().getLog().debug("No channel to [{}]: {}", incarnation, failure.getMessage());
     switch (kindOf(failure)) {

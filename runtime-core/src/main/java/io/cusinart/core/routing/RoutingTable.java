@@ -6,9 +6,11 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.submission.ExecutorRoute;
 import io.cusinart.core.submission.Routes;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -23,6 +25,12 @@ final class RoutingTable {
   private final ActorRef<Reply> replies;
   private final Consumer<Routes> publisher;
   private final Map<Long, ExecutorRoute> channels = new HashMap<>();
+
+  /** The executors that were found by their nodes' profiles, and not in the registry. */
+  private final Map<Long, ActorRef<TaskExecutor.Command>> direct = new HashMap<>();
+
+  /** Those of them that have not answered since their channel was last wanted. */
+  private final Set<Long> opening = new HashSet<>();
 
   /** Times at which executors lost their channel, in {@link System#nanoTime}. */
   private final Map<Long, Long> downSince = new HashMap<>();
@@ -49,6 +57,7 @@ final class RoutingTable {
    * closed, if there was one: requests and replies on it may be lost.
    */
   OptionalLong addChannel(long incarnation, ExecutorRoute route) {
+    opening.remove(incarnation);
     channels.put(incarnation, route);
     publish();
     Long downNanos = downSince.remove(incarnation);
@@ -62,6 +71,26 @@ final class RoutingTable {
     publish();
   }
 
+  /** Adds an executor that was found by its node's profile. Tasks wait until it has answered. */
+  void addDirect(long incarnation, ActorRef<TaskExecutor.Command> executor) {
+    direct.put(incarnation, executor);
+    setOpening(incarnation, true);
+  }
+
+  /** Sets whether tasks for such an executor have to wait. Returns whether that is a change. */
+  boolean setOpening(long incarnation, boolean waits) {
+    boolean changed = waits ? opening.add(incarnation) : opening.remove(incarnation);
+    if (changed) {
+      publish();
+    }
+    return changed;
+  }
+
+  /** Returns whether there is a route to the executor. */
+  boolean contains(long incarnation) {
+    return direct.containsKey(incarnation) || executors.find(incarnation).isPresent();
+  }
+
   /** Forgets all channels. */
   void removeAllChannels() {
     channels.clear();
@@ -70,6 +99,8 @@ final class RoutingTable {
 
   /** Removes the routes to an executor that is gone. */
   void removeExecutor(long incarnation) {
+    direct.remove(incarnation);
+    opening.remove(incarnation);
     channels.remove(incarnation);
     downSince.remove(incarnation);
     publish();
@@ -81,7 +112,9 @@ final class RoutingTable {
     executors
         .watched()
         .forEach((incarnation, executor) -> routes.put(incarnation, routeTo(executor)));
+    direct.forEach((incarnation, executor) -> routes.put(incarnation, routeTo(executor)));
     channels.forEach(routes::replace);
+    opening.forEach(incarnation -> routes.replace(incarnation, OpeningRoute.INSTANCE));
     publisher.accept(new Routes(routes));
   }
 

@@ -6,12 +6,14 @@ import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.protocol.ActorMessageLimit;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.LocalMessage;
+import io.cusinart.core.services.Registration;
 import io.cusinart.core.submission.ClusterViewBuilder;
 import io.cusinart.core.submission.ExecutorRoute;
 import io.cusinart.core.submission.PendingTasks;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.PreRestart;
@@ -34,6 +37,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * The actor that submits tasks: it receives the replies of executors and watches them.
@@ -65,8 +69,8 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   record ChannelUp(long incarnation, ExecutorRoute route) implements Command {}
 
   /**
-   * This node's own executor has started. With this message, it can be used before the receptionist
-   * lists it.
+   * This node's own executor has started. This actor registers it with the receptionist if a member
+   * needs that.
    */
   public record ExecutorStarted(ActorRef<TaskExecutor.Command> executor) implements Command {}
 
@@ -79,6 +83,9 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   /** The first attempt to open a channel to the executor has succeeded or failed. */
   record ChannelSettled(long incarnation) implements Command {}
 
+  /** An executor to which no channel can be opened has answered an actor message. */
+  record ExecutorAnswered(long incarnation) implements Command {}
+
   /** The channel supervisor has restarted without channels. */
   enum ChannelsReset implements Command {
     INSTANCE
@@ -90,6 +97,10 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
 
   private record ExecutorGone(ActorRef<TaskExecutor.Command> executor, long incarnation)
       implements Command {}
+
+  private enum WatchListGrew implements Command {
+    INSTANCE
+  }
 
   private enum DispatchHeld implements Command {
     INSTANCE
@@ -134,7 +145,13 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   private final ExecutorRegistry<ActorRef<TaskExecutor.Command>> executors =
       new ExecutorRegistry<>();
   private final RoutingTable routes;
+  private final DirectExecutors directExecutors;
+  private final Registration watching;
+  private final SuspicionDeadline cutOff = new SuspicionDeadline();
   private Collection<Fact> facts = List.of();
+
+  /** This node's executor, until it is registered with the receptionist. */
+  private Optional<ActorRef<TaskExecutor.Command>> unregistered = Optional.empty();
 
   /**
    * Creates the submitter actor of one engine. It restarts immediately and without limit, because
@@ -170,6 +187,15 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
             .localPools()
             .map(pools -> new LocalRoute(pools, reply -> replyHandler.handleDirectly(reply, self)));
     this.routes = new RoutingTable(executors, localPools, replies, submissions::updateRoutes);
+    this.directExecutors =
+        new DirectExecutors(
+            Cluster.get(context.getSystem()).selfMember().uniqueAddress().longUid(),
+            submissions,
+            nodes,
+            routes,
+            channelSupervisor,
+            ActorRefResolver.get(context.getSystem())::resolveActorRef);
+    this.watching = nodes.watchList().onAdded(() -> self.tell(WatchListGrew.INSTANCE));
     this.listening = nodes.onChange(list -> self.tell(new NodesChanged(list)));
     context
         .getSystem()
@@ -208,6 +234,8 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
       case ChannelUp(long incarnation, ExecutorRoute route) -> onChannelUp(incarnation, route);
       case ChannelDown(long incarnation) -> onChannelDown(incarnation);
       case ChannelSettled(long incarnation) -> onChannelSettled(incarnation);
+      case ExecutorAnswered(long incarnation) -> onExecutorAnswered(incarnation);
+      case WatchListGrew _ -> onWatchListGrew();
       case ChannelsReset _ -> onChannelsReset();
       case NodesChanged(List<NodeInfo> list) -> onNodesChanged(list);
       case ExecutorsListed(Receptionist.Listing listing) -> onExecutorsListed(listing);
@@ -222,6 +250,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   public Behavior<Command> onSignal(Signal signal) {
     if (signal instanceof PreRestart || signal instanceof PostStop) {
       listening.close();
+      watching.close();
     }
     if (signal instanceof PostStop) {
       submissions.abandonAll("this node has left the cluster");
@@ -270,14 +299,48 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
     changes.gone().forEach(submissions::nodeGone);
     // Applies the facts again, because a fact may arrive before the node that it describes.
     facts.forEach(this::applyFact);
+    list.forEach(this::applyProfile);
+    directExecutors.update(list);
     submissions.clusterChanged();
     watchNewExecutors();
+    registerIfNeeded();
     return this;
+  }
+
+  private void applyProfile(NodeInfo node) {
+    Optional<MemberProfile> found = nodes.profileOf(node.incarnation());
+    found.ifPresent(profile ->
+        views.updateCapacity(
+            new Fact.OfNode(
+                node.incarnation(), false, profile.processors(), profile.heapMaxBytes())));
+  }
+
+  /** A registration is written to all members, so it is omitted while none of them needs it. */
+  private void registerIfNeeded() {
+    if (unregistered.isPresent() && nodes.hasMemberWithoutProfile()) {
+      getContext()
+          .getSystem()
+          .receptionist()
+          .tell(Receptionist.register(TaskExecutor.KEY, unregistered.get()));
+      unregistered = Optional.empty();
+    }
+  }
+
+  private Behavior<Command> onWatchListGrew() {
+    directExecutors.updateChannels();
+    return this;
+  }
+
+  private Behavior<Command> onExecutorAnswered(long incarnation) {
+    directExecutors.onAnswered(incarnation);
+    return onChannelSettled(incarnation);
   }
 
   private Behavior<Command> onExecutorStarted(ActorRef<TaskExecutor.Command> executor) {
     TaskExecutor.incarnationOf(executor).ifPresent(owner -> executors.add(owner, executor));
     watchNewExecutors();
+    unregistered = Optional.of(executor);
+    registerIfNeeded();
     return this;
   }
 
@@ -297,7 +360,9 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
    * shows their nodes as up, because tasks for these nodes would otherwise be rejected.
    */
   private void watchNewExecutors() {
-    for (long incarnation : executors.watchNew(each -> views.isKnown(each) && nodes.isUp(each))) {
+    for (long incarnation :
+        executors.watchNew(
+            each -> views.isKnown(each) && nodes.isUp(each) && !directExecutors.covers(each))) {
       executors.find(incarnation).ifPresent(each -> watch(each, incarnation));
       routes.publish();
       if (channelSupervisor.isEmpty() || isLocal(incarnation)) {
@@ -312,8 +377,9 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   }
 
   private Behavior<Command> onChannelUp(long incarnation, ExecutorRoute route) {
-    if (executors.find(incarnation).isEmpty()) {
-      // The executor is gone, and the channel supervisor was told to close the channel.
+    if (executors.find(incarnation).isEmpty() && !directExecutors.isWanted(incarnation)) {
+      // The executor is gone or not needed, and the channel supervisor was told to close the
+      // channel.
       return this;
     }
     routes
@@ -325,6 +391,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   private Behavior<Command> onChannelsReset() {
     routes.removeAllChannels();
     executors.watched().forEach(this::requestChannel);
+    directExecutors.reopenChannels();
     return this;
   }
 
@@ -345,8 +412,9 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
    * fastest route.
    */
   private Behavior<Command> onChannelSettled(long incarnation) {
-    if (executors.find(incarnation).isPresent()) {
+    if (routes.contains(incarnation)) {
       nodes.enrol(incarnation);
+      submissions.requestDispatch();
     }
     return this;
   }
@@ -380,6 +448,11 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
     // On a worker, the worker pools perform this check. A client has none.
     CarrierThreads.ofThisJvm().check(nowNanos);
     watchNewExecutors();
+    if (!submissions.idle()) {
+      nodes.watchList().addAll();
+    }
+    directExecutors.sweep(nowNanos);
+    cutOff.update(nodes, nowNanos).forEach(submissions::nodeGone);
     if (submissions.sweeping().maySlowDown(submissions::idle)) {
       timers.startTimerWithFixedDelay(Sweep.INSTANCE, IDLE_SWEEP_INTERVAL);
     }
@@ -387,6 +460,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   }
 
   private Behavior<Command> onSweepFrequently() {
+    nodes.watchList().addAll();
     timers.startTimerWithFixedDelay(Sweep.INSTANCE, SWEEP_INTERVAL);
     return this;
   }

@@ -1,11 +1,13 @@
 package io.cusinart.core.routing;
 
+import io.cusinart.api.NodeInfo;
 import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.execution.TaskExecutor.ChannelOffered;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.RequestCodec;
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.transport.ChannelListener;
 import io.cusinart.core.transport.CloseReason;
 import io.cusinart.core.transport.CommunicationChannel;
@@ -13,16 +15,21 @@ import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.TransportStream;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the channels on which executors receive tasks and send replies. Thread-safe. */
 final class TaskChannelConnector {
 
   private final ChannelSupervisor.Dependencies dependencies;
+  private final Supplier<String> repliesPath;
 
-  TaskChannelConnector(ChannelSupervisor.Dependencies dependencies) {
+  /** Creates a connector. {@code repliesPath} supplies the path of the actor for replies. */
+  TaskChannelConnector(ChannelSupervisor.Dependencies dependencies, Supplier<String> repliesPath) {
+    this.repliesPath = repliesPath;
     this.dependencies = dependencies;
   }
 
@@ -41,8 +48,29 @@ final class TaskChannelConnector {
             address(offer),
             dependencies.nodes().nameOf(incarnation),
             ChannelServer.MAGIC,
-            ChannelServer.greeting(offer.token(), incarnation, dependencies.maxMessageBytes()),
+            greeting(offer),
             stream -> channel(offer, stream, onClosed));
+  }
+
+  private byte[] greeting(ChannelOffered offer) {
+    long maxBytes = dependencies.maxMessageBytes();
+    return offer.token() == ChannelServer.NO_TOKEN
+        ? ChannelServer.directGreeting(offer.incarnation(), maxBytes, repliesPath.get())
+        : ChannelServer.greeting(offer.token(), offer.incarnation(), maxBytes);
+  }
+
+  /** Returns the offer that a worker makes by its profile, with its host looked up. */
+  static CompletionStage<ChannelOffered> directOffer(NodeInfo worker, long maxMessageBytes) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          HostPort at = HostPort.of(worker.address());
+          var resolved = new InetSocketAddress(at.host(), at.port());
+          String host =
+              resolved.isUnresolved() ? at.host() : resolved.getAddress().getHostAddress();
+          return new ChannelOffered(
+              worker.incarnation(), host, at.port(), ChannelServer.NO_TOKEN, maxMessageBytes);
+        },
+        Thread::startVirtualThread);
   }
 
   /** Returns whether a process listens at the address of this offer. */

@@ -11,8 +11,12 @@ import java.time.Duration;
  * @param comeBack whether a node rejoins after the cluster has removed it
  * @param size the number of workers in the complete cluster; 0 if unknown
  * @param leaveOnExit whether the node is closed when its JVM is stopped
+ * @param removeAfter the silence after which a member is removed
  */
-public record ClusterSettings(Duration formAfter, boolean comeBack, int size, boolean leaveOnExit) {
+public record ClusterSettings(
+    Duration formAfter, boolean comeBack, int size, boolean leaveOnExit, Duration removeAfter) {
+  private static final Duration DEFAULT_REMOVE_AFTER = Duration.ofSeconds(20);
+  private static final Duration MAX_REMOVE_AFTER = Duration.ofHours(1);
 
   private static final int MAX_SIZE = 10_000;
 
@@ -26,6 +30,12 @@ public record ClusterSettings(Duration formAfter, boolean comeBack, int size, bo
   public ClusterSettings {
     SettingValidation.positiveUpTo("cusinart.cluster.form-after", formAfter, MAX_FORM_AFTER);
     SettingValidation.between("cusinart.cluster.size", size, 0, MAX_SIZE);
+    SettingValidation.positiveUpTo("cusinart.cluster.remove-after", removeAfter, MAX_REMOVE_AFTER);
+  }
+
+  /** Creates settings with which a silent member is removed after 20 s. */
+  public ClusterSettings(Duration formAfter, boolean comeBack, int size, boolean leaveOnExit) {
+    this(formAfter, comeBack, size, leaveOnExit, DEFAULT_REMOVE_AFTER);
   }
 
   /** Creates settings with {@code leaveOnExit}. */
@@ -38,7 +48,8 @@ public record ClusterSettings(Duration formAfter, boolean comeBack, int size, bo
         config.getDuration("form-after"),
         config.getBoolean("come-back"),
         config.getInt("size"),
-        config.getBoolean("leave-on-exit"));
+        config.getBoolean("leave-on-exit"),
+        config.getDuration("remove-after"));
   }
 
   /**
@@ -46,18 +57,18 @@ public record ClusterSettings(Duration formAfter, boolean comeBack, int size, bo
    * it.
    */
   public ClusterSettings withComeBack(boolean newComeBack) {
-    return new ClusterSettings(formAfter, newComeBack, size, leaveOnExit);
+    return new ClusterSettings(formAfter, newComeBack, size, leaveOnExit, removeAfter);
   }
 
   /** Returns a copy with this number of workers. */
   public ClusterSettings withSize(int newSize) {
-    return new ClusterSettings(formAfter, comeBack, newSize, leaveOnExit);
+    return new ClusterSettings(formAfter, comeBack, newSize, leaveOnExit, removeAfter);
   }
 
   /**
    * Returns a copy. If {@code newLeaveOnExit} is true, the node is closed when its JVM is stopped.
    */
   public ClusterSettings withLeaveOnExit(boolean newLeaveOnExit) {
-    return new ClusterSettings(formAfter, comeBack, size, newLeaveOnExit);
+    return new ClusterSettings(formAfter, comeBack, size, newLeaveOnExit, removeAfter);
   }
 }

@@ -76,12 +76,14 @@ final class AttemptPlacer {
    * Chooses a node that can be reached.
    *
    * <p>The view may still show a node whose executor has just stopped. Such a node is excluded and
-   * the scheduler is asked again, so that a task is rejected only if no other node is left.
+   * the scheduler is asked again, so that a task is rejected only if no other node is left. So is a
+   * node whose route is still being opened, but the task then waits instead.
    *
    * @param avoid incarnations that are used only if there is no other
    */
   Result findNode(PendingTask entry, Set<Long> avoid, LateBinding.Position position) {
     Set<Long> excluded = avoid;
+    boolean opening = false;
     while (true) {
       ClusterView view = dependencies.views().view();
       Decision decision;
@@ -95,7 +97,7 @@ final class AttemptPlacer {
             binding.place(
                 dependencies.scheduler().get(), view, demand, ThreadLocalRandom.current());
         if (bound.isEmpty()) {
-          return new Result.Held(request);
+          return new Result.Held(opening ? requestFor(entry, avoid) : request);
         }
         decision = bound.get();
       }
@@ -109,17 +111,24 @@ final class AttemptPlacer {
           if (route.isPresent() && route.get().accepts(bytes)) {
             return new Result.Placed(chosen, route.get());
           }
+          opening |= route.filter(ExecutorRoute::isOpening).isPresent();
           var more = new HashSet<>(excluded);
           if (!more.add(chosen.node().incarnation())) {
-            String why =
-                route.map(r -> r.rejectionReason(bytes)).orElse("its executor has just stopped");
-            return new Result.NotPlaced(
-                "no route to node %s: %s".formatted(chosen.node().id(), why), view);
+            return opening && !entry.machine.isHedging()
+                ? new Result.Held(requestFor(entry, avoid))
+                : noRoute(chosen, route.map(each -> each.rejectionReason(bytes)), view);
           }
           excluded = more;
         }
       }
     }
+  }
+
+  private static Result noRoute(Decision.Chosen chosen, Optional<String> why, ClusterView view) {
+    return new Result.NotPlaced(
+        "no route to node %s: %s"
+            .formatted(chosen.node().id(), why.orElse("its executor has just stopped")),
+        view);
   }
 
   /**

@@ -22,6 +22,11 @@ public interface ExecutorRoute {
     return String.format(Locale.ROOT, "it accepts no task of %d bytes now", bytes);
   }
 
+  /** Returns whether the route is still being opened, so that a task should wait for it. */
+  default boolean isOpening() {
+    return false;
+  }
+
   /** Sends a request. */
   void send(Request request);
 }

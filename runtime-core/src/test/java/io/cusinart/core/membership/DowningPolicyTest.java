@@ -2,6 +2,7 @@ package io.cusinart.core.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.membership.ReachabilityGraph.Report;
 import io.cusinart.core.membership.ReachabilityGraph.Vertex;
 import io.cusinart.core.membership.ReachabilityGraph.Vote;
@@ -14,7 +15,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Runs the policies of all members against a model of the network and of gossip. */
+/**
+ * Runs the policies of all members against a model of the network and of gossip, in which all
+ * members monitor each other, as they do beside workers of an earlier release.
+ */
 final class DowningPolicyTest {
 
   private static final Duration STABLE_AFTER = Duration.ofSeconds(3);
@@ -74,7 +78,9 @@ final class DowningPolicyTest {
         for (Vertex self : running()) {
           List<Vertex> component = componentOf(self);
           for (var decision :
-              policies.get(self.upNumber()).update(viewOf(self, component), self, false, TICK)) {
+              policies
+                  .get(self.upNumber())
+                  .update(viewOf(self, component), self, Evidence.FULL_MESH, false, TICK)) {
             component.forEach(each -> gossip.add(() -> downAt(each).addAll(decision.members())));
           }
         }
@@ -189,8 +195,9 @@ final class DowningPolicyTest {
     ReachabilityGraph view = network.viewOf(self, network.componentOf(self));
     var policy = new DowningPolicy(STABLE_AFTER);
 
-    assertThat(policy.update(view, self, false, TICK)).isEmpty();
-    assertThat(policy.update(view, self, false, Duration.ofMinutes(5))).isEmpty();
+    assertThat(policy.update(view, self, Evidence.FULL_MESH, false, TICK)).isEmpty();
+    assertThat(policy.update(view, self, Evidence.FULL_MESH, false, Duration.ofMinutes(5)))
+        .isEmpty();
   }
 
   @Test
@@ -200,7 +207,12 @@ final class DowningPolicyTest {
     Supplier<List<DowningPolicy.Decision>> decide =
         () ->
             new DowningPolicy(Duration.ZERO)
-                .update(network.viewOf(client, network.componentOf(client)), client, true, TICK);
+                .update(
+                    network.viewOf(client, network.componentOf(client)),
+                    client,
+                    Evidence.FULL_MESH,
+                    true,
+                    TICK);
 
     network.cut(0, 3);
     assertThat(decide.get().getFirst().members()).containsExactly(client);

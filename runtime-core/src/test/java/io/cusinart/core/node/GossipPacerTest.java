@@ -4,12 +4,16 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
@@ -50,7 +54,11 @@ final class GossipPacerTest {
     Config config = NodeConfig.of(NodeSettings.defaults().withName(name), Optional.empty(), 1);
     var kit = ActorTestKit.create("paced", WITHOUT_TIMERS.withFallback(config));
     kits.add(kit);
-    kit.spawn(GossipPacer.create(new NodeManager()));
+    var nodes = new NodeManager();
+    // The receptionist's gossip is paced only for a member that has no profile.
+    nodes.register(
+        new NodeInfo(new NodeId("earlier"), 1, "h:1", Set.of(), false, NodeState.UP), "");
+    kit.spawn(GossipPacer.create(nodes, () -> 1));
     return kit;
   }
 

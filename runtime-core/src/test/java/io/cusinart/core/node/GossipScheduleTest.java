@@ -55,4 +55,25 @@ final class GossipScheduleTest {
     tick(1, false);
     assertThat(tick(STABLE_TICKS, true)).doesNotContain(STOP);
   }
+
+  @Test
+  void ticksAreSlowerInALargeClusterAndOnASlowNode() {
+    assertThat(schedule.adapt(8, 1)).isFalse();
+    assertThat(schedule.interval()).isEqualTo(GossipSchedule.TICK);
+    assertThat(schedule.adapt(24, 1)).isTrue();
+    assertThat(schedule.interval().toMillis()).isEqualTo(180);
+    schedule.adapt(200, 1);
+    assertThat(schedule.interval().toMillis()).isEqualTo(300);
+    schedule.adapt(3, 4);
+    assertThat(schedule.interval().toMillis()).isEqualTo(240);
+  }
+
+  @Test
+  void slowerTicksDoNotLengthenTheStablePeriod() {
+    schedule.adapt(24, 1);
+    schedule.onChange();
+
+    assertThat(tick(STABLE_TICKS / 3, true)).doesNotContain(STOP);
+    assertThat(tick(1, true)).containsExactly(STOP);
+  }
 }

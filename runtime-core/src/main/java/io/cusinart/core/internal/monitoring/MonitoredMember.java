@@ -1,0 +1,178 @@
+package io.cusinart.core.internal.monitoring;
+
+import java.util.OptionalLong;
+
+/**
+ * The heartbeats of one monitored member, and the rules that judge its silence. Times are
+ * nanoseconds on the clock of the {@link SwimDetector}. Not thread-safe.
+ */
+final class MonitoredMember {
+  /** Factor for the deadline of a member that joins, or to which there is no connection yet. */
+  private static final int COLD_FACTOR = 4;
+
+  /** Factor for the deadline if no helper has replied, since the fault may then be this node's. */
+  private static final int UNCONFIRMED_FACTOR = 2;
+
+  /** Factor for the time until a member that joins may be removed. */
+  private static final int JOINING_FACTOR = 2;
+
+  /**
+   * The circumstances of a judgment.
+   *
+   * @param confirmed whether no helper has to confirm the silence, because another worker has
+   *     reported the member, or because there is no helper
+   * @param urgent whether a removal is being prepared, which cannot wait for a first connection
+   * @param healthy whether this node has been running on time
+   */
+  record Context(boolean confirmed, boolean urgent, boolean healthy) {}
+
+  private final Deadlines deadlines;
+
+  /** Whether both ends are workers. Only then does a bad link count. */
+  private final boolean betweenWorkers;
+
+  private Peer peer;
+  private long heardNanos;
+  private long vouchedNanos;
+  private long nextPingNanos;
+  private long nextInquiryNanos;
+  private boolean everAnswered;
+  private boolean helperFailed;
+  private boolean refused;
+  private boolean unreachable;
+  private OptionalLong voucher = OptionalLong.empty();
+  private int helpersAsked;
+
+  MonitoredMember(Peer peer, boolean selfIsWorker, Deadlines deadlines, long nowNanos) {
+    this.peer = peer;
+    this.deadlines = deadlines;
+    this.betweenWorkers = selfIsWorker && peer.worker();
+    this.heardNanos = nowNanos;
+    this.vouchedNanos = nowNanos;
+    this.nextPingNanos = nowNanos;
+  }
+
+  Peer peer() {
+    return peer;
+  }
+
+  void setPeer(Peer current) {
+    peer = current;
+  }
+
+  /** Records that the member has answered a heartbeat of this node. */
+  void onAnswer(long nowNanos) {
+    heardNanos = nowNanos;
+    vouchedNanos = nowNanos;
+    everAnswered = true;
+    helperFailed = false;
+    refused = false;
+    unreachable = false;
+    voucher = OptionalLong.empty();
+    helpersAsked = 0;
+  }
+
+  /** Records whether the member has answered a helper. */
+  void onHelperReply(long helper, boolean reached, long nowNanos) {
+    if (reached) {
+      vouchedNanos = nowNanos;
+      voucher = OptionalLong.of(helper);
+      helperFailed = false;
+    } else {
+      helperFailed = true;
+      if (voucher.equals(OptionalLong.of(helper))) {
+        voucher = OptionalLong.empty();
+      }
+    }
+  }
+
+  /** Records whether the member's port has refused a connection. */
+  void onPortProbed(boolean newRefused) {
+    refused = newRefused;
+  }
+
+  /** Returns whether a heartbeat is due, and records that it is sent. */
+  boolean takePing(long nowNanos) {
+    if (nowNanos < nextPingNanos) {
+      return false;
+    }
+    nextPingNanos = nowNanos + deadlines.interval().toNanos();
+    return true;
+  }
+
+  /**
+   * Returns whether it is time to probe the port and to ask helpers, and records that it is done.
+   */
+  boolean takeInquiry(long nowNanos) {
+    if (!isLate(nowNanos) || nowNanos < nextInquiryNanos || peer.phase() == Peer.Phase.ENDED) {
+      return false;
+    }
+    nextInquiryNanos = nowNanos + deadlines.interval().toNanos();
+    return true;
+  }
+
+  /** Returns whether the answer to the last heartbeat has taken half an interval or more. */
+  boolean isLate(long nowNanos) {
+    return nowNanos - heardNanos >= deadlines.interval().toNanos() * 3 / 2;
+  }
+
+  /** Returns whether a helper's reply could still change the judgment. */
+  boolean needsHelpers() {
+    return !(betweenWorkers && unreachable);
+  }
+
+  /** Returns the helper that has last reached the member. */
+  OptionalLong voucher() {
+    return voucher;
+  }
+
+  /** Returns a number that selects the next helper, so that all are asked in turn. */
+  int nextHelper() {
+    return helpersAsked++;
+  }
+
+  /** Judges the member by its silence alone. */
+  void judgeByDeadline(long nowNanos) {
+    unreachable = nowNanos - heardNanos >= deadlines.suspectAfter().toNanos();
+  }
+
+  /** Judges the member by its silence and the replies of the helpers. */
+  void judge(Context context, long nowNanos) {
+    boolean cold = peer.phase() == Peer.Phase.JOINING || (!everAnswered && !context.urgent());
+    long deadline = deadlines.suspectAfter().toNanos() * (cold && !refused ? COLD_FACTOR : 1);
+    boolean confirmed = helperFailed || context.confirmed();
+    boolean accused =
+        (refused || context.healthy() || unreachable)
+            && nowNanos - vouchedNanos
+                >= deadline * (refused || confirmed ? 1 : UNCONFIRMED_FACTOR);
+    unreachable =
+        accused
+            || (unreachable && betweenWorkers)
+            || silenceNanos(nowNanos) >= Math.max(deadline, deadlines.escalateAfterNanos());
+  }
+
+  /** A link to or from a client is not silent while a helper reaches its other end. */
+  private long silenceNanos(long nowNanos) {
+    return nowNanos - (betweenWorkers ? heardNanos : vouchedNanos);
+  }
+
+  boolean isUnreachable() {
+    return unreachable;
+  }
+
+  boolean isAnswering(long nowNanos) {
+    return everAnswered && nowNanos - heardNanos < deadlines.suspectAfter().toNanos();
+  }
+
+  /** Returns whether the member has been unreachable for so long that its removal is prepared. */
+  boolean isEscalated(long nowNanos) {
+    return unreachable && (refused || silenceNanos(nowNanos) >= deadlines.escalateAfterNanos());
+  }
+
+  /** Returns whether the member may be removed. */
+  boolean isOverdue(long nowNanos) {
+    int factor = peer.phase() == Peer.Phase.JOINING ? JOINING_FACTOR : 1;
+    return unreachable
+        && (refused || silenceNanos(nowNanos) >= deadlines.overdueAfter().toNanos() * factor);
+  }
+}

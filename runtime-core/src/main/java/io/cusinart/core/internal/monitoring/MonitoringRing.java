@@ -1,0 +1,52 @@
+package io.cusinart.core.internal.monitoring;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The members in the order of their incarnations, which are random, as one member sees them. Each
+ * member monitors its next few successors, so its work does not depend on the size of the cluster.
+ * Immutable.
+ */
+public final class MonitoringRing {
+  /** The number of workers that monitor each member. Five workers all monitor each other. */
+  public static final int MONITORS = 4;
+
+  private final List<Peer> successors;
+
+  /** Creates the ring of the member {@code self}, which need not be among the members. */
+  public MonitoringRing(long self, Collection<Peer> members) {
+    this.successors =
+        members.stream()
+            .filter(each -> each.incarnation() != self)
+            .sorted(
+                Comparator.comparing((Peer each) -> each.incarnation() < self)
+                    .thenComparingLong(Peer::incarnation))
+            .toList();
+  }
+
+  /** Returns all other members, the nearest successor first. */
+  public List<Peer> successors() {
+    return successors;
+  }
+
+  /**
+   * Returns the successors up to and including the {@value #MONITORS}th worker that is up and
+   * passes the test. Clients and other workers on the way are included but do not count, because
+   * they cannot be relied on to monitor the members after them.
+   */
+  public List<Peer> neighbors(Predicate<Peer> reliable) {
+    var neighbors = new ArrayList<Peer>();
+    int counted = 0;
+    for (Peer each : successors) {
+      neighbors.add(each);
+      if (each.isUpWorker() && reliable.test(each) && ++counted == MONITORS) {
+        break;
+      }
+    }
+    return List.copyOf(neighbors);
+  }
+}
