@@ -152,6 +152,7 @@ final class ArchitectureTest {
         .haveNameMatching(
             "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|probes\\.HealthPages"
                 + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|PoolAdmission|PredictionAccuracy)"
+                + "|internal\\.monitoring\\.(SwimDetector|MonitoredMember|MonitoringRing|LocalHealth)"
                 + "|serialization\\.ClassPolicy)(\\$.*)?")
         .should(PureCode.bePure())
         .check(Code.MAIN);

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -93,6 +94,9 @@ final class ClusterJoiner {
    */
   void startJoining(Duration timeout) {
     long startNanos = System.nanoTime();
+    if (joinThroughFirstSeeds()) {
+      return;
+    }
     boolean claimed = false;
     while (true) {
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
@@ -119,6 +123,30 @@ final class ClusterJoiner {
         case Wait(String why) -> pauseBeforeRetry(why, elapsed, timeout);
       }
     }
+  }
+
+  /**
+   * Asks only the first few of many known nodes, and joins if one of them is a member. Most nodes
+   * join a running cluster, and need not connect to all its members for that.
+   */
+  private boolean joinThroughFirstSeeds() {
+    List<HostPort> known =
+        Stream.concat(candidate.seeds().stream(), candidate.remembered().stream())
+            .distinct()
+            .toList();
+    if (known.size() <= 2 * MAX_CONTACTS) {
+      return false;
+    }
+    List<IntroductionReply> replies =
+        awaitReplies(known.stream().limit(MAX_CONTACTS).map(this::ask).toList());
+    var input =
+        new JoinInput(self, replies, List.of(), Duration.ZERO, candidate.formAfter(), false);
+    if (JoinDecision.of(input) instanceof Join(List<String> actors)) {
+      onIntent.accept(input.intent());
+      joinThrough(actors);
+      return true;
+    }
+    return false;
   }
 
   private void pauseBeforeRetry(String why, Duration elapsed, Duration timeout) {

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A process can restart before the failure detector notices its crash, so a member's address is
  * also probed as soon as the connection to it has closed. Only the member's predecessors on the
- * {@link MonitoringRing} keep that connection, and in a large cluster the workers take turns with
- * the other addresses, so that the search costs the cluster the same at any size.
+ * {@link MonitoringRing} keep that connection. In a large cluster each worker searches less often,
+ * so that a missing node is probed at the same rate at any size.
  */
 final class ClusterReunion implements AutoCloseable {
 
@@ -60,6 +60,12 @@ final class ClusterReunion implements AutoCloseable {
 
   /** More than one, because a search may overlap with a change of the members. */
   private static final int EMPTY_SEARCHES_BEFORE_PAUSE = 4;
+
+  /** The number of workers that search in each interval, on average. */
+  private static final int SEARCHERS = 2;
+
+  /** The intervals in which a worker searches after it has seen a node in another cluster. */
+  private static final int FOLLOW_UP_SEARCHES = 8;
 
   /** Runs DNS lookups, which may take long. */
   private static final Executor ON_VIRTUAL_THREADS = task -> Thread.ofVirtual().start(task);
@@ -110,6 +116,8 @@ final class ClusterReunion implements AutoCloseable {
   /** Consecutive searches that had no address to probe, since the members last changed. */
   private final AtomicInteger emptySearches = new AtomicInteger();
 
+  private final AtomicInteger followUps = new AtomicInteger();
+
   private final LocalNode localNode;
   private final NodeClient client;
   private volatile boolean closed;
@@ -156,11 +164,17 @@ final class ClusterReunion implements AutoCloseable {
 
   /** Skips the search while its result cannot have changed. Runs on the JDK's timer thread. */
   private void onTimer() {
-    if (!closed && emptySearches.get() >= EMPTY_SEARCHES_BEFORE_PAUSE && isConnectedToAll()) {
+    boolean unchanged = emptySearches.get() >= EMPTY_SEARCHES_BEFORE_PAUSE && isConnectedToAll();
+    if (!closed && (unchanged || !isOwnTurn())) {
       scheduleSearch();
     } else {
       ON_VIRTUAL_THREADS.execute(this::searchAndReschedule);
     }
+  }
+
+  private boolean isOwnTurn() {
+    return followUps.getAndUpdate(left -> Math.max(0, left - 1)) > 0
+        || ThreadLocalRandom.current().nextInt(Math.max(1, ownSide().workers())) < SEARCHERS;
   }
 
   private boolean isConnectedToAll() {
@@ -200,14 +214,14 @@ final class ClusterReunion implements AutoCloseable {
     for (HostPort address : addresses) {
       if (!isConnectedMember(address)) {
         emptySearches.set(0);
-        if (isOwnTurn(address) && probing.add(address)) {
+        if (probing.add(address)) {
           probe(self, address);
         }
       }
     }
   }
 
-  /** Returns the addresses of the members that are not suspected, and that others monitor. */
+  /** Returns the addresses of the members that are joining, or up and monitored by others. */
   private Set<HostPort> membersOfOthers(Introduction self) {
     List<NodeInfo> nodes = localNode.nodes().get();
     List<Peer> peers =
@@ -219,16 +233,11 @@ final class ClusterReunion implements AutoCloseable {
         new MonitoringRing(self.incarnation(), peers)
             .neighbors(_ -> true).stream().map(Peer::incarnation).collect(Collectors.toSet());
     return nodes.stream()
-        .filter(each -> each.state() == NodeState.UP && !neighbors.contains(each.incarnation()))
+        .filter(each ->
+            each.state() == NodeState.JOINING
+                || (each.state() == NodeState.UP && !neighbors.contains(each.incarnation())))
         .flatMap(each -> HostPort.parse(each.address()).stream())
         .collect(Collectors.toSet());
-  }
-
-  /** An address is probed at each search once a node has answered there, otherwise in turns. */
-  private boolean isOwnTurn(HostPort address) {
-    int workers = Math.max(1, ownSide().workers());
-    return sightings.containsKey(address)
-        || ThreadLocalRandom.current().nextInt(workers) <= MonitoringRing.MONITORS;
   }
 
   private boolean isWorker(Introduction self) {
@@ -296,7 +305,9 @@ final class ClusterReunion implements AutoCloseable {
             && other.cluster().equals(self.cluster())
             && localNode.nodes().get().stream()
                 .noneMatch(each -> each.incarnation() == other.incarnation());
-    if (!outside) {
+    if (outside) {
+      followUps.set(FOLLOW_UP_SEARCHES);
+    } else {
       seenOutside.remove(other.incarnation());
     }
     return outside && !seenOutside.add(other.incarnation());

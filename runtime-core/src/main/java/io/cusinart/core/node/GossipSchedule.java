@@ -18,7 +18,7 @@ final class GossipSchedule {
   static final int TICKS_PER_ROUND = 3;
 
   /** Each further group of this many members lengthens the interval by {@link #TICK}. */
-  private static final int MEMBERS_PER_STEP = 8;
+  private static final int MEMBERS_PER_STEP = 4;
 
   /** Limits a round in a large cluster to about a second, which is Pekko's default. */
   private static final int MAX_STEPS = 5;

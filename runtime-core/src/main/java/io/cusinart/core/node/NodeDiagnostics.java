@@ -18,11 +18,11 @@ import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.operator.EventsRequestHandler;
 import io.cusinart.core.operator.OperatorService;
-import io.cusinart.core.peers.NodePeers;
 import io.cusinart.core.probes.HealthServer;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Metrics;
+import io.cusinart.core.services.Peers;
 import io.cusinart.core.settings.HttpSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.net.InetSocketAddress;
@@ -176,11 +176,9 @@ final class NodeDiagnostics implements AutoCloseable {
   }
 
   /** Registers the protocols by which nodes check each other. */
-  void registerProtocols(NodePeers peers) {
+  void registerProtocols(Peers peers) {
     healthProtocol.register(peers);
     pingProtocol.register(peers);
-    peers.closeWhenUnused(HealthProtocol.PROTOCOL.name());
-    peers.closeWhenUnused(PingProtocol.NAME);
   }
 
   /** Sets the action that pings the current actor system. */

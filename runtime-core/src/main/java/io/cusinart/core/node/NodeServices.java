@@ -76,6 +76,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     this.incarnations = incarnations;
     this.peers = new NodePeers(rejoinState.streams(), rejoinState.membership(), scheduler);
     rejoinState.diagnostics().registerProtocols(peers);
+    peers.startClosingUnused();
     this.storages = new ServiceStorages(rejoinState.data(), metrics());
     this.founding =
         new FoundingGuard(

@@ -97,18 +97,17 @@ public final class NodePeers implements Peers {
   }
 
   /**
-   * Closes the connections of a protocol whenever they have had no call for 10 to 20 s, so that
-   * they cost an idle node no keep-alives. Only for protocols that send nothing but calls.
+   * From now on, closes connections that have had no call for 10 to 20 s, so that they cost an idle
+   * node no keep-alives.
    */
-  public void closeWhenUnused(String protocol) {
+  public void startClosingUnused() {
     var _ =
         node.scheduler()
             .after(
                 UNUSED_AFTER,
                 () -> {
-                  Optional.ofNullable(protocols.get(protocol))
-                      .ifPresent(ProtocolClient::closeUnused);
-                  closeWhenUnused(protocol);
+                  protocols.values().forEach(ProtocolClient::closeUnused);
+                  startClosingUnused();
                 });
   }
 

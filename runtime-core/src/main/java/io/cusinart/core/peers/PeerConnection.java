@@ -30,6 +30,9 @@ final class PeerConnection {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
+  /** The value of {@link #pending} from which on no call is taken. */
+  private static final int RETIRED = Integer.MIN_VALUE;
+
   /** Opens channels to the peer. */
   interface Opener {
 
@@ -88,12 +91,17 @@ final class PeerConnection {
    * the request may have been carried out.
    *
    * @param bytes approximate size of the request
+   * @return null if the connection was retired, so that the call needs a new one
    */
-  CompletableFuture<Object> call(Object request, int bytes, Duration timeout) {
+  @Nullable CompletableFuture<Object> call(Object request, int bytes, Duration timeout) {
     if (!used) {
       used = true;
     }
-    if (pending.incrementAndGet() > limits.maxPendingCalls()) {
+    int calls = pending.incrementAndGet();
+    if (calls < 0) {
+      return null;
+    }
+    if (calls > limits.maxPendingCalls()) {
       pending.decrementAndGet();
       return CompletableFuture.failedFuture(
           notCalled("%d calls to it are pending, the limit".formatted(limits.maxPendingCalls())));
@@ -106,11 +114,14 @@ final class PeerConnection {
     return outcome;
   }
 
-  /** Returns whether a call is pending, or was made since the last invocation. */
-  boolean takeUse() {
+  /**
+   * Takes no further calls if none is pending, and none was made since the last invocation. Returns
+   * whether that is so.
+   */
+  boolean retireIfUnused() {
     boolean wasUsed = used;
     used = false;
-    return wasUsed || pending.get() > 0;
+    return !wasUsed && pending.compareAndSet(0, RETIRED);
   }
 
   private void complete(

@@ -52,6 +52,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
   private final Map<PeerId, PeerIdentity> identities = new ConcurrentHashMap<>();
   private final Registration listening;
   private volatile boolean closed;
+  private volatile boolean sendsMessages;
 
   /** This node when the connections were opened. Used by one call of the listener at a time. */
   private PeerId self;
@@ -149,11 +150,23 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
     try {
       Object prepared = PeerFormats.prepare(protocol.requests(), request);
       int bytes = requireSize(prepared);
-      reply = connectionTo(peer).call(prepared, bytes, timeout);
+      reply = callConnected(peer, prepared, bytes, timeout);
     } catch (RuntimeFailure notSent) {
       reply = CompletableFuture.failedFuture(notSent);
     }
     return handler.blocks() ? onVirtualThread(reply) : typed(reply);
+  }
+
+  private CompletableFuture<Object> callConnected(
+      PeerId peer, Object request, int bytes, Duration timeout) {
+    while (true) {
+      PeerConnection connection = connectionTo(peer);
+      CompletableFuture<Object> reply = connection.call(request, bytes, timeout);
+      if (reply != null) {
+        return reply;
+      }
+      connections.remove(peer, connection);
+    }
   }
 
   @SuppressWarnings("unchecked") // the codec of the protocol has created the value
@@ -201,6 +214,9 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
 
   @Override
   public void send(PeerId peer, Q message) {
+    if (!sendsMessages) {
+      sendsMessages = true;
+    }
     Object prepared = PeerFormats.prepare(protocol.requests(), message);
     var _ = requireSize(prepared);
     try {
@@ -280,10 +296,16 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
         && known.kind() != NegotiationFailure.Kind.STREAM_REFUSED;
   }
 
-  /** Closes the connections that had no call since the last invocation. A call opens them again. */
+  /**
+   * Closes the connections that had no call since the last invocation; a call opens them again. A
+   * protocol that sends messages keeps its connections, because it would lose the next message.
+   */
   void closeUnused() {
+    if (sendsMessages) {
+      return;
+    }
     connections.forEach((peer, connection) -> {
-      if (!connection.takeUse()) {
+      if (connection.retireIfUnused()) {
         connections.remove(peer, connection);
         connection.close();
       }

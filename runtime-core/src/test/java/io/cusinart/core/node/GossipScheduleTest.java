@@ -58,9 +58,9 @@ final class GossipScheduleTest {
 
   @Test
   void ticksAreSlowerInALargeClusterAndOnASlowNode() {
-    assertThat(schedule.adapt(8, 1)).isFalse();
+    assertThat(schedule.adapt(4, 1)).isFalse();
     assertThat(schedule.interval()).isEqualTo(GossipSchedule.TICK);
-    assertThat(schedule.adapt(24, 1)).isTrue();
+    assertThat(schedule.adapt(12, 1)).isTrue();
     assertThat(schedule.interval().toMillis()).isEqualTo(180);
     schedule.adapt(200, 1);
     assertThat(schedule.interval().toMillis()).isEqualTo(300);
@@ -70,7 +70,7 @@ final class GossipScheduleTest {
 
   @Test
   void slowerTicksDoNotLengthenTheStablePeriod() {
-    schedule.adapt(24, 1);
+    schedule.adapt(12, 1);
     schedule.onChange();
 
     assertThat(tick(STABLE_TICKS / 3, true)).doesNotContain(STOP);

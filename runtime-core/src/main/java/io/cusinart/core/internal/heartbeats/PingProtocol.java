@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * incarnations of a node. Thread-safe.
  */
 public final class PingProtocol {
-  /** The name of the protocol. */
-  public static final String NAME = "cusinart-ping";
 
   /** Asks the receiver to send a heartbeat to the member with this incarnation. */
   record PingRequest(long member) {}
@@ -31,7 +29,7 @@ public final class PingProtocol {
 
   static final PeerProtocol<PingRequest, PingReply> PROTOCOL =
       new PeerProtocol<>(
-          NAME,
+          "cusinart-ping",
           RecordCodec.of(PingRequest.class),
           RecordCodec.of(PingReply.class),
           new PeerProtocol.Limits(Duration.ofSeconds(5), MAX_PENDING_CALLS, MAX_BYTES, MAX_BYTES));

@@ -7,14 +7,14 @@ import java.util.OptionalLong;
  * nanoseconds on the clock of the {@link SwimDetector}. Not thread-safe.
  */
 final class MonitoredMember {
-  /** Factor for the deadline of a member that joins, or to which there is no connection yet. */
-  private static final int COLD_FACTOR = 4;
+  /** Factor for the deadline of a member to which there is no connection yet. */
+  private static final int UNCONNECTED_FACTOR = 4;
 
   /** Factor for the deadline if no helper has replied, since the fault may then be this node's. */
   private static final int UNCONFIRMED_FACTOR = 2;
 
-  /** Factor for the time until a member that joins may be removed. */
-  private static final int JOINING_FACTOR = 2;
+  /** Factor for the time until a member that is starting may be removed. */
+  private static final int STARTING_FACTOR = 3;
 
   /**
    * The circumstances of a judgment.
@@ -32,6 +32,7 @@ final class MonitoredMember {
   private final boolean betweenWorkers;
 
   private Peer peer;
+  private boolean recent;
   private long heardNanos;
   private long vouchedNanos;
   private long nextPingNanos;
@@ -56,8 +57,29 @@ final class MonitoredMember {
     return peer;
   }
 
-  void setPeer(Peer current) {
+  /** Updates the member. {@code newRecent} tells whether it, or this node, has joined recently. */
+  void update(Peer current, boolean newRecent) {
     peer = current;
+    recent = newRecent;
+  }
+
+  /**
+   * Pekko admits a member without waiting for it, so it may be up long before a cold JVM on busy
+   * processors has completed its first handshakes.
+   */
+  private boolean isStarting() {
+    return peer.phase() == Peer.Phase.JOINING || (recent && !everAnswered);
+  }
+
+  private long deadlineNanos(boolean urgent) {
+    long nanos = deadlines.suspectAfter().toNanos();
+    if (refused) {
+      return nanos;
+    }
+    if (isStarting()) {
+      return Math.max(nanos * UNCONNECTED_FACTOR, deadlines.overdueAfter().toNanos());
+    }
+    return everAnswered || urgent ? nanos : nanos * UNCONNECTED_FACTOR;
   }
 
   /** Records that the member has answered a heartbeat of this node. */
@@ -116,9 +138,10 @@ final class MonitoredMember {
     return nowNanos - heardNanos >= deadlines.interval().toNanos() * 3 / 2;
   }
 
-  /** Returns whether a helper's reply could still change the judgment. */
-  boolean needsHelpers() {
-    return !(betweenWorkers && unreachable);
+  /** Returns whether a helper's reply could change the judgment soon. */
+  boolean needsHelpers(boolean urgent, long nowNanos) {
+    long leftNanos = heardNanos + deadlineNanos(urgent) - nowNanos;
+    return leftNanos <= deadlines.suspectAfter().toNanos() && !(betweenWorkers && unreachable);
   }
 
   /** Returns the helper that has last reached the member. */
@@ -138,8 +161,7 @@ final class MonitoredMember {
 
   /** Judges the member by its silence and the replies of the helpers. */
   void judge(Context context, long nowNanos) {
-    boolean cold = peer.phase() == Peer.Phase.JOINING || (!everAnswered && !context.urgent());
-    long deadline = deadlines.suspectAfter().toNanos() * (cold && !refused ? COLD_FACTOR : 1);
+    long deadline = deadlineNanos(context.urgent());
     boolean confirmed = helperFailed || context.confirmed();
     boolean accused =
         (refused || context.healthy() || unreachable)
@@ -171,7 +193,7 @@ final class MonitoredMember {
 
   /** Returns whether the member may be removed. */
   boolean isOverdue(long nowNanos) {
-    int factor = peer.phase() == Peer.Phase.JOINING ? JOINING_FACTOR : 1;
+    int factor = isStarting() ? STARTING_FACTOR : 1;
     return unreachable
         && (refused || silenceNanos(nowNanos) >= deadlines.overdueAfter().toNanos() * factor);
   }

@@ -33,6 +33,9 @@ public final class SwimDetector {
 
   private static final int HELPERS = 2;
 
+  /** The time after its join in which a member that has never answered counts as starting. */
+  private static final long RECENT_NANOS = Duration.ofMinutes(1).toNanos();
+
   /** The messages that the detector sends. Members are identified by their incarnations. */
   public interface Effects {
     /** Sends a heartbeat, whose answer goes to {@link #onAnswer}. */
@@ -66,6 +69,9 @@ public final class SwimDetector {
   /** The time from which each member has been reported by other workers without interruption. */
   private final Map<Long, Long> reportedSince = new HashMap<>();
 
+  /** The time at which this node first saw each member. */
+  private final Map<Long, Long> knownSince = new HashMap<>();
+
   private long nowNanos;
 
   /** Creates the detector of a worker or a client. */
@@ -87,7 +93,9 @@ public final class SwimDetector {
     for (MonitoredMember member : monitored.values()) {
       judge(member, view, escalated.contains(member.peer().incarnation()));
     }
-    monitored.values().forEach(each -> send(each, view));
+    for (MonitoredMember member : monitored.values()) {
+      send(member, view, escalated.contains(member.peer().incarnation()));
+    }
     Set<Long> answering = select(each -> each.isAnswering(nowNanos));
     answering.add(self);
     return new Evidence(
@@ -112,6 +120,7 @@ public final class SwimDetector {
     var wanted = new HashSet<Long>();
     for (Peer peer : view.ring().successors()) {
       long id = peer.incarnation();
+      long since = knownSince.computeIfAbsent(id, _ -> nowNanos);
       if ((allWorkers && peer.worker()) || (allReported && view.reported().contains(id))) {
         escalated.add(id);
       }
@@ -122,10 +131,16 @@ public final class SwimDetector {
         wanted.add(id);
         monitored
             .computeIfAbsent(id, _ -> new MonitoredMember(peer, worker, deadlines, nowNanos))
-            .setPeer(peer);
+            .update(peer, nowNanos - since < RECENT_NANOS);
       }
     }
     monitored.keySet().retainAll(wanted);
+    if (knownSince.size() > view.ring().successors().size()) {
+      knownSince
+          .keySet()
+          .retainAll(
+              view.ring().successors().stream().map(Peer::incarnation).collect(Collectors.toSet()));
+    }
     return escalated;
   }
 
@@ -149,8 +164,9 @@ public final class SwimDetector {
       return;
     }
     boolean confirmed =
-        view.reported().contains(peer.incarnation())
-            || view.ring().successors().stream().noneMatch(each -> mayHelp(each, peer, view));
+        member.isLate(nowNanos)
+            && (view.reported().contains(peer.incarnation())
+                || view.ring().successors().stream().noneMatch(each -> mayHelp(each, peer, view)));
     member.judge(
         new MonitoredMember.Context(confirmed, urgent, health.multiplier() == 1), nowNanos);
   }
@@ -159,14 +175,14 @@ public final class SwimDetector {
     return helper.isUpWorker() && !helper.equals(subject) && !isUnreachable(helper, view);
   }
 
-  private void send(MonitoredMember member, View view) {
+  private void send(MonitoredMember member, View view, boolean urgent) {
     long id = member.peer().incarnation();
     if (member.takePing(nowNanos)) {
       effects.ping(id);
     }
     if (member.takeInquiry(nowNanos)) {
       effects.probePort(id);
-      if (!view.fullMesh() && member.needsHelpers()) {
+      if (!view.fullMesh() && member.needsHelpers(urgent, nowNanos)) {
         askHelpers(member, view);
       }
     }

@@ -1,0 +1,126 @@
+package io.cusinart.core.internal.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** The detector of worker 0, among workers 1 to 9. Helpers reply that they miss the member too. */
+final class SwimDetectorTest implements SwimDetector.Effects {
+  private static final Deadlines DEADLINES =
+      new Deadlines(Duration.ofSeconds(1), Duration.ofMillis(2_800), Duration.ofSeconds(17));
+
+  private final SwimDetector detector = new SwimDetector(0, true, DEADLINES, this);
+  private final List<Peer> members =
+      new ArrayList<>(
+          LongStream.range(0, 10).mapToObj(each -> new Peer(each, true, Peer.Phase.UP)).toList());
+  private final List<Runnable> replies = new ArrayList<>();
+  private final Set<Long> pinged = new HashSet<>();
+  private final Set<Long> silent = new HashSet<>();
+  private boolean refuses;
+  private boolean fullMesh;
+
+  @Override
+  public void ping(long member) {
+    pinged.add(member);
+    if (!silent.contains(member)) {
+      replies.add(() -> detector.onAnswer(member));
+    }
+  }
+
+  @Override
+  public void askHelper(long helper, long member) {
+    if (!silent.contains(helper)) {
+      replies.add(() -> detector.onHelperReply(helper, member, false));
+    }
+  }
+
+  @Override
+  public void probePort(long member) {
+    replies.add(() -> detector.onPortProbed(member, refuses));
+  }
+
+  private Evidence tick(Duration elapsed) {
+    var view = new SwimDetector.View(new MonitoringRing(0, members), Set.of(), Set.of(), fullMesh);
+    Evidence evidence = detector.onTick(view, elapsed.toNanos());
+    replies.forEach(Runnable::run);
+    replies.clear();
+    return evidence;
+  }
+
+  private Evidence run(int seconds) {
+    for (int i = 1; i < 4 * seconds; i++) {
+      tick(SwimDetector.TICK);
+    }
+    return tick(SwimDetector.TICK);
+  }
+
+  @Test
+  void workerMonitorsFourWorkersAndTheClientsBetweenThem() {
+    members.set(2, new Peer(2, false, Peer.Phase.UP));
+
+    run(5);
+
+    assertThat(pinged).containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L);
+  }
+
+  @Test
+  void besideAnEarlierReleaseAllMembersAreMonitoredAndReportedWithoutHelpers() {
+    fullMesh = true;
+    silent.addAll(LongStream.range(1, 10).boxed().toList());
+
+    assertThat(run(4).unreachable()).hasSize(9);
+  }
+
+  @Test
+  void silenceThatNoHelperConfirmsTakesTwiceAsLong() {
+    run(1);
+    silent.addAll(LongStream.range(1, 10).boxed().toList());
+
+    assertThat(run(4).unreachable()).isEmpty();
+    assertThat(run(2).unreachable()).contains(1L);
+  }
+
+  @Test
+  void refusedPortMakesAMemberOverdueAsSoonAsItIsUnreachable() {
+    run(1);
+    silent.add(1L);
+    refuses = true;
+
+    assertThat(run(3).overdue()).containsExactly(1L);
+  }
+
+  @Test
+  void memberThatHasNeverAnsweredSinceItJoinedGetsThreeTimesAsLong() {
+    silent.add(1L);
+
+    assertThat(run(16).unreachable()).isEmpty();
+    assertThat(run(34).overdue()).isEmpty();
+    assertThat(run(2).overdue()).containsExactly(1L);
+  }
+
+  @Test
+  void nodeThatWasPausedExtendsItsDeadlines() {
+    run(1);
+    silent.add(1L);
+
+    assertThat(tick(Duration.ofMinutes(1)).unreachable()).isEmpty();
+    assertThat(detector.slowdown()).isEqualTo(4);
+    assertThat(run(4).unreachable()).isEmpty();
+    assertThat(run(4).unreachable()).containsExactly(1L);
+    assertThat(detector.slowdown()).isOne();
+  }
+
+  @Test
+  void memberThatIsDownIsReportedSoThatPekkoRemovesIt() {
+    members.set(1, new Peer(1, true, Peer.Phase.ENDED));
+    silent.add(1L);
+
+    assertThat(run(4).unreachable()).containsExactly(1L);
+  }
+}
