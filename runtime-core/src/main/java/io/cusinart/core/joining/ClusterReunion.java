@@ -1,5 +1,7 @@
 package io.cusinart.core.joining;
 
+import java.util.Collections;
+import java.util.ArrayList;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.monitoring.MonitoringRing;
@@ -63,6 +65,9 @@ final class ClusterReunion implements AutoCloseable {
 
   /** The number of workers that search in each interval, on average. */
   private static final int SEARCHERS = 2;
+
+  /** Limits the probes of one search to addresses that this process has never seen as members. */
+  private static final int MAX_STRANGERS = 2;
 
   /** The intervals in which a worker searches after it has seen a node in another cluster. */
   private static final int FOLLOW_UP_SEARCHES = 8;
@@ -211,12 +216,15 @@ final class ClusterReunion implements AutoCloseable {
     addresses.removeAll(membersOfOthers(self));
     sightings.keySet().retainAll(addresses);
     emptySearches.incrementAndGet();
-    for (HostPort address : addresses) {
-      if (!isConnectedMember(address)) {
-        emptySearches.set(0);
-        if (probing.add(address)) {
-          probe(self, address);
-        }
+    var missing = new ArrayList<>(addresses.stream().filter(each -> !isConnectedMember(each)).toList());
+    Collections.shuffle(missing, ThreadLocalRandom.current());
+    Set<HostPort> workers = Set.copyOf(knownWorkers.addresses());
+    int strangers = 0;
+    for (HostPort address : missing) {
+      emptySearches.set(0);
+      boolean known = workers.contains(address) || sightings.containsKey(address);
+      if ((known || strangers++ < MAX_STRANGERS) && probing.add(address)) {
+        probe(self, address);
       }
     }
   }

@@ -1,5 +1,8 @@
 package io.cusinart.core.node;
 
+import java.util.HashSet;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.actor.Address;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.serialization.LocalMessage;
@@ -44,8 +47,9 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
 
   enum Command implements LocalMessage {
     CHANGED,
-    TICK
-  }
+ PROGRESSED,
+ TICK
+ }
 
   private final TimerScheduler<Command> timers;
   private final NodeManager nodes;
@@ -54,6 +58,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   private final ActorSelection replicator;
   private final Object replicatorTick;
   private final GossipSchedule schedule = new GossipSchedule();
+ private final GossipTargets<Address> targets = new GossipTargets<>();
 
   /**
    * Creates the actor. It restarts immediately and without limit, and ticks after each start.
@@ -88,7 +93,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
         .subscriptions()
         .tell(
             Subscribe.create(
-                context.messageAdapter(ClusterDomainEvent.class, _ -> Command.CHANGED),
+                context.messageAdapter(ClusterDomainEvent.class, event -> event instanceof ClusterEvent.MemberEvent ? Command.PROGRESSED : Command.CHANGED),
                 ClusterDomainEvent.class));
     context.getSelf().tell(Command.CHANGED);
   }
@@ -97,6 +102,10 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
       case CHANGED -> onChanged();
+ case PROGRESSED -> {
+ schedule.onProgress();
+ onChanged();
+ }
       case TICK -> onTick();
     }
     return this;
@@ -112,17 +121,21 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
     if (schedule.adapt(cluster.state().members().size(), slowdown.getAsInt())) {
       timers.startTimerWithFixedDelay(Command.TICK, schedule.interval());
     }
-    switch (schedule.onTick(isStable())) {
-      case ROUND -> startRound();
-      case SPEED_UP -> tellCluster(InternalClusterAction.GossipSpeedupTick$.MODULE$);
-      case STOP -> timers.cancel(Command.TICK);
+    CurrentClusterState state = cluster.state();
+    Set<Address> uninformed = uninformedMembers(state);
+    GossipSchedule.Step step = schedule.onTick(uninformed.isEmpty() && isSettled(state));
+    if (step == GossipSchedule.Step.STOP) {
+      timers.cancel(Command.TICK);
+    } else if (schedule.usesLeader()) {
+      tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
+      targets.onTick(uninformed).forEach(each -> tellCluster(new InternalClusterAction.SendGossipTo(each)));
+    } else if (step == GossipSchedule.Step.ROUND) {
+      tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
+      tellCluster(InternalClusterAction.GossipTick$.MODULE$);
+    } else {
+      tellCluster(InternalClusterAction.GossipSpeedupTick$.MODULE$);
     }
-  }
-
-  private void startRound() {
-    tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
-    tellCluster(InternalClusterAction.GossipTick$.MODULE$);
-    if (nodes.hasMemberWithoutProfile()) {
+    if (step == GossipSchedule.Step.ROUND && nodes.hasMemberWithoutProfile()) {
       replicator.tell(replicatorTick, ActorRef.noSender());
       replicator.tell(Replicator.flushChanges(), ActorRef.noSender());
     }
@@ -132,22 +145,32 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
     cluster.clusterCore().tell(tick, ActorRef.noSender());
   }
 
-  /**
-   * An unreachable member that is not down blocks the leader, so further gossip is useless once all
-   * others know of it. The node's own directory tells whether the receptionist has listed all
-   * executors.
-   */
-  private boolean isStable() {
-    CurrentClusterState state = cluster.state();
-    Set<Member> unreachable = state.getUnreachable();
-    boolean blocked = unreachable.stream().anyMatch(GossipPacer::blocksLeader);
+  /** Returns the reachable members that this node has to inform of the latest change. */
+  private Set<Address> uninformedMembers(CurrentClusterState state) {
+    Address leader = state.getLeader();
+    boolean onlyLeader = schedule.usesLeader() && !cluster.selfAddress().equals(leader);
+    var uninformed = new HashSet<Address>();
     for (Member each : state.getMembers()) {
-      boolean informed = state.seenBy().contains(each.address()) || unreachable.contains(each);
-      if (!informed || !(blocked || each.status().equals(MemberStatus.up()))) {
-        return false;
+      Address address = each.address();
+      if ((!onlyLeader || address.equals(leader))
+          && !state.seenBy().contains(address)
+          && !state.unreachable().contains(each)) {
+        uninformed.add(address);
       }
     }
-    return !state.members().isEmpty()
+    return uninformed;
+  }
+
+  /**
+   * Tests if the leader has nothing to do, or can do nothing because a member that is not down is
+   * unreachable. The node's own directory tells whether the receptionist has listed all executors.
+   */
+  private boolean isSettled(CurrentClusterState state) {
+    boolean allUp = !state.members().isEmpty();
+    for (Member each : state.getMembers()) {
+      allUp &= each.status().equals(MemberStatus.up());
+    }
+    return (allUp || state.getUnreachable().stream().anyMatch(GossipPacer::blocksLeader))
         && !(nodes.hasMemberWithoutProfile()
             && nodes.nodes().stream().anyMatch(each -> each.state() == NodeState.JOINING));
   }

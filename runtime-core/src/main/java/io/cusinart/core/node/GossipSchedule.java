@@ -7,6 +7,10 @@ import java.time.Duration;
  * membership until it has been stable for two seconds. The ticks are slower in a large cluster,
  * where each round costs more, and on a node that falls behind. Counts ticks and has no clock. Not
  * thread-safe.
+ *
+ * <p>In a larger cluster a change goes to the leader, and from there to all members. This costs a
+ * member one message and its reply, where gossip to random members costs it dozens, and connections
+ * to all of them. Random gossip is the fallback if the membership makes no progress that way.
  */
 final class GossipSchedule {
 
@@ -26,6 +30,9 @@ final class GossipSchedule {
   /** Covers the time in which this node sees a stable membership and others do not yet. */
   static final int STABLE_TICKS = 30;
 
+  /** The unstable ticks without progress after which the leader is no longer relied on. */
+  static final int STALLED_TICKS = 50;
+
   /** The action at a tick. */
   enum Step {
     /** Gossip, and let the leader act. */
@@ -39,6 +46,8 @@ final class GossipSchedule {
   private boolean ticking;
   private int phase;
   private int stableTicks;
+ private int stalledTicks;
+ private boolean large;
 
   /** The interval of the ticks, as a multiple of {@link #TICK}. */
   private int pace = 1;
@@ -50,8 +59,19 @@ final class GossipSchedule {
    */
   boolean adapt(int members, int slowdown) {
     int before = pace;
+ large = members > MEMBERS_PER_STEP;
     pace = Math.clamp(Math.ceilDiv(members, MEMBERS_PER_STEP), 1, MAX_STEPS) * slowdown;
     return pace != before;
+  }
+
+  /** Records that a member was added or removed, or has a new status. */
+  void onProgress() {
+    stalledTicks = 0;
+  }
+
+  /** Returns whether changes are spread through the leader, and not by random gossip. */
+  boolean usesLeader() {
+    return large && stalledTicks < STALLED_TICKS;
   }
 
   /** Returns the interval of the ticks. */
@@ -77,6 +97,7 @@ final class GossipSchedule {
    */
   Step onTick(boolean stable) {
     stableTicks = stable ? stableTicks + pace : 0;
+ stalledTicks = stable ? 0 : Math.min(stalledTicks + 1, STALLED_TICKS);
     if (stableTicks > STABLE_TICKS) {
       ticking = false;
       return Step.STOP;

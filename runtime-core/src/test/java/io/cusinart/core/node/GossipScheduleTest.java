@@ -76,4 +76,19 @@ final class GossipScheduleTest {
     assertThat(tick(STABLE_TICKS / 3, true)).doesNotContain(STOP);
     assertThat(tick(1, true)).containsExactly(STOP);
   }
+
+  @Test
+  void largerClusterUsesTheLeaderUntilTheMembershipStalls() {
+    schedule.adapt(4, 1);
+    assertThat(schedule.usesLeader()).isFalse();
+    schedule.adapt(5, 1);
+    schedule.onChange();
+
+    tick(GossipSchedule.STALLED_TICKS - 1, false);
+    assertThat(schedule.usesLeader()).isTrue();
+    tick(1, false);
+    assertThat(schedule.usesLeader()).isFalse();
+    schedule.onProgress();
+    assertThat(schedule.usesLeader()).isTrue();
+  }
 }
