@@ -24,12 +24,6 @@ final class LeaderRequests {
 
   private static final int MAX_QUERIES = 50_000;
 
-  /** Time for which commands are held back while another member takes over (thesis 3.10). */
-  private static final long TRANSFER_MILLIS = 500;
-
-  /** Time after an election or a failed transfer before the next transfer that can wait. */
-  private static final long MIN_LEADERSHIP_MILLIS = 2_000;
-
   /** Intervals at which the time is logged without a command, if there are queries and if not. */
   private static final long QUERIED_TIME_MILLIS = 5_000;
 
@@ -42,6 +36,7 @@ final class LeaderRequests {
   private final SessionStateMachine machine;
   private final GroupClock clock;
   private final ProposalQueue proposals;
+  private final TransferPolicy transfers = new TransferPolicy();
 
   /** Queries in the order of their arrival; the last {@link #newQueries} wait for no round yet. */
   private final Queue<WaitingQuery> queries = new ArrayDeque<>();
@@ -49,7 +44,6 @@ final class LeaderRequests {
   private int newQueries;
   private boolean leads;
   private long successor = RaftMember.NOBODY;
-  private long heldUntilMillis;
   private long loggedMillis;
   private long queriedMillis;
 
@@ -67,13 +61,14 @@ final class LeaderRequests {
 
   void onLeadershipGained() {
     clock.start(machine.timeMillis());
-    heldUntilMillis = clock.nowMillis();
+    transfers.onElected(clock.nowMillis());
     loggedMillis = machine.timeMillis();
     leads = true;
   }
 
   void onLeadershipLost(long leader) {
     leads = false;
+    transfers.onFollowing(leader);
     proposals.fail(leader);
     for (WaitingQuery each; (each = queries.poll()) != null; ) {
       each.reply.complete(new ShardReply.NotLeader(leader));
@@ -136,25 +131,28 @@ final class LeaderRequests {
    * @param urgent whether this node cannot go on leading
    */
   void transferTo(long member, boolean urgent) {
-    if (leads && clock.nowMillis() >= heldUntilMillis + (urgent ? 0 : MIN_LEADERSHIP_MILLIS)) {
+    if (leads && transfers.tryStart(member, urgent, clock.nowMillis())) {
       successor = member;
-      heldUntilMillis = clock.nowMillis() + TRANSFER_MILLIS;
     }
   }
 
   /** Passes the queries that have arrived to the Raft member, and the commands if they may go. */
   void flush(boolean mayPropose) {
     if (!leads) {
+      if (!raft.isLeader() && raft.leaderId() != RaftMember.NOBODY) {
+        transfers.onFollowing(raft.leaderId());
+      }
       return;
     }
     if (newQueries > 0) {
       startRead();
     }
     long now = clock.nowMillis();
-    if (now >= heldUntilMillis) {
+    if (!transfers.isHolding(now)) {
       while (mayPropose && proposals.isReady()) {
         var _ = raft.propose(proposals.takeEntries(raft.lastIndex() + 1, now));
         loggedMillis = now;
+        transfers.onUsed(now);
       }
       logTimeIfDue(now);
     } else if (raft.transferLeadership(successor)) {
@@ -175,6 +173,7 @@ final class LeaderRequests {
   private void startRead() {
     long timeMillis = clock.nowMillis();
     queriedMillis = timeMillis;
+    transfers.onUsed(timeMillis);
     int count = newQueries;
     newQueries = 0;
     raft.read(index -> {
