@@ -322,6 +322,9 @@ public final class RaftMember {
             && (state.votedFor == NOBODY || state.votedFor == request.from())
             && isUpToDate(request);
     if (!granted) {
+      if (state.votedFor == NOBODY && leaderId == NOBODY) {
+        timer.shorten(false); // The candidate lacks entries, as after a late TimeoutNow.
+      }
       host.send(request.from(), new VoteReply(state.currentTerm, state.id, false, false));
       return;
     }
