@@ -168,11 +168,13 @@ public final class MemberRegistry {
             table,
             List.copyOf(members.values()),
             List.copyOf(retired));
+    // An idle node syncs nothing else, and a crash would lose the generations that it has seen.
+    boolean witnessed = !next.members().equals(saved.members());
     if (!next.equals(saved)) {
       stored.write(next);
       saved = next;
     }
-    if (!durableHistory.equals(history)) {
+    if (witnessed || !durableHistory.equals(history)) {
       stored.sync(failure -> {
         if (failure.isEmpty()) {
           durableHistory = next.history();
