@@ -7,6 +7,7 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.sharding.internal.directory.MemberReport.Availability;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -25,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members that the other workers are now. Workers send each other their {@link TableState}
- * whenever it changes; clients ask for it. Thread-safe.
+ * The members that the other workers are now. Workers send each other their {@link TableState} when
+ * it changes, and clients ask for it, as {@link ExchangePolicy} decides. Thread-safe.
  *
  * <p>A worker is <em>admitted</em> unless its disk was restored from a backup or belongs to other
  * shards. Replicas exchange messages with admitted members only.
@@ -54,6 +55,7 @@ public final class MemberDirectory {
   private final Map<PeerId, TableState> delivered = new ConcurrentHashMap<>();
 
   private final Set<PeerId> calling = ConcurrentHashMap.newKeySet();
+  private final ExchangePolicy policy;
   private final PeerClient<TableRequest, TableState> peers;
   private volatile Availability availability = Availability.SERVING;
   private volatile MemberCondition condition;
@@ -77,6 +79,7 @@ public final class MemberDirectory {
     this.agreement = agreement;
     this.registry = registry;
     this.onChange = onChange;
+    this.policy = new ExchangePolicy(openedNanos);
     this.condition = MemberCondition.starting(node.maxHeapBytes());
     long sequence = node.scheduler().currentTimeMillis() * REPORTS_PER_MILLI;
     this.published =
@@ -116,6 +119,14 @@ public final class MemberDirectory {
   /** Returns the other members that are admitted. */
   public Set<Long> members() {
     return admitted.keySet();
+  }
+
+  /** Returns those of these members that are this node, or admitted and not suspected. */
+  public List<Long> trustedAmong(List<Long> members) {
+    List<PeerId> trusted = node.membership().now().trustedOthers();
+    return members.stream()
+        .filter(each -> each == self() || trusted.stream().anyMatch(it -> it.equals(peerOf(each))))
+        .toList();
   }
 
   /** Returns the member that a node is, which may be this one; empty unless it is admitted. */
@@ -255,14 +266,15 @@ public final class MemberDirectory {
     retain(workers);
     TableState own = publish();
     boolean worker = isWorker();
+    var canWait = new ArrayList<PeerId>();
     for (PeerId each : workers) {
-      if (!worker
-          || !own.agreed()
-          || !own.equals(delivered.get(each))
-          || !others.containsKey(each)) {
+      if (isDue(each, own, worker)) {
         refreshFrom(each);
+      } else if (!calling.contains(each) && !(worker && own.equals(delivered.get(each)))) {
+        canWait.add(each);
       }
     }
+    policy.select(canWait, node.scheduler().nanoTime()).forEach(this::refreshFrom);
     outnumbered =
         worker && others.values().stream().filter(own::conflictsWith).count() > admitted.size() + 1;
     if (worker) {
@@ -271,6 +283,18 @@ public final class MemberDirectory {
     if (!registry.isVerified() && missingWitnesses().isEmpty()) {
       registry.setVerified();
     }
+  }
+
+  /** Returns whether states must be exchanged with a worker at once. */
+  private boolean isDue(PeerId peer, TableState own, boolean worker) {
+    TableState theirs = others.get(peer);
+    TableState known = delivered.get(peer);
+    if (!own.agreed() || theirs == null || known == null) {
+      return true;
+    }
+    return worker
+        ? ExchangePolicy.hasNews(own, known, theirs.member())
+        : !peer.equals(peerOf(theirs.member()));
   }
 
   private synchronized void retain(List<PeerId> workers) {
