@@ -23,6 +23,7 @@ import io.cusinart.sharding.internal.protocol.SizeLimits;
 import io.cusinart.sharding.internal.replica.LocalReplicas;
 import io.cusinart.sharding.internal.replica.ReplicaContext;
 import io.cusinart.sharding.internal.replica.ReplicaMessage;
+import io.cusinart.sharding.internal.replica.ReplicaStatus;
 import io.cusinart.sharding.internal.replica.ShardReplica;
 import io.cusinart.sharding.raft.RaftMember;
 import io.cusinart.sharding.raft.RaftMessage;
@@ -58,6 +59,7 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
   private final Map<Integer, LeaderHint> hints = new ConcurrentHashMap<>();
   private final AtomicLongArray leaderCommits;
   private final HeartbeatCoalescer heartbeats;
+  private final FirstMessages firstMessages = new FirstMessages();
   private volatile boolean fenced = true;
   private volatile @Nullable PeerClient<ShardRequest, ShardReply> peers;
 
@@ -114,11 +116,12 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
    * Returns the member that leads a shard as far as this node knows, or {@link RaftMember#NOBODY}.
    */
   long leaderOf(int shard) {
-    long own = replicas.statusOf(shard).leader();
-    if (own != RaftMember.NOBODY) {
-      return own;
-    }
+    ReplicaStatus own = replicas.statusOf(shard);
     PartitionTable.Row row = registry.table().rowOf(shard);
+    // A replica that has left its group names its last leader until its election timeout.
+    if (own.leader() != RaftMember.NOBODY && own.term() >= row.term()) {
+      return own.leader();
+    }
     LeaderHint hint = hints.get(shard);
     return hint != null && hint.term == row.term() ? hint.member : row.leader();
   }
@@ -149,15 +152,19 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
     }
   }
 
-  /** Returns the members to ask while no leader is known: those of the shard, or else any. */
+  /**
+   * Returns the members to ask while no leader is known: those of the shard, or else any. Suspected
+   * ones are left out if there are others, since each would cost a timeout.
+   */
   List<Long> candidatesOf(int shard) {
     List<Long> voters =
         registry.table().rowOf(shard).members().voters().stream()
             .filter(each -> each == directory.self() || directory.peerOf(each) != null)
             .toList();
-    return voters.isEmpty() && agreement.state().agreed()
-        ? List.copyOf(directory.members())
-        : voters;
+    List<Long> all =
+        voters.isEmpty() && agreement.state().agreed() ? List.copyOf(directory.members()) : voters;
+    List<Long> trusted = directory.trustedAmong(all);
+    return trusted.isEmpty() ? all : trusted;
   }
 
   /** Sends a request to a member. The timeout does not hold if that is this node. */
@@ -182,6 +189,7 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
   public void sendRaft(long to, ShardRequest.Raft message) {
     PeerId peer = directory.peerOf(to);
     if (peers != null && peer != null && registry.isVerified()) {
+      firstMessages.onSending(peer, message);
       heartbeats.send(peer, message);
     }
   }
@@ -259,6 +267,9 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
 
   @Override
   public void onConnected(PeerId to) {
+    firstMessages
+        .onConnected(to, peer -> directory.memberOf(peer).isPresent())
+        .forEach(each -> requireNonNull(peers).send(to, each));
     directory
         .memberOf(to)
         .ifPresent(member ->
