@@ -84,7 +84,8 @@ public final class ChunkDownload {
     for (int left = sources.size(); left > 0; left--) {
       PeerId source = sources.getFirst();
       requestAhead(source);
-      Answer answer = Stages.join(ahead.remove());
+      CompletableFuture<Answer> next = ahead.remove();
+      Answer answer = left > 1 ? peers.awaitUnlessSuspected(source, next) : Stages.join(next);
       if (answer.status() == Status.OK && answer.block().length == lengthAt(position)) {
         return Optional.of(answer.block());
       }

@@ -25,11 +25,13 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Calls the chunk store of any node, this one included, and serves the calls of others.
@@ -43,6 +45,11 @@ public final class ChunkPeers implements AutoCloseable {
   private static final int DISK_THREADS = 8;
   private static final int MAX_QUEUED_CALLS = 128;
   private static final int MAX_CALLS_PER_PEER = 16;
+
+  /** Interval at which a thread that waits for a peer checks whether it is suspected. */
+  private static final long POLL_MILLIS = 100;
+
+  private static final Answer SUSPECTED = failed("it is suspected, and has not answered");
 
   private final Membership membership;
   private final Optional<ChunkStore> local;
@@ -159,13 +166,9 @@ public final class ChunkPeers implements AutoCloseable {
       return CompletableFuture.completedFuture(count(serve(call), localBytes));
     }
     Semaphore permit = permits.computeIfAbsent(peer, _ -> new Semaphore(MAX_CALLS_PER_PEER, true));
-    try {
-      if (!permit.tryAcquire(ChunkProtocol.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        return CompletableFuture.completedFuture(failed("it does not keep up"));
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("the waiting thread was interrupted");
+    Optional<Answer> refusal = acquire(permit, peer);
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedFuture(refusal.get());
     }
     return peers
         .call(peer, call)
@@ -175,6 +178,48 @@ public final class ChunkPeers implements AutoCloseable {
           return count(answer, remoteBytes);
         })
         .toCompletableFuture();
+  }
+
+  /** Waits for a permit to call a peer. Returns the failure if there is none. */
+  private Optional<Answer> acquire(Semaphore permit, PeerId peer) {
+    try {
+      for (long waited = 0; waited < ChunkProtocol.TIMEOUT.toMillis(); waited += POLL_MILLIS) {
+        if (permit.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+          return Optional.empty();
+        } else if (isSuspected(peer)) {
+          return Optional.of(SUSPECTED);
+        }
+      }
+      return Optional.of(failed("it does not keep up"));
+    } catch (InterruptedException _) {
+      throw interrupted();
+    }
+  }
+
+  /** Waits for the answer of a node that others can stand in for, until that node is suspected. */
+  Answer awaitUnlessSuspected(PeerId peer, CompletableFuture<Answer> answer) {
+    while (true) {
+      try {
+        return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException _) {
+        if (isSuspected(peer)) {
+          return SUSPECTED;
+        }
+      } catch (ExecutionException failed) {
+        return Answer.failed(Status.FAILED, failed);
+      } catch (InterruptedException _) {
+        throw interrupted();
+      }
+    }
+  }
+
+  private boolean isSuspected(PeerId peer) {
+    return !membership.now().trustedOthers().contains(peer);
+  }
+
+  private static CancellationException interrupted() {
+    Thread.currentThread().interrupt();
+    return new CancellationException("the waiting thread was interrupted");
   }
 
   private static Answer count(Answer answer, Metrics.Counter counter) {

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes one chunk to its holders concurrently. A holder that fails is dropped, as long as enough
- * remain. Not thread-safe.
+ * Writes one chunk to its holders concurrently. A holder that fails or is suspected is dropped, as
+ * long as enough remain. Not thread-safe.
  */
 public final class ChunkUpload {
 
@@ -92,7 +92,10 @@ public final class ChunkUpload {
 
   private void await(PeerId holder, CompletableFuture<Answer> stage) {
     if (holders.contains(holder)) {
-      Answer answer = Stages.join(stage);
+      Answer answer =
+          holders.size() > required
+              ? peers.awaitUnlessSuspected(holder, stage)
+              : Stages.join(stage);
       if (answer.status() != Status.OK) {
         holders.remove(holder);
         failures.add(holder + ": " + answer.reason());

@@ -61,6 +61,7 @@ public final class StorageNodes implements AutoCloseable {
     this.node = node;
     this.measure = measure;
     this.own = measure.get();
+    this.exchangedNanos = node.scheduler().nanoTime() - INTERVAL.toNanos();
     this.peers = node.peers().register(PROTOCOL, this::onExchange);
     this.onChange = node.membership().onChange(this::onMembers);
     node.scheduler().execute(this::tick);
@@ -98,28 +99,62 @@ public final class StorageNodes implements AutoCloseable {
       return;
     }
     long now = node.scheduler().nanoTime();
-    if (countAwaited() > 0 || now - exchangedNanos >= INTERVAL.toNanos()) {
+    if (now - exchangedNanos >= INTERVAL.toNanos()) {
       var _ = exchange();
+    } else if (hasChangedRecently() && !unreported().isEmpty()) {
+      var request = new Exchange(refresh().stream().toList());
+      for (PeerId each : unreported()) {
+        var _ = exchangeWith(each, request);
+      }
     }
     var _ = node.scheduler().after(QUICK_INTERVAL, this::tick);
   }
 
-  /** Exchanges reports with all workers now. The stage completes when all calls have ended. */
+  /**
+   * Exchanges reports with all workers now. The stage completes when the calls to those that are
+   * not suspected have ended.
+   */
   public CompletionStage<Void> exchange() {
     exchangedNanos = node.scheduler().nanoTime();
-    return CompletableFuture.allOf(
-        peers.broadcast(new Exchange(refresh().stream().toList())).entrySet().stream()
-            .map(each ->
-                each.getValue()
-                    .thenAccept(reply -> record(each.getKey(), reply))
-                    .exceptionally(failed -> {
-                      if (!(PeerClient.causeOf(failed) instanceof RuntimeFailure.Indeterminate)) {
-                        refusing.add(each.getKey());
-                      }
-                      return null;
-                    })
-                    .toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new));
+    var request = new Exchange(refresh().stream().toList());
+    MembershipView view = node.membership().now();
+    List<PeerId> trusted = view.trustedOthers();
+    var awaited = new ArrayList<CompletableFuture<Void>>();
+    for (PeerId each : view.others()) {
+      CompletableFuture<Void> call = exchangeWith(each, request);
+      if (trusted.contains(each)) {
+        awaited.add(call);
+      }
+    }
+    return CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> exchangeWith(PeerId peer, Exchange request) {
+    return peers
+        .call(peer, request)
+        .thenAccept(reply -> record(peer, reply))
+        .exceptionally(failed -> {
+          if (!(PeerClient.causeOf(failed) instanceof RuntimeFailure.Indeterminate)) {
+            refusing.add(peer);
+          }
+          return null;
+        })
+        .toCompletableFuture();
+  }
+
+  private boolean hasChangedRecently() {
+    return node.scheduler().nanoTime() - changedNanos < INTERVAL.toNanos();
+  }
+
+  private List<PeerId> unreported() {
+    return node.membership().now().trustedOthers().stream()
+        .filter(each -> !reports.containsKey(each))
+        .toList();
+  }
+
+  /** Returns the number of workers that have neither reported nor refused. */
+  private long countSilent() {
+    return unreported().stream().filter(each -> !refusing.contains(each)).count();
   }
 
   private synchronized Optional<StorageReport> refresh() {
@@ -155,13 +190,12 @@ public final class StorageNodes implements AutoCloseable {
     return all;
   }
 
-  /** Returns the number of workers that have not reported and may be about to. */
+  /**
+   * Returns the number of workers that may be about to report. One that has refused is still
+   * starting or has no store, and reports by itself when it has one.
+   */
   public long countAwaited() {
-    return node.scheduler().nanoTime() - changedNanos >= INTERVAL.toNanos()
-        ? 0
-        : node.membership().now().trustedOthers().stream()
-            .filter(each -> !reports.containsKey(each))
-            .count();
+    return hasChangedRecently() ? countSilent() : 0;
   }
 
   /**
@@ -169,12 +203,8 @@ public final class StorageNodes implements AutoCloseable {
    * worker that has not answered yet counts as a node of the store.
    */
   public int requiredCopies() {
-    long silent =
-        node.membership().now().trustedOthers().stream()
-            .filter(each -> !reports.containsKey(each) && !refusing.contains(each))
-            .count();
     long staying = all().stream().filter(each -> !each.report().leaving()).count();
-    return Math.clamp(silent + staying, 1, 2);
+    return Math.clamp(countSilent() + staying, 1, 2);
   }
 
   @Override
