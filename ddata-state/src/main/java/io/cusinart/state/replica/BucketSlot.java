@@ -63,6 +63,12 @@ final class BucketSlot {
     return loaded;
   }
 
+  /** Completes when all these buckets were loaded from disk. */
+  static CompletableFuture<Void> allLoaded(List<BucketSlot> slots) {
+    return CompletableFuture.allOf(
+        slots.stream().map(BucketSlot::loaded).toArray(CompletableFuture<?>[]::new));
+  }
+
   /** Completes with the whole bucket once it was loaded from disk. */
   CompletionStage<Bucket> whole() {
     return loaded.thenApply(_ -> bucket);

@@ -4,11 +4,13 @@ import io.cusinart.api.state.Consistency;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -136,6 +138,18 @@ final class ClusterPropagator implements Replica.ChangePropagator {
         done,
         fetches.fetch(new BatchKey(slot, level)),
         failed -> ConsistencyTimeouts.unavailable(level, String.valueOf(failed.getMessage())));
+  }
+
+  @Override
+  public CompletionStage<BitSet> findEmpty(Consistency level) {
+    var replies = new ConcurrentLinkedQueue<ReplicaReply>();
+    return ask(ReplicaRequest.LIST_EMPTY, level, replies::add)
+        .thenApply(_ -> {
+          var everywhere = new BitSet();
+          everywhere.set(0, 2 * BucketId.COUNT);
+          replies.forEach(each -> everywhere.and(BitSet.valueOf(each.empty().array())));
+          return everywhere;
+        });
   }
 
   private CompletionStage<Void> ask(BatchKey key) {

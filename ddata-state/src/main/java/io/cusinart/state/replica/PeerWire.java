@@ -38,6 +38,7 @@ final class PeerWire {
 
     private static final int ORDINAL = 1;
     private static final int NEWS = 2;
+    private static final int LISTS_EMPTY = 3;
 
     @Override
     public int sizeOf(ReplicaRequest request) {
@@ -51,21 +52,26 @@ final class PeerWire {
 
     @Override
     public void write(ReplicaRequest request, ProtobufWriter target) {
-      target.number(ORDINAL, request.ordinal()).bytes(NEWS, request.news().array());
+      target
+          .number(ORDINAL, request.ordinal())
+          .bytes(NEWS, request.news().array())
+          .flag(LISTS_EMPTY, request.listsEmpty());
     }
 
     @Override
     public ReplicaRequest read(ProtobufReader source) {
       int ordinal = 0;
       byte[] news = {};
+      boolean listsEmpty = false;
       for (int field; (field = source.next()) != 0; ) {
         switch (field) {
           case ORDINAL -> ordinal = source.smallNumber();
           case NEWS -> news = source.bytes();
+          case LISTS_EMPTY -> listsEmpty = source.flag();
           default -> source.skip();
         }
       }
-      return new ReplicaRequest(ordinal, new EncodedValue(news));
+      return new ReplicaRequest(ordinal, new EncodedValue(news), listsEmpty);
     }
   }
 
@@ -74,10 +80,11 @@ final class PeerWire {
 
     private static final int REFUSAL = 1;
     private static final int BUCKET = 2;
+    private static final int EMPTY = 3;
 
     @Override
     public int sizeOf(ReplicaReply reply) {
-      return ByteBufUtil.utf8Bytes(reply.refusal()) + reply.bucket().size();
+      return ByteBufUtil.utf8Bytes(reply.refusal()) + reply.bucket().size() + reply.empty().size();
     }
 
     @Override
@@ -87,21 +94,26 @@ final class PeerWire {
 
     @Override
     public void write(ReplicaReply reply, ProtobufWriter target) {
-      target.text(REFUSAL, reply.refusal()).bytes(BUCKET, reply.bucket().array());
+      target
+          .text(REFUSAL, reply.refusal())
+          .bytes(BUCKET, reply.bucket().array())
+          .bytes(EMPTY, reply.empty().array());
     }
 
     @Override
     public ReplicaReply read(ProtobufReader source) {
       String refusal = "";
       byte[] bucket = {};
+      byte[] empty = {};
       for (int field; (field = source.next()) != 0; ) {
         switch (field) {
           case REFUSAL -> refusal = source.text();
           case BUCKET -> bucket = source.bytes();
+          case EMPTY -> empty = source.bytes();
           default -> source.skip();
         }
       }
-      return new ReplicaReply(refusal, new EncodedValue(bucket));
+      return new ReplicaReply(refusal, new EncodedValue(bucket), new EncodedValue(empty));
     }
   }
 }

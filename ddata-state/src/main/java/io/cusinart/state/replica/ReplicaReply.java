@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
+import java.util.BitSet;
 import java.util.Locale;
 
 /**
@@ -9,11 +10,20 @@ import java.util.Locale;
  *
  * @param refusal the reason if the request failed; empty if it succeeded
  * @param bucket the requested bucket, encoded by {@link BucketWire}; empty otherwise
+ * @param empty if requested, the ordinals of the empty buckets, as by {@link BitSet#toByteArray}
  */
-record ReplicaReply(String refusal, EncodedValue bucket) {
+record ReplicaReply(String refusal, EncodedValue bucket, EncodedValue empty) {
 
   /** Confirms that changes were merged, and stored if the bucket is durable. */
   static final ReplicaReply DONE = new ReplicaReply("", EncodedValue.EMPTY);
+
+  ReplicaReply(String refusal, EncodedValue bucket) {
+    this(refusal, bucket, EncodedValue.EMPTY);
+  }
+
+  static ReplicaReply listing(BitSet empty) {
+    return new ReplicaReply("", EncodedValue.EMPTY, new EncodedValue(empty.toByteArray()));
+  }
 
   /** Returns the content of a bucket, or a refusal if it exceeds the size limit of messages. */
   static ReplicaReply whole(Bucket bucket) {

@@ -3,16 +3,21 @@ package io.cusinart.state.replica;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Fetches buckets from other nodes when a node starts, a limited number at a time, and retries
  * those that too few nodes have sent. Not thread-safe.
+ *
+ * <p>It first asks which buckets are empty, as most are. Fetching all 2,048 from a majority would
+ * cost a join of a large cluster tens of thousands of calls.
  */
 final class StateTransfer {
 
@@ -56,8 +61,45 @@ final class StateTransfer {
 
   /** Fetches these buckets; completes when all were fetched or the transfer was cancelled. */
   CompletionStage<Void> start(List<BucketSlot> slots) {
-    fetchNext(slots);
+    skipEmpty(slots);
     return done;
+  }
+
+  private void skipEmpty(List<BucketSlot> slots) {
+    if (slots.isEmpty() || cancelled.getAsBoolean()) {
+      done.complete(null);
+      return;
+    }
+    var _ =
+        replica
+            .findEmpty(level)
+            .whenComplete((empty, failed) -> {
+              if (failed == null) {
+                fetchExcept(slots, empty);
+              } else {
+                retryLater(() -> skipEmpty(slots));
+              }
+            });
+  }
+
+  private void fetchExcept(List<BucketSlot> slots, BitSet empty) {
+    Predicate<BucketSlot> isEmpty = each -> empty.get(each.id().ordinal());
+    List<BucketSlot> skipped = slots.stream().filter(isEmpty).toList();
+    // Waits until the disk was read, for the same reason as a fetch.
+    var _ =
+        BucketSlot.allLoaded(skipped)
+            .thenRun(() -> {
+              skipped.forEach(fetched);
+              fetchNext(slots.stream().filter(isEmpty.negate()).toList());
+            });
+  }
+
+  private void retryLater(Runnable step) {
+    Duration delay = retryDelay;
+    if (level.equals(ALL) && delay.compareTo(MAX_RETRY_DELAY) < 0) {
+      retryDelay = delay.multipliedBy(2);
+    }
+    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(step);
   }
 
   private void fetchNext(List<BucketSlot> left) {
@@ -73,11 +115,7 @@ final class StateTransfer {
               if (fetches.stream().allMatch(CompletableFuture::resultNow)) {
                 fetchNext(left.subList(now.size(), left.size()));
               } else {
-                CompletableFuture.delayedExecutor(retryDelay.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(() -> fetchNext(left));
-                if (level.equals(ALL) && retryDelay.compareTo(MAX_RETRY_DELAY) < 0) {
-                  retryDelay = retryDelay.multipliedBy(2);
-                }
+                retryLater(() -> fetchNext(left));
               }
             });
   }

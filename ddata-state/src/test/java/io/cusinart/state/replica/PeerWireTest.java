@@ -14,6 +14,7 @@ import io.cusinart.state.crdt.EncodedValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,6 +53,8 @@ final class PeerWireTest {
     check("Whole", REQUESTS, WHOLE);
     check("Bucket", REPLIES, BUCKET);
     check("Refused", REPLIES, REFUSED);
+    check("ListEmpty", REQUESTS, ReplicaRequest.LIST_EMPTY);
+    check("Listing", REPLIES, ReplicaReply.listing(BitSet.valueOf(new long[] {0x105})));
   }
 
   /** Turns red when the limit is left to the channel, which would then send no reply. */
@@ -72,7 +75,7 @@ final class PeerWireTest {
             "state-peers",
             ProtocolFailure.class,
             bytes -> assertThat(REQUESTS.read(new ProtobufReader(bytes))).isNotNull())
-        .with(Stream.of(NEWS, WHOLE).map(each -> bytes(REQUESTS, each)));
+        .with(Stream.of(NEWS, WHOLE, ReplicaRequest.LIST_EMPTY).map(each -> bytes(REQUESTS, each)));
   }
 
   @Test
