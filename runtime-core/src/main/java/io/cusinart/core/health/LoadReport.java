@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param incarnation the reporting node
  * @param processors number of processors that tasks may use, within container limits
  * @param cpuLoad load of the machine or container, 0 to 1; negative if unknown
- * @param heapUsedBytes live heap after the last garbage collection
+ * @param heapUsedBytes heap in use, without the young objects that are probably garbage
  * @param heapMaxBytes heap limit
- * @param queued tasks waiting in the worker pools
- * @param running tasks running in the worker pools
+ * @param queued tasks waiting in the worker pools; a batch counts as one
+ * @param running tasks running in the worker pools; a batch counts as one
  * @param backlogNanos predicted cpu time of all queued and running tasks of the cpu pool
- * @param completed tasks completed since the start
- * @param serviceNanos moving average of the run time of a task; 0 before the first
+ * @param completed tasks that have run since the start, with any outcome
+ * @param serviceNanos moving average of the run time of a task or batch; 0 before the first
  * @param stuck tasks that ignore their cancellation
  * @param self the node's own health report; null except in answers to a {@link HealthMonitor}
  */

@@ -1,23 +1,23 @@
 package io.cusinart.core.health;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.cusinart.core.internal.heap.HeapGauge;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
  * Measures the resource usage of this JVM. Thread-safe; a measurement takes a few microseconds.
  *
- * <p>The JDK's management beans respect container limits. Used heap is what was alive after the
- * last garbage collection, since garbage counts as free. The processor load is cached for half a
- * second, because reading the container's files dominates the cost.
+ * <p>The JDK's management beans respect container limits. {@link HeapGauge} defines the used heap.
+ * The processor load is the average since its previous reading. It is cached for half a second,
+ * because reading the container's files dominates the cost.
  */
 public final class MetricsCollector {
 
   private static final long CPU_LOAD_NANOS = 500_000_000;
+  private static final long MAX_CPU_LOAD_NANOS = 5_000_000_000L;
 
   private record CpuLoad(double load, long readNanos) {}
 
@@ -26,12 +26,9 @@ public final class MetricsCollector {
   private final Supplier<WorkerPoolLoad> poolLoad;
   private final OperatingSystemMXBean system =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-  private final List<MemoryPoolMXBean> heap =
-      ManagementFactory.getMemoryPoolMXBeans().stream()
-          .filter(pool -> pool.getType() == MemoryType.HEAP)
-          .toList();
+  private final HeapGauge heap = new HeapGauge();
 
-  private volatile CpuLoad cpuLoad;
+  private final AtomicReference<CpuLoad> cpuLoad;
 
   /**
    * Creates a collector.
@@ -45,7 +42,9 @@ public final class MetricsCollector {
     this.incarnation = incarnation;
     this.processors = processors;
     this.poolLoad = poolLoad;
-    this.cpuLoad = new CpuLoad(system.getCpuLoad(), System.nanoTime());
+    // The first reading is the average since the machine was started.
+    double _ = system.getCpuLoad();
+    this.cpuLoad = new AtomicReference<>(new CpuLoad(-1, System.nanoTime()));
   }
 
   /** Returns the incarnation of the measured node. */
@@ -59,8 +58,8 @@ public final class MetricsCollector {
     return new LoadReport(
         incarnation,
         processors.getAsInt(),
-        cpuLoad(),
-        liveHeapBytes(),
+        cpuLoad(CPU_LOAD_NANOS),
+        heap.read().usedBytes(),
         Runtime.getRuntime().maxMemory(),
         load.queued(),
         load.running(),
@@ -71,21 +70,23 @@ public final class MetricsCollector {
         null);
   }
 
-  private double cpuLoad() {
-    CpuLoad last = cpuLoad;
-    long now = System.nanoTime();
-    if (now - last.readNanos() > CPU_LOAD_NANOS) {
-      last = new CpuLoad(system.getCpuLoad(), now);
-      cpuLoad = last;
-    }
-    return last.load();
+  /**
+   * Reads the processor load if nobody has for five seconds, so that the next report is not an
+   * average over hours. To be called every second or more often.
+   */
+  public void keepCpuLoadRecent() {
+    double _ = cpuLoad(MAX_CPU_LOAD_NANOS);
   }
 
-  private long liveHeapBytes() {
-    return heap.stream()
-        .map(MemoryPoolMXBean::getCollectionUsage)
-        .filter(usage -> usage != null)
-        .mapToLong(usage -> usage.getUsed())
-        .sum();
+  private double cpuLoad(long maxAgeNanos) {
+    CpuLoad last = cpuLoad.get();
+    long now = System.nanoTime();
+    // Only one thread reads, because a second reading would be an average over no time.
+    if (now - last.readNanos() > maxAgeNanos
+        && cpuLoad.compareAndSet(last, new CpuLoad(last.load(), now))) {
+      last = new CpuLoad(system.getCpuLoad(), now);
+      cpuLoad.set(last);
+    }
+    return last.load();
   }
 }

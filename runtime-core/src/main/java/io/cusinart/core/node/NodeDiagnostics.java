@@ -12,6 +12,7 @@ import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.health.HealthCheckRunner;
 import io.cusinart.core.health.HealthReports;
 import io.cusinart.core.health.PeerHealthReports;
+import io.cusinart.core.internal.heap.CollectionPauses;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
@@ -24,6 +25,7 @@ import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.HttpSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +47,7 @@ import org.slf4j.LoggerFactory;
 final class NodeDiagnostics implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeDiagnostics.class);
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
   private final String node;
   private final NodeWatchdog watchdog;
@@ -53,6 +56,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private final HealthReports healthReports;
   private final HealthProtocol healthProtocol = new HealthProtocol();
   private final EventLog events;
+  private final CollectionPauses pauses;
   private final Optional<HealthServer> probeServer;
   private final MembershipDiff membershipDiff = new MembershipDiff();
   private final AtomicReference<NodeDirectory.Listening> nodeListener =
@@ -92,6 +96,7 @@ final class NodeDiagnostics implements AutoCloseable {
       runner.close();
       throw failed;
     }
+    this.pauses = CollectionPauses.watch(LONG_PAUSE, this::recordPause);
     var _ =
         metrics()
             .gauge(
@@ -140,6 +145,11 @@ final class NodeDiagnostics implements AutoCloseable {
 
   void recordEvent(EventDetails event) {
     events.add(List.of(event));
+  }
+
+  private void recordPause(CollectionPauses.Pause pause) {
+    LOG.warn("Long pause of node [{}]: {}", node, pause.describe());
+    recordEvent(new EventDetails("gc-pause", node, pause.describe()));
   }
 
   private void recordSettingChange(String who, String name, String before, String after) {
@@ -227,6 +237,7 @@ final class NodeDiagnostics implements AutoCloseable {
 
   @Override
   public void close() {
+    pauses.close();
     probeServer.ifPresent(HealthServer::close);
     runner.close();
   }
