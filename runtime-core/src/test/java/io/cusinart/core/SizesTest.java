@@ -38,7 +38,7 @@ final class SizesTest {
           "io.cusinart.core.health.LoadReport",
           new Exemption(12, "one reading of one node, flat because it rides on every other result"),
           "io.cusinart.core.protocol.Request.RunTask",
-          new Exemption(10, "its components are the fields that older nodes read"),
+          new Exemption(11, "its components are the fields that older nodes read"),
           "io.cusinart.sharding.replication.ShardStatus",
           new Exemption(9, "its components are the fields of the JSON that operators read"),
           "io.cusinart.testkit.process.JavaCommand",
@@ -46,6 +46,8 @@ final class SizesTest {
 
   private static final Map<String, Exemption> LARGE_CONSTRUCTORS =
       Map.of(
+          "io.cusinart.core.protocol.Request.RunTask.<init>",
+          new Exemption(10, "the record's own constructor until it got an eleventh component"),
           "io.cusinart.core.settings.TransportSettings.<init>",
           new Exemption(7, "the record's own constructor until it got an eighth component"));
 

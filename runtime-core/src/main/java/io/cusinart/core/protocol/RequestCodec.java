@@ -71,6 +71,7 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
     TaskCodec.writeBytes(out, task.computation(), task.input());
     TaskCodec.writeDepth(out, task.depth());
     TaskCodec.writeOrigin(out, task.originOrNone());
+    TaskCodec.writeMemory(out, task.memoryBytes());
   }
 
   @Override
@@ -88,7 +89,8 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
               in.secondBytes,
               in.elements(),
               in.depth,
-              in.origin());
+              in.origin(),
+              in.memoryBytes);
       case CANCEL -> new Request.Cancel(in.key());
       case STATUS_QUERY -> new Request.StatusQuery(in.keys);
       case RECALL -> new Request.Recall(in.key());

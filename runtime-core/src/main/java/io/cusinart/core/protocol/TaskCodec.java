@@ -53,6 +53,7 @@ final class TaskCodec {
   private static final int BUILD = 31;
   private static final int OUTPUT = 32;
   private static final int PARENT = 33;
+  private static final int MEMORY = 34;
 
   /** Field numbers of a load report, which is a nested message. */
   private static final class LoadField {
@@ -80,6 +81,7 @@ final class TaskCodec {
   String thirdText = "";
   int reason;
   int depth;
+  long memoryBytes;
   long identity;
   double fraction;
   int count;
@@ -127,6 +129,7 @@ final class TaskCodec {
       case REASON -> reason = in.smallNumber();
       case IDENTITY -> identity = in.fixed();
       case DEPTH -> depth = in.smallNumber();
+      case MEMORY -> memoryBytes = in.number();
       case FRACTION -> fraction = in.real();
       case KEYS -> keys = append(keys, readKey(in.nested()));
       case COUNT -> count = in.smallNumber();
@@ -308,6 +311,10 @@ final class TaskCodec {
 
   static void writeDepth(ProtobufWriter out, int depth) {
     out.number(DEPTH, depth);
+  }
+
+  static void writeMemory(ProtobufWriter out, long bytes) {
+    out.number(MEMORY, bytes);
   }
 
   static void writeOrigin(ProtobufWriter out, Origin origin) {

@@ -235,7 +235,6 @@ public final class PendingTask {
   /** Creates the request for an attempt. */
   synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
-    Payload all = task.input();
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
         Math.max(0, deadline.leftNanos(nowNanos)),
@@ -243,10 +242,11 @@ public final class PendingTask {
         task.cost().blocking(),
         task.options().priority(),
         task.computation(),
-        elements == null ? all : TaskBatch.inputsOf(elements, all),
+        elements == null ? task.input() : TaskBatch.inputsOf(elements, task.input()),
         elements,
         depth,
-        task.origin());
+        task.origin(),
+        task.cost().memoryBytes());
   }
 
   synchronized void chargeAttempt(

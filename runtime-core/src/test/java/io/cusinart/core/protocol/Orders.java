@@ -114,6 +114,22 @@ public record Orders(
         null);
   }
 
+  /** Returns the request with this declared memory. */
+  public static Request.RunTask declaring(long memoryBytes, Request.RunTask task) {
+    return new Request.RunTask(
+        task.key(),
+        task.remainingNanos(),
+        task.predictedNanos(),
+        task.blocking(),
+        task.priority(),
+        task.computation(),
+        task.input(),
+        task.elements(),
+        task.depth(),
+        task.origin(),
+        memoryBytes);
+  }
+
   public static AttemptKey key(long task) {
     return new AttemptKey(new TaskId(1, task), 1, 7);
   }

@@ -132,7 +132,8 @@ record TaskMessages(RandomGenerator random) {
               payload(),
               elements(),
               random.nextInt(Request.RunTask.MOST_DEPTH + 1),
-              null);
+              null,
+              natural());
       case 1 -> new Request.Cancel(key());
       case 3 -> new Request.Recall(key());
       case 4 -> new Request.Backlog(key(), random.nextLong(Long.MAX_VALUE));

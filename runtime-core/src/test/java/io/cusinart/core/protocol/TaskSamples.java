@@ -62,6 +62,7 @@ final class TaskSamples {
     for (Priority each : Priority.values()) {
       samples.put("Order/" + each.name().toLowerCase(Locale.ROOT), task(each));
     }
+    samples.put("Order/memory", Orders.declaring(300, task(Priority.NORMAL)));
     samples.put("Cancel", new Request.Cancel(KEY));
     samples.put("Recall", new Request.Recall(KEY));
     samples.put("Backlog", new Request.Backlog(KEY, 300));
