@@ -7,7 +7,8 @@ import java.time.Duration;
  * times. Immutable.
  *
  * @param cpuTime processor time on an average node; zero if unknown
- * @param memoryBytes heap needed at the peak; zero if little or unknown
+ * @param memoryBytes heap needed at the peak, which a worker reserves while the task runs; zero if
+ *     little or unknown
  * @param inputBytes size of the input that the run time depends on, used to predict run times by
  *     input size; zero stands for the size of the encoded input
  * @param blocking whether the work mostly waits (for files, sockets, locks) rather than computes;

@@ -151,7 +151,7 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|probes\\.HealthPages"
-                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|PoolAdmission|PredictionAccuracy)"
+                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy)"
                 + "|serialization\\.ClassPolicy)(\\$.*)?")
         .should(PureCode.bePure())
         .check(Code.MAIN);

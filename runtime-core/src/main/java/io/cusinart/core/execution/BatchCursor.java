@@ -23,6 +23,11 @@ final class BatchCursor {
     return true;
   }
 
+  /** Returns the number of elements that have started. */
+  synchronized int started() {
+    return started;
+  }
+
   /**
    * Cuts off the elements that have not started, if there are any. {@code confirm} receives the
    * number of the others under the lock, so that its reply precedes the last reply of the batch.

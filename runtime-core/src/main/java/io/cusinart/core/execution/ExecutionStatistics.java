@@ -36,10 +36,15 @@ final class ExecutionStatistics {
     }
   }
 
-  /** Records the run time of a task. */
-  void recordRun(Request.RunTask task, long ranNanos) {
-    completed.addAndGet(task.count());
+  /** Records the run time of an attempt that has run this many tasks. */
+  void recordRun(int tasks, long ranNanos) {
+    completed.addAndGet(tasks);
     serviceNanos.updateAndGet(mean -> mean == 0 ? ranNanos : mean + (ranNanos - mean) / FRESH);
+  }
+
+  /** Returns the number of tasks that have run. */
+  long completed() {
+    return completed.get();
   }
 
   /** Returns the moving average of the run times, or 0 before the first. */

@@ -41,6 +41,22 @@ record RejectionReplies(
         "the submitter of the task has left the cluster; submit the task from a member");
   }
 
+  /** Rejects a task because its declared memory is not free, although no other task runs. */
+  Reply.Refused tooLittleMemory(Request.RunTask task, long freeBytes, long maxBytes) {
+    return reject(
+        task,
+        Outcome.Reason.NO_ELIGIBLE_NODE,
+        TimeUnit.SECONDS.toNanos(1),
+        String.format(
+            Locale.ROOT,
+            "node %s has %d of %d MiB of heap free but the task declares %d MiB; keep less data on"
+                + " the node, declare less or raise -Xmx",
+            node,
+            freeBytes >> 20,
+            maxBytes >> 20,
+            Math.ceilDiv(task.memoryBytes(), 1 << 20)));
+  }
+
   /** Rejects an attempt for the reason that a worker pool gave. */
   Reply.Refused notAdmitted(TaskAttempt attempt, WorkerPool pool, PoolAdmission.Result result) {
     Request.RunTask task = attempt.task();

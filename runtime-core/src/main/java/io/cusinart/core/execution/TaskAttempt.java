@@ -220,20 +220,24 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
    * Returns to the submitter whatever has not started. Returns true if that is the whole attempt.
    */
   boolean recall() {
-    boolean queued;
-    synchronized (this) {
-      queued = phase == Phase.QUEUED;
-      if (queued) {
-        phase = Phase.ENDED;
-      }
-    }
-    if (queued) {
-      listener.onEnd(task, 0);
-      replies.tell(new Reply.Recalled(task.key(), 0));
-    } else {
+    boolean queued = endIfQueued(new Reply.Recalled(task.key(), 0));
+    if (!queued) {
       cursor().truncate(kept -> tell(new Reply.Recalled(task.key(), kept)));
     }
     return queued;
+  }
+
+  /** Ends the attempt with this reply. Returns false if it has left the queue already. */
+  boolean endIfQueued(Reply last) {
+    synchronized (this) {
+      if (phase != Phase.QUEUED) {
+        return false;
+      }
+      phase = Phase.ENDED;
+    }
+    listener.onEnd(task, 0);
+    replies.tell(last);
+    return true;
   }
 
   /** Returns the cursor over the elements, which is created on demand since few tasks need one. */

@@ -4,6 +4,7 @@ import io.cusinart.api.Priority;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Both the number of tasks and the sum of their predicted run times are limited. An empty queue
  * accepts any task, even if its predicted run time exceeds the limit, because otherwise no node
  * would ever run the task.
+ *
+ * <p>A task whose turn has come, but which must wait for memory, is <i>deferred</i>: it counts
+ * towards the limits, and others pass it. When it is resumed, it is the next to leave the queue.
  */
 final class TaskQueue<E extends TaskQueue.Entry> {
 
@@ -56,6 +60,8 @@ final class TaskQueue<E extends TaskQueue.Entry> {
   private final PriorityFlow<E> normal = new PriorityFlow<>(4);
   private final PriorityFlow<E> low = new PriorityFlow<>(1);
   private final List<PriorityFlow<E>> flows = List.of(high, normal, low);
+  private final LinkedHashSet<E> deferred = new LinkedHashSet<>();
+  private final LinkedHashSet<E> resumed = new LinkedHashSet<>();
   private double virtualTime;
   private int size;
   private long waitingNanos;
@@ -73,7 +79,7 @@ final class TaskQueue<E extends TaskQueue.Entry> {
   void setLimits(int newMaxTasks, long newMaxNanos) {
     maxTasks = newMaxTasks;
     maxNanos = newMaxNanos;
-    waitingNanos = 0;
+    waitingNanos = Stream.concat(deferred.stream(), resumed.stream()).mapToLong(this::cost).sum();
     // Recalculates the cost of the waiting tasks, which is capped by the limit that has changed.
     for (PriorityFlow<E> flow : flows) {
       flow.waitingNanos = flow.waiting.stream().mapToLong(this::cost).sum();
@@ -126,8 +132,35 @@ final class TaskQueue<E extends TaskQueue.Entry> {
     return true;
   }
 
-  /** Removes and returns the next task, or null if none waits. */
+  /** Puts back a task that {@link #poll} has returned, until it is resumed. */
+  void defer(E entry) {
+    deferred.add(entry);
+    size++;
+    waitingNanos += cost(entry);
+  }
+
+  /** Lets a deferred task leave the queue. Returns false if it is not deferred. */
+  boolean resume(E entry) {
+    return deferred.remove(entry) && resumed.add(entry);
+  }
+
+  /**
+   * Returns how many tasks may leave the queue. Resumed tasks always may, because they hold memory
+   * for which others may wait.
+   *
+   * @param open whether the other tasks may leave, unless they are deferred
+   */
+  int ready(boolean open) {
+    return open ? size - deferred.size() : resumed.size();
+  }
+
+  /** Removes and returns the next task, or null if none waits or all are deferred. */
   @Nullable E poll() {
+    if (!resumed.isEmpty()) {
+      E first = resumed.removeFirst();
+      countRemoval(first);
+      return first;
+    }
     PriorityFlow<E> next = null;
     for (PriorityFlow<E> flow : flows) {
       if (!flow.waiting.isEmpty() && (next == null || flow.startTag < next.startTag)) {
@@ -150,18 +183,27 @@ final class TaskQueue<E extends TaskQueue.Entry> {
     boolean waited = flow.waiting.remove(entry);
     if (waited) {
       countRemoval(flow, entry);
+    } else if (deferred.remove(entry) || resumed.remove(entry)) {
+      countRemoval(entry);
+      return true;
     }
     return waited;
   }
 
   private void countRemoval(PriorityFlow<E> flow, E entry) {
     flow.waitingNanos -= cost(entry);
+    countRemoval(entry);
+  }
+
+  private void countRemoval(E entry) {
     size--;
     waitingNanos -= cost(entry);
   }
 
   /** Removes and returns all tasks. */
   List<E> drain() {
+    resumed.addAll(deferred);
+    deferred.clear();
     var all = new ArrayList<E>(size);
     for (E next = poll(); next != null; next = poll()) {
       all.add(next);

@@ -60,6 +60,11 @@ final class Worker {
     return current != null && !stuck;
   }
 
+  /** Tests if the body has returned, and the thread only sends its last reply. */
+  boolean isFinishing() {
+    return current != null && current.hasStarted() && current.thread() == null;
+  }
+
   boolean isWaiting() {
     return waiting;
   }
@@ -115,6 +120,10 @@ final class Worker {
   }
 
   private boolean isParked() {
+    return isParked(thread);
+  }
+
+  static boolean isParked(Thread thread) {
     return switch (thread.getState()) {
       case WAITING, TIMED_WAITING, BLOCKED -> true;
       case NEW, RUNNABLE, TERMINATED -> false;

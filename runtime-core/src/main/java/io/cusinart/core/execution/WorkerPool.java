@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that run task bodies. {@link PoolAdmission} decides which tasks are admitted and {@link
- * TaskSlots} which start. Thread-safe.
+ * Threads that run task bodies. {@link PoolAdmission} decides which tasks are admitted, and {@link
+ * TaskSlots} and {@link MemoryGate} which start. Thread-safe.
  *
  * <p>The pool starts a thread when a task may start and no thread is idle. A thread ends after ten
  * idle seconds. Bodies of three kinds hold no slot, so that others can run beside them:
@@ -68,6 +68,7 @@ final class WorkerPool {
 
   private Size size;
   private final ThreadFactory factory;
+  private final MemoryGate memory;
   private final Consumer<TaskAttempt> onAnswered;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -94,10 +95,15 @@ final class WorkerPool {
    * @param onAnswered is called with each attempt after its last reply was sent
    */
   WorkerPool(
-      Size size, LaneSettings limits, ThreadFactory factory, Consumer<TaskAttempt> onAnswered) {
+      Size size,
+      LaneSettings limits,
+      ThreadFactory factory,
+      MemoryGate memory,
+      Consumer<TaskAttempt> onAnswered) {
     this.size = size;
     this.limits = limits;
     this.factory = factory;
+    this.memory = memory;
     this.onAnswered = onAnswered;
     this.admission = new PoolAdmission(size.threads(), size.queueBound(), limits);
     this.queue = admission.queue();
@@ -175,6 +181,15 @@ final class WorkerPool {
     return locked(() -> queue.remove(attempt));
   }
 
+  /** Lets an attempt start if it waits for memory. */
+  void resume(TaskAttempt attempt) {
+    locked(() -> {
+      if (queue.resume(attempt)) {
+        wakeOrStartThread();
+      }
+    });
+  }
+
   /** Removes and returns all waiting attempts. */
   List<TaskAttempt> drain() {
     return locked(queue::drain);
@@ -248,6 +263,7 @@ final class WorkerPool {
           next.runIn(slot);
         } finally {
           before.restore();
+          memory.release(next);
           onAnswered.accept(next);
         }
         if (builds.mustEndAfter(next)) {
@@ -291,6 +307,12 @@ final class WorkerPool {
 
   private @Nullable TaskAttempt startNext() {
     TaskAttempt next = slots.startNext();
+    while (next != null && !memory.tryReserve(next)) {
+      slots.endTask();
+      queue.defer(next);
+      memory.reviewSoon();
+      next = slots.startNext();
+    }
     countBusyThreads();
     return next;
   }

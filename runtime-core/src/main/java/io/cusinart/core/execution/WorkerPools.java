@@ -19,6 +19,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each pool has a queue that is limited by the number of tasks and by their predicted run time.
  * A task that does not fit is rejected immediately, with a hint when to try again. A task that
- * would wait until its deadline is rejected too. After a close, new tasks are rejected, and waiting
- * and running ones are cancelled.
+ * would wait until its deadline is rejected too. A task that declares memory stays in the queue
+ * until the {@link MemoryGate} of both pools has reserved it. After a close, new tasks are
+ * rejected, and waiting and running ones are cancelled.
  */
 public final class WorkerPools implements AutoCloseable, RequestHandler {
 
@@ -78,6 +80,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private volatile ExecutionSettings settings;
   private final MetricsCollector metrics;
   private final AttemptContext context;
+  private final MemoryGate memory;
   private final WorkerPool cpu;
   private final WorkerPool blocking;
   private final Map<AttemptKey, TaskAttempt> attempts = new ConcurrentHashMap<>();
@@ -113,6 +116,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
             cpuClock(),
             HeapWatch.ofThisJvm());
     this.rejections = new RejectionReplies(node, () -> this.settings, statistics::serviceNanos);
+    this.memory = new MemoryGate("cusinart-memory-" + node, new GatedPools());
     this.cpu =
         createPool(
             cpuSize(settings), Thread.ofPlatform().daemon().name("cusinart-cpu-" + node + "-", 1));
@@ -155,7 +159,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
           thread.setContextClassLoader(loader);
           return thread;
         };
-    return new WorkerPool(size, settings.lanes(), factory, this::removeAttempt);
+    return new WorkerPool(size, settings.lanes(), factory, memory, this::removeAttempt);
   }
 
   private static LongSupplier cpuClock() {
@@ -249,18 +253,48 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
 
   private void cancel(TaskAttempt attempt) {
     if (attempt.cancel()) {
-      // If the attempt stayed in the queue, it would occupy a place and memory until a thread
-      // reached it.
-      poolOf(attempt.task()).remove(attempt);
-      removeAttempt(attempt);
+      removeUnstarted(attempt);
     }
+  }
+
+  /**
+   * Removes an attempt that has ended in the queue, where it would occupy a place and memory until
+   * a thread reached it. If a thread has just taken it, that thread releases its memory once more.
+   */
+  private void removeUnstarted(TaskAttempt attempt) {
+    poolOf(attempt.task()).remove(attempt);
+    memory.release(attempt);
+    removeAttempt(attempt);
   }
 
   private void recall(AttemptKey key) {
     TaskAttempt attempt = attempts.get(key);
     if (attempt != null && attempt.recall()) {
-      poolOf(attempt.task()).remove(attempt);
-      removeAttempt(attempt);
+      removeUnstarted(attempt);
+    }
+  }
+
+  private final class GatedPools implements MemoryGate.Pools {
+    @Override
+    public Collection<TaskAttempt> attempts() {
+      return attempts.values();
+    }
+
+    @Override
+    public long endedTasks() {
+      return statistics.completed();
+    }
+
+    @Override
+    public void resume(TaskAttempt attempt) {
+      poolOf(attempt.task()).resume(attempt);
+    }
+
+    @Override
+    public void reject(TaskAttempt attempt, long freeBytes, long maxBytes) {
+      if (attempt.endIfQueued(rejections.tooLittleMemory(attempt.task(), freeBytes, maxBytes))) {
+        removeUnstarted(attempt);
+      }
     }
   }
 
@@ -286,7 +320,9 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     cancelOverdue(nowNanos);
     returnUnstarted(cpu.sweep(nowNanos));
     returnUnstarted(blocking.sweep(nowNanos));
+    memory.reviewSoon();
     backlogs.sweep(attempts.values(), nowNanos);
+    metrics.keepCpuLoadRecent();
     CarrierThreads.ofThisJvm().check(nowNanos);
   }
 
@@ -413,6 +449,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private void returnUnstarted(List<TaskAttempt> waiting) {
     for (TaskAttempt attempt : waiting) {
       attempt.cancel();
+      memory.release(attempt);
       removeAttempt(attempt);
     }
   }
@@ -426,13 +463,16 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     returnUnstarted(cpu.drain());
     returnUnstarted(blocking.drain());
     attempts.values().forEach(TaskAttempt::cancel);
+    memory.close();
   }
 
   private void onEnd(Request.RunTask task, long ranNanos) {
     statistics.removeBacklog(task);
     if (ranNanos > 0) {
       poolOf(task).recordRun(task.predictedNanos(), ranNanos);
-      statistics.recordRun(task, ranNanos);
+      // The elements that were recalled from a batch count where they run.
+      TaskAttempt batch = task.count() > 1 ? attempts.get(task.key()) : null;
+      statistics.recordRun(batch == null ? task.count() : batch.cursor().started(), ranNanos);
     }
   }
 }

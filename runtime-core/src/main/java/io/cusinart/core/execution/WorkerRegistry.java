@@ -48,7 +48,7 @@ final class WorkerRegistry {
 
   /** Returns the number of bodies that run, without the stuck ones. */
   int runningCount() {
-    return (int) workers.stream().filter(Worker::isRunning).count();
+    return (int) workers.stream().filter(each -> each.isRunning() && !each.isFinishing()).count();
   }
 
   /** Returns the number of threads that were left to bodies which ignore their cancellation. */
