@@ -53,10 +53,23 @@ record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
     return new Candidates(free, retried, full);
   }
 
+  /** Returns the candidates that pass a test, or all if none does. */
+  Candidates preferring(Predicate<NodeView> test) {
+    List<NodeView> passed = nodes.stream().filter(test).toList();
+    return passed.isEmpty() ? this : new Candidates(passed, retried, busy);
+  }
+
+  /** Returns the candidates that report the task's declared memory as free, or all if none does. */
+  Candidates preferringFreeHeap(TaskRequest request) {
+    long bytes = request.cost().memoryBytes();
+    return bytes == 0 ? this : preferring(node -> node.reportsFreeHeap(bytes));
+  }
+
   /**
    * Returns all eligible nodes if there are few or if {@code all} is set, otherwise a random sample
    * of them plus the submitter's own node. Nodes that were already tried are eligible only if there
-   * are no others: they may have rejected the task only because their queue was full.
+   * are no others: they may have rejected the task only because their queue was full. Nodes that
+   * report too little free heap are included if {@code all} is set or no other is untried.
    */
   static Candidates draw(
       ClusterView view, TaskRequest request, boolean all, RandomGenerator random) {
@@ -65,13 +78,18 @@ record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
       return new Candidates(everyone ? view.allUp() : sample(view, random), false);
     }
     int fresh = 0;
+    int heapInUse = 0;
     int tried = 0;
     for (int i = 0; i < view.upCount(); i++) {
       switch (IneligibilityReason.of(view.up(i), request)) {
         case NONE -> fresh++;
+        case HEAP_IN_USE -> heapInUse++;
         case TRIED -> tried++;
         default -> {}
       }
+    }
+    if (heapInUse > 0 && (all || fresh == 0)) {
+      return new Candidates(untried(view, request), false);
     }
     boolean retried = fresh == 0 && tried > 0;
     IneligibilityReason wanted = retried ? IneligibilityReason.TRIED : IneligibilityReason.NONE;
@@ -80,6 +98,16 @@ record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
       return new Candidates(all(view, request, wanted, eligible), retried);
     }
     return new Candidates(sample(view, request, wanted, eligible, random), retried);
+  }
+
+  private static List<NodeView> untried(ClusterView view, TaskRequest request) {
+    return view.allUp().stream()
+        .filter(node ->
+            switch (IneligibilityReason.of(node, request)) {
+              case NONE, HEAP_IN_USE -> true;
+              default -> false;
+            })
+        .toList();
   }
 
   /** Returns whether every worker that is up may run the task. */

@@ -18,7 +18,13 @@ enum IneligibilityReason {
   NOT_UP,
   NOT_A_WORKER,
   NOT_THE_TARGET,
+  /** The task declares more memory than the node's whole heap. */
   TOO_LITTLE_MEMORY,
+  /**
+   * The node has reported too little free heap. It is still used if no other can take the task,
+   * because its heap may hold garbage or the data of running tasks, which only the node can tell.
+   */
+  HEAP_IN_USE,
   /** The node lacks a class of the task or has a different build of it. */
   OTHER_CLASSES,
   /**
@@ -38,11 +44,12 @@ enum IneligibilityReason {
     if (!matches(info, request.target(), request.owner())) {
       return NOT_THE_TARGET;
     }
-    if (node.load().isPresent()
-        && request.cost().memoryBytes() > node.load().get().heapFreeBytes()) {
+    long bytes = request.cost().memoryBytes();
+    if (bytes > node.heapMaxBytes()) {
       return TOO_LITTLE_MEMORY;
     }
-    return excluded(info.incarnation(), request.excluded());
+    IneligibilityReason excluded = excluded(info.incarnation(), request.excluded());
+    return excluded == NONE && !node.reportsFreeHeap(bytes) ? HEAP_IN_USE : excluded;
   }
 
   private static IneligibilityReason excluded(long incarnation, Exclusions excluded) {
@@ -62,7 +69,7 @@ enum IneligibilityReason {
       case NOT_UP -> "is " + node.info().state() + ", not UP";
       case NOT_A_WORKER -> "is a client, not a worker";
       case NOT_THE_TARGET -> describe(request);
-      case TOO_LITTLE_MEMORY ->
+      case TOO_LITTLE_MEMORY, HEAP_IN_USE ->
           String.format(
               Locale.ROOT,
               "has %d bytes of heap free but the task declares %d",

@@ -15,6 +15,10 @@ import java.util.random.RandomGenerator;
  * including one that has not joined yet. The cost-aware strategy also holds a task back from a slow
  * worker if faster ones would finish it sooner, together with all tasks behind it.
  *
+ * <p>A task that declares memory prefers the workers where it fits beside the submitter's other
+ * tasks, and among these the ones that report enough free heap. On any other, it waits in the
+ * queue.
+ *
  * <p>The technique is the late binding of Ousterhout et al., "Sparrow: Distributed, Low Latency
  * Scheduling" (SOSP 2013), with windows in place of reservations on the workers.
  */
@@ -94,7 +98,11 @@ public final class LateBinding {
   public Optional<Decision> place(
       TaskScheduler scheduler, ClusterView view, Demand demand, RandomGenerator random) {
     TaskRequest request = demand.request();
-    boolean all = scheduler.wantsAll() || demand.recalled() || !demand.holders().isEmpty();
+    boolean all =
+        scheduler.wantsAll()
+            || demand.recalled()
+            || !demand.holders().isEmpty()
+            || request.cost().memoryBytes() > 0;
     Candidates drawn = Candidates.draw(view, request, all, random);
     if (drawn.nodes().isEmpty()) {
       return Optional.of(scheduler.noNode(view, request));
@@ -115,11 +123,10 @@ public final class LateBinding {
       Demand demand,
       RandomGenerator random) {
     Lane lane = demand.lane();
+    long memoryBytes = demand.request().cost().memoryBytes();
     Candidates free = drawn.available(node -> windows.hasCapacity(node, lane));
     if (demand.recalled()) {
-      Candidates idle =
-          free.available(
-              node -> windows.pool(node.info().incarnation(), lane.blocking()).idle() > 0);
+      Candidates idle = free.available(node -> windows.isIdleFor(node, lane, memoryBytes));
       free = idle.nodes().isEmpty() ? free : idle;
     }
     if (!demand.holders().isEmpty()) {
@@ -128,6 +135,11 @@ public final class LateBinding {
     }
     if (free.nodes().isEmpty()) {
       return Optional.empty();
+    }
+    if (memoryBytes > 0) {
+      free =
+          free.preferring(node -> windows.hasMemory(node, memoryBytes))
+              .preferringFreeHeap(demand.request());
     }
     var expected = ExpectedRun.of(demand.request(), costs);
     Decision.Chosen chosen =

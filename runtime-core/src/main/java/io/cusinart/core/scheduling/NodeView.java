@@ -20,6 +20,16 @@ public record NodeView(NodeInfo info, Optional<LoadReport> load, long outstandin
     return new NodeView(info, Optional.empty(), 0);
   }
 
+  /** Returns the heap limit; {@code Long.MAX_VALUE} if the node has not reported its load. */
+  long heapMaxBytes() {
+    return load.isPresent() ? load.get().heapMaxBytes() : Long.MAX_VALUE;
+  }
+
+  /** Returns whether this much heap is free according to the load report, if there is one. */
+  boolean reportsFreeHeap(long bytes) {
+    return load.isEmpty() || bytes <= load.get().heapFreeBytes();
+  }
+
   /** Returns the number of processors; 1 if the node has not reported its load. */
   int processors() {
     return load.isPresent() ? Math.max(1, load.get().processors()) : 1;

@@ -42,6 +42,11 @@ public final class PlacementTrace {
     return measured;
   }
 
+  /** Returns the memory that the task declares. */
+  long memoryBytes() {
+    return request.cost().memoryBytes();
+  }
+
   /** Returns the name of the strategy that chose the node. */
   public String strategy() {
     return strategy;
@@ -84,7 +89,9 @@ public final class PlacementTrace {
     }
     IneligibilityReason veto = IneligibilityReason.of(node, request);
     boolean eligible =
-        veto == IneligibilityReason.NONE || (drawn.retried() && veto == IneligibilityReason.TRIED);
+        veto == IneligibilityReason.NONE
+            || (drawn.retried() && veto == IneligibilityReason.TRIED)
+            || (veto == IneligibilityReason.HEAP_IN_USE && drawn.nodes().contains(node));
     return eligible ? Optional.empty() : Optional.of(veto.describe(node, request));
   }
 }

@@ -46,7 +46,7 @@ public final class RecallPolicy {
   public boolean hasIdleWorker(TaskRequest request, Lane lane) {
     return idle.stream()
         .anyMatch(node ->
-            windows.pool(node.info().incarnation(), lane.blocking()).idle() > 0
+            windows.isIdleFor(node, lane, request.cost().memoryBytes())
                 && windows.hasCapacity(node, lane)
                 && IneligibilityReason.of(node, request) == IneligibilityReason.NONE);
   }

@@ -25,10 +25,10 @@ import java.util.stream.Collectors;
  * Decides on which node a task runs. Immutable and thread-safe.
  *
  * <p>A node is eligible if it is a worker, up, selected by the target, has the classes of the task,
- * was not tried yet, and has the declared memory free according to its load report, if any. If all
- * nodes that would be eligible were already tried, they become eligible again. The strategy chooses
- * among all eligible nodes if there are up to four, otherwise among a random sample of ⌈√n⌉, at
- * most 16, and the submitter's own node.
+ * was not tried yet, and has a heap of at least the declared memory. Nodes that report this memory
+ * as free are preferred. If all nodes that would be eligible were already tried, they become
+ * eligible again. The strategy chooses among all eligible nodes if there are up to four, otherwise
+ * among a random sample of ⌈√n⌉, at most 16, and the submitter's own node.
  */
 public final class TaskScheduler {
 
@@ -152,7 +152,7 @@ public final class TaskScheduler {
       long turn,
       RandomGenerator random) {
     TaskRequest request = owners.resolve(asked);
-    Candidates drawn = Candidates.draw(view, request, wantsAll, random);
+    Candidates drawn = Candidates.draw(view, request, wantsAll, random).preferringFreeHeap(request);
     if (drawn.nodes().isEmpty()) {
       return noNode(view, request);
     }

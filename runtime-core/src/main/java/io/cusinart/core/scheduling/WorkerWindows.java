@@ -47,11 +47,15 @@ public final class WorkerWindows {
   /** The part of a window that one attempt takes. Not thread-safe. */
   public static final class Reservation {
     private final AtomicLong used;
+    private final AtomicLong declared;
     private long share;
+    private long memoryBytes;
 
-    private Reservation(AtomicLong used, long share) {
+    private Reservation(AtomicLong used, long share, AtomicLong declared, long memoryBytes) {
       this.used = used;
+      this.declared = declared;
       resize(share);
+      declare(memoryBytes);
     }
 
     /** Returns whether the attempt takes less than a thread, so that it may have to queue. */
@@ -75,6 +79,14 @@ public final class WorkerWindows {
     /** Frees this part of the window. Idempotent. */
     public void release() {
       resize(0);
+      declare(0);
+    }
+
+    private void declare(long newBytes) {
+      if (newBytes != memoryBytes) {
+        declared.addAndGet(newBytes - memoryBytes);
+        memoryBytes = newBytes;
+      }
     }
 
     private void resize(long newShare) {
@@ -85,6 +97,7 @@ public final class WorkerWindows {
 
   private static final class Window {
     final CopyOnWriteLongMap<AtomicLong> usedByLane = new CopyOnWriteLongMap<>();
+    final AtomicLong declaredBytes = new AtomicLong();
     volatile long horizonNanos = MIN_HORIZON_NANOS;
     volatile Pool cpu = Pool.UNKNOWN;
     volatile Pool blocking = Pool.UNKNOWN;
@@ -110,6 +123,25 @@ public final class WorkerWindows {
   boolean hasCapacity(NodeView node, Lane lane) {
     long used = of(node.info().incarnation()).used(lane).get();
     return used < THREAD || used < THREAD * threads(node, lane);
+  }
+
+  /** Returns whether a task fits into the worker's heap beside those of this submitter. */
+  boolean hasMemory(NodeView node, long memoryBytes) {
+    return memoryBytes <= node.heapMaxBytes() - of(node.info().incarnation()).declaredBytes.get();
+  }
+
+  /**
+   * Returns whether the worker could probably start a task now. A task that declares more than one
+   * thread's share of the heap needs a pool that is entirely idle. It would otherwise move from one
+   * queue to the next, and lose its place each time.
+   */
+  boolean isIdleFor(NodeView node, Lane lane, long memoryBytes) {
+    Pool pool = pool(node.info().incarnation(), lane.blocking());
+    if (memoryBytes == 0 || pool.idle() == 0) {
+      return pool.idle() > 0;
+    }
+    return hasMemory(node, memoryBytes)
+        && (pool.idle() >= pool.threads() || memoryBytes <= node.heapMaxBytes() / pool.threads());
   }
 
   /** Returns the size of a window in threads. */
@@ -144,7 +176,11 @@ public final class WorkerWindows {
     long horizon = window.horizonNanos;
     boolean predictable = trusted && !lane.isolated() && chosen.evidence().measured();
     long nanos = predictable ? Math.min(chosen.predictedRunNanos(), horizon) : horizon;
-    return new Reservation(window.used(lane), Math.max(1, THREAD * nanos / horizon));
+    return new Reservation(
+        window.used(lane),
+        Math.max(1, THREAD * nanos / horizon),
+        window.declaredBytes,
+        chosen.evidence().memoryBytes());
   }
 
   /**
