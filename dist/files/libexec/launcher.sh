@@ -9,6 +9,7 @@ flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 aot_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
 # Further flags for the commands that run a node.
 node_flags=()
+runs_node=
 
 fail() {
   echo "cusinart: $*" >&2
@@ -130,9 +131,30 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   flags+=("-XX:AOTCache=$folder/$2" -Xlog:aot=off "${aot_flags[@]}")
 }
 
+# Commands, and nodes with a heap below 1 GiB, get the serial collector. For other nodes the JVM
+# chooses, which is G1 from two processors (decision 0034). It accepts only one choice of a
+# collector, so none is added to the user's.
+choose_collector() {
+  local words word unit small=
+  # In the order in which the JVM reads them; the last one wins.
+  IFS=$' \t\n"\'' read -r -d '' -a words \
+    <<<"${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${options[*]-} ${_JAVA_OPTIONS:-}" || true
+  for word in ${words[@]+"${words[@]}"}; do
+    [[ $word != -XX:+Use*GC ]] || return 0
+    [[ $word =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]+)([kKmMgGtT]?)$ ]] || continue
+    case ${BASH_REMATCH[3]} in
+      '') unit=0 ;;
+      [kK]) unit=10 ;;
+      [mM]) unit=20 ;;
+      *) unit=30 ;;
+    esac
+    if ((10#${BASH_REMATCH[2]} << unit < 1 << 30)); then small=yes; else small=; fi
+  done
+  [[ -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
+}
+
 exec_java() { # MAIN-CLASS ARGUMENT...
-  # The JDK takes one choice of a garbage collector only: the user's, if there is one.
-  [[ $user_options == *-XX:+Use*GC* ]] || flags+=(-XX:+UseSerialGC)
+  choose_collector
   exec "$jdk/bin/java" "${flags[@]}" ${options[@]+"${options[@]}"} -cp "$class_path" "$@"
 }
 
@@ -144,6 +166,7 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
   case $command in
     node | chat | kvs-server)
       cache=node.aot
+      runs_node=yes
       # A node needs the optimizing compiler, but late: it takes a third of a start's processor time.
       tuning=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining
         -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=8000

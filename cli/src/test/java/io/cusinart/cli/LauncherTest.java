@@ -238,6 +238,19 @@ final class LauncherTest {
         .containsSubsequence("-XX:TieredStopAtLevel=1", "-XX:TieredStopAtLevel=4");
   }
 
+  @Test
+  void onlyNodesWithASmallHeapGetTheSerialCollector() {
+    String serial = "-XX:+UseSerialGC";
+    var larger = Map.of("JAVA_TOOL_OPTIONS", "-Xmx128m", "CUSINART_OPTS", "-Xmx1G");
+    var chosen = Map.of("JAVA_TOOL_OPTIONS", "-Xmx128m -XX:+UseZGC");
+
+    assertThat(run(Map.of("CUSINART_OPTS", "-Xmx1023m"), "node").lines()).contains(serial);
+    assertThat(run(larger, "node").lines()).doesNotContain(serial);
+    assertThat(run(larger, "status").lines()).contains(serial);
+    assertThat(run(chosen, "node").lines()).doesNotContain(serial);
+    assertThat(run(Map.of(), "node").lines()).doesNotContain(serial);
+  }
+
   private List<String> runInstalled(Map<String, String> environment, String command) {
     return run(checkout.resolve("dist/files/bin/cusinart"), environment, command).lines();
   }

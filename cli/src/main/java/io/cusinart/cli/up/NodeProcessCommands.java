@@ -24,7 +24,6 @@ public final class NodeProcessCommands implements NodeCommandFactory {
 
   private static final List<String> JVM_ARGS =
       List.of(
-          "-XX:+UseSerialGC",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           // Delays the C2 compiler until the start is over; the launcher uses the same values.
@@ -42,18 +41,32 @@ public final class NodeProcessCommands implements NodeCommandFactory {
   private final List<String> moreJvmArgs;
   private final List<String> moreArgs;
   private final Duration restartFormAfter;
+  private final int processorsPerNode;
   private final Set<String> startedBefore = ConcurrentHashMap.newKeySet();
 
-  /** Creates commands with these JVM arguments in addition to the default ones. */
+  /**
+   * Creates commands with these JVM arguments in addition to the default ones, for nodes that have
+   * one processor each.
+   */
   public NodeProcessCommands(List<String> moreJvmArgs) {
-    this(moreJvmArgs, List.of(), RESTART_FORM_AFTER);
+    this(moreJvmArgs, List.of(), RESTART_FORM_AFTER, 1);
   }
 
   private NodeProcessCommands(
-      List<String> moreJvmArgs, List<String> moreArgs, Duration restartFormAfter) {
+      List<String> moreJvmArgs,
+      List<String> moreArgs,
+      Duration restartFormAfter,
+      int processorsPerNode) {
     this.moreJvmArgs = List.copyOf(moreJvmArgs);
     this.moreArgs = List.copyOf(moreArgs);
     this.restartFormAfter = restartFormAfter;
+    this.processorsPerNode = processorsPerNode;
+  }
+
+  /** Returns commands for this many nodes, which share the processors of this machine. */
+  public NodeProcessCommands forNodes(int count) {
+    int share = Runtime.getRuntime().availableProcessors() / Math.max(1, count);
+    return new NodeProcessCommands(moreJvmArgs, moreArgs, restartFormAfter, share);
   }
 
   /**
@@ -63,7 +76,10 @@ public final class NodeProcessCommands implements NodeCommandFactory {
   public NodeProcessCommands withConfig(SharedConfig config) {
     boolean longer = config.formAfter().compareTo(restartFormAfter) > 0;
     return new NodeProcessCommands(
-            moreJvmArgs, moreArgs, longer ? config.formAfter() : restartFormAfter)
+            moreJvmArgs,
+            moreArgs,
+            longer ? config.formAfter() : restartFormAfter,
+            processorsPerNode)
         .plusArgs(config.arguments());
   }
 
@@ -77,7 +93,10 @@ public final class NodeProcessCommands implements NodeCommandFactory {
   /** Returns commands with further arguments for {@code cusinart node}. */
   public NodeProcessCommands plusArgs(List<String> more) {
     return new NodeProcessCommands(
-        moreJvmArgs, Stream.concat(moreArgs.stream(), more.stream()).toList(), restartFormAfter);
+        moreJvmArgs,
+        Stream.concat(moreArgs.stream(), more.stream()).toList(),
+        restartFormAfter,
+        processorsPerNode);
   }
 
   @Override
@@ -89,6 +108,7 @@ public final class NodeProcessCommands implements NodeCommandFactory {
     args.addAll(moreArgs);
     boolean restart = !startedBefore.add(spec.name());
     return JavaCommand.of(Main.class)
+        .plusJvmArgs(CollectorPolicy.arguments(moreJvmArgs, System.getenv(), processorsPerNode))
         .plusJvmArgs(JVM_ARGS)
         .withAotCache()
         .plusJvmArgs(

@@ -1,0 +1,67 @@
+package io.cusinart.cli.up;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the garbage collector of a node, by the same rule as the launcher (decision 0034). A node
+ * with a small heap or fewer than two processors gets the serial collector. For any other the JVM
+ * chooses, which is G1 unless the machine has little memory.
+ */
+final class CollectorPolicy {
+
+  private static final int MIN_PROCESSORS = 2;
+  private static final double MIN_HEAP_BYTES = 1 << 30;
+  private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC");
+  private static final Pattern HEAP =
+      Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)([0-9]+)([kKmMgGtT]?)");
+
+  private CollectorPolicy() {}
+
+  /**
+   * Returns the JVM argument that selects the collector, or none. The JVM accepts only one choice,
+   * so there is none if the user has made it.
+   *
+   * @param jvmArgs the node's other JVM arguments
+   * @param processors the node's share of the machine
+   */
+  static List<String> arguments(
+      List<String> jvmArgs, Map<String, String> environment, int processors) {
+    // In the order in which the JVM reads them; the last one wins.
+    List<String> options =
+        Stream.of(
+                words(environment, "JAVA_TOOL_OPTIONS"),
+                words(environment, "JDK_JAVA_OPTIONS"),
+                jvmArgs,
+                words(environment, "_JAVA_OPTIONS"))
+            .flatMap(List::stream)
+            .toList();
+    if (options.stream().anyMatch(COLLECTOR.asMatchPredicate())) {
+      return List.of();
+    }
+    return processors < MIN_PROCESSORS || heapBytes(options) < MIN_HEAP_BYTES
+        ? List.of("-XX:+UseSerialGC")
+        : List.of();
+  }
+
+  private static List<String> words(Map<String, String> environment, String variable) {
+    return List.of(environment.getOrDefault(variable, "").split("[\\s'\"]+", -1));
+  }
+
+  /** Returns the heap limit that the options set; infinite if they set none. */
+  private static double heapBytes(List<String> options) {
+    for (String option : options.reversed()) {
+      Matcher heap = HEAP.matcher(option);
+      if (heap.matches()) {
+        String unit = heap.group(2).toLowerCase(Locale.ROOT);
+        int power = unit.isEmpty() ? 0 : "kmgt".indexOf(unit) + 1;
+        return Double.parseDouble(heap.group(1)) * Math.pow(1_024, power);
+      }
+    }
+    return Double.POSITIVE_INFINITY;
+  }
+}
