@@ -6,6 +6,7 @@ import { count, duration, outcome, rate } from "./format.js";
 
 const AXIS_HEIGHT = 24;
 const LANE_PADDING = 7;
+const MAX_TALL_LANES = 12;
 const MAX_ROW_HEIGHT = 26;
 const MAX_ARROWS = 40;
 const SLOW_FACTOR = 2;
@@ -111,7 +112,9 @@ export class Timeline {
     this.#now = now;
     this.#lanes = lanes.map((lane) => ({ ...lane, slow: slow.get(lane.node), ...assignRows(byNode.get(lane.node) ?? []) }));
 
-    const laneHeight = lanes.length <= 4 ? 68 : 42;
+    const compact = lanes.length > MAX_TALL_LANES;
+    const laneHeight = compact ? 20 : lanes.length <= 4 ? 68 : 42;
+    byId("lanes").classList.toggle("compact", compact);
     const size = { width: byId("timeline").clientWidth, height: Math.max(1, lanes.length) * laneHeight + AXIS_HEIGHT };
     byId("lane-labels").style.setProperty("--lane-height", `${laneHeight}px`);
     update(byId("lane-labels"), this.#lanes.map(label));
@@ -195,9 +198,10 @@ function label(lane) {
 function layOut(lane, laneTop, laneHeight, x) {
   // Rows with few bars are thinner, so that a brief peak of concurrency does not shrink all bars.
   const weights = lane.counts.map((bars) => bars ** 0.7);
-  const unit = (laneHeight - 2 * LANE_PADDING) / weights.reduce((sum, each) => sum + each, 0);
+  const padding = Math.min(LANE_PADDING, laneHeight / 6);
+  const unit = (laneHeight - 2 * padding) / weights.reduce((sum, each) => sum + each, 0);
   const heights = weights.map((weight) => Math.min(MAX_ROW_HEIGHT, weight * unit));
-  const tops = [laneTop + LANE_PADDING];
+  const tops = [laneTop + padding];
   heights.forEach((height) => tops.push(tops.at(-1) + height));
   return lane.placed.map(({ bar, row }) => {
     const kind = kindOf(bar, lane.slow);
