@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>An attempt is a suspect if the old generation takes half of the heap, has grown by a third of
  * the heap since the attempt started, and the attempt's thread has allocated a quarter of the heap.
  * The JVM does not count the allocations of virtual threads, so blocking tasks are suspects only if
- * no other task is.
+ * no other task is. A task that declares memory is no suspect while the growth is within the
+ * declarations of the running tasks.
  */
 final class HeapWatch {
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
@@ -128,6 +129,7 @@ final class HeapWatch {
     var allocating = new HashSet<AttemptKey>();
     var unmeasured = new HashSet<AttemptKey>();
     boolean live = false;
+    long declaredBytes = declaredBytes(attempts);
     for (TaskAttempt attempt : attempts) {
       Thread thread = attempt.thread();
       if (thread == null) {
@@ -140,7 +142,10 @@ final class HeapWatch {
       // The heap may have held the garbage of an earlier task when this one started.
       boolean collected = now.usedBytes() < start.heap().usedBytes();
       next.put(key, collected ? new Baseline(now, start.allocatedBytes()) : start);
-      if (!hasFilled(start.heap().usedBytes(), now.usedBytes())) {
+      boolean declared =
+          attempt.task().memoryBytes() > 0
+              && now.usedBytes() - start.heap().usedBytes() <= declaredBytes + maxBytes / 16;
+      if (declared || !hasFilled(start.heap().usedBytes(), now.usedBytes())) {
         continue;
       }
       if (allocated < 0) {
@@ -156,6 +161,13 @@ final class HeapWatch {
     }
     baselines = next;
     previous = now;
+  }
+
+  private static long declaredBytes(Collection<TaskAttempt> attempts) {
+    return attempts.stream()
+        .filter(attempt -> attempt.task().memoryBytes() > 0 && attempt.thread() != null)
+        .mapToLong(attempt -> attempt.task().memoryBytes())
+        .sum();
   }
 
   private boolean hasFilled(long beforeBytes, long nowBytes) {

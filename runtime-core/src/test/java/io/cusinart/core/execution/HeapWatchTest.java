@@ -21,6 +21,7 @@ final class HeapWatchTest {
   private final List<Reply> replies = new ArrayList<>();
   private HeapWatch.Reading heap = new HeapWatch.Reading(100, 100);
   private long allocated;
+  private long declared;
   private final HeapWatch watch = new HeapWatch(900, () -> heap, _ -> allocated);
 
   record RunsBody() implements DistributedComputation<String, String> {
@@ -46,7 +47,10 @@ final class HeapWatchTest {
             watch);
     var attempt =
         new TaskAttempt(
-            Orders.order(task).computing(new RunsBody()), replies::add, context, (_, _) -> {});
+            Orders.declaring(declared, Orders.order(task).computing(new RunsBody())),
+            replies::add,
+            context,
+            (_, _) -> {});
     BODY.set(() -> body.accept(attempt));
     attempt.run();
     BODY.remove();
@@ -81,6 +85,20 @@ final class HeapWatchTest {
           heap = new HeapWatch.Reading(600, 600);
           watch.sweep(List.of(attempt), System.nanoTime());
         });
+    assertThat(replies).contains(new Reply.HeapWarning(Orders.key(1), true, true));
+  }
+
+  @Test
+  void aTaskThatKeepsToItsDeclaredMemoryIsNoSuspect() {
+    declared = 500;
+    runTaskThatAllocates(500, 600, 600);
+    assertThat(replies).singleElement().isInstanceOf(Reply.Completed.class);
+  }
+
+  @Test
+  void aTaskThatExceedsItsDeclaredMemoryIsASuspect() {
+    declared = 200;
+    runTaskThatAllocates(500, 600, 600);
     assertThat(replies).contains(new Reply.HeapWarning(Orders.key(1), true, true));
   }
 
