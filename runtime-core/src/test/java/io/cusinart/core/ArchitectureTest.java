@@ -151,8 +151,8 @@ final class ArchitectureTest {
         .that()
         .haveNameMatching(
             "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|probes\\.HealthPages"
-                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|PoolAdmission|PredictionAccuracy)"
                 + "|internal\\.monitoring\\.(SwimDetector|MonitoredMember|MonitoringRing|LocalHealth)"
+                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy)"
                 + "|serialization\\.ClassPolicy)(\\$.*)?")
         .should(PureCode.bePure())
         .check(Code.MAIN);

@@ -13,6 +13,7 @@ import io.cusinart.core.health.HealthCheckRunner;
 import io.cusinart.core.health.HealthReports;
 import io.cusinart.core.health.PeerHealthReports;
 import io.cusinart.core.internal.heartbeats.PingProtocol;
+import io.cusinart.core.internal.heap.CollectionPauses;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
@@ -26,6 +27,7 @@ import io.cusinart.core.services.Peers;
 import io.cusinart.core.settings.HttpSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,7 @@ import org.slf4j.LoggerFactory;
 final class NodeDiagnostics implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeDiagnostics.class);
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
   private final String node;
   private final NodeWatchdog watchdog;
@@ -56,6 +59,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private final HealthProtocol healthProtocol = new HealthProtocol();
   private final PingProtocol pingProtocol = new PingProtocol();
   private final EventLog events;
+  private final CollectionPauses pauses;
   private final Optional<HealthServer> probeServer;
   private final MembershipDiff membershipDiff = new MembershipDiff();
   private final AtomicReference<NodeDirectory.Listening> nodeListener =
@@ -95,6 +99,7 @@ final class NodeDiagnostics implements AutoCloseable {
       runner.close();
       throw failed;
     }
+    this.pauses = CollectionPauses.watch(LONG_PAUSE, this::recordPause);
     var _ =
         metrics()
             .gauge(
@@ -143,6 +148,11 @@ final class NodeDiagnostics implements AutoCloseable {
 
   void recordEvent(EventDetails event) {
     events.add(List.of(event));
+  }
+
+  private void recordPause(CollectionPauses.Pause pause) {
+    LOG.warn("Long pause of node [{}]: {}", node, pause.describe());
+    recordEvent(new EventDetails("gc-pause", node, pause.describe()));
   }
 
   private void recordSettingChange(String who, String name, String before, String after) {
@@ -240,6 +250,7 @@ final class NodeDiagnostics implements AutoCloseable {
 
   @Override
   public void close() {
+    pauses.close();
     probeServer.ifPresent(HealthServer::close);
     runner.close();
   }
