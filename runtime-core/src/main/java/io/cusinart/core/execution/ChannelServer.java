@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import java.util.function.BooleanSupplier;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
@@ -81,6 +82,8 @@ public final class ChannelServer implements StreamHandler {
   /** Creates the grant of a submitter without a token; null while the actor does not run. */
   private volatile @Nullable Function<String, Grant> directGrants;
 
+  private volatile BooleanSupplier ready = () -> true;
+
   private ChannelServer(StreamManager streams, long incarnation, long maxMessageBytes) {
     this.streams = streams;
     this.incarnation = incarnation;
@@ -123,6 +126,14 @@ public final class ChannelServer implements StreamHandler {
    */
   void grantAll(RequestHandler handler, Function<String, ActorRef<Reply>> resolver) {
     directGrants = path -> new Grant(handler, replies(resolver.apply(path)));
+  }
+
+  /**
+   * Refuses channels without a token while the condition is false. Their submitters use other
+   * workers in the meantime, and try again.
+   */
+  public void refuseUntil(BooleanSupplier condition) {
+    ready = condition;
   }
 
   /**
@@ -231,7 +242,7 @@ public final class ChannelServer implements StreamHandler {
 
   private @Nullable Grant directGrant(String repliesPath) {
     Function<String, Grant> granting = directGrants;
-    return granting == null ? null : granting.apply(repliesPath);
+    return granting == null || !ready.getAsBoolean() ? null : granting.apply(repliesPath);
   }
 
   /** Receives the requests of one channel. */

@@ -128,6 +128,10 @@ final class NodeDiagnostics implements AutoCloseable {
     servicesStarted = true;
   }
 
+  boolean haveServicesStarted() {
+    return servicesStarted;
+  }
+
   NodeWatchdog watchdog() {
     return watchdog;
   }

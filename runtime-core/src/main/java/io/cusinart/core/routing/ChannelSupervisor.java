@@ -45,8 +45,8 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
   private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The interval of attempts to open a channel to a member whose executor has not started yet. */
-  private static final Duration START_POLL_INTERVAL = Duration.ofMillis(100);
+  /** The longest interval of attempts to open a channel to a member that is still starting. */
+  private static final Duration MAX_START_POLL = Duration.ofMillis(400);
 
   /** The messages that this actor accepts. */
   public sealed interface Command {}
@@ -306,8 +306,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     long incarnation = offer.incarnation();
     if (!target.started) {
       if (kindOf(failure) == NegotiationFailure.Kind.STREAM_REFUSED) {
-        timers.startSingleTimer(incarnation, new RetryConnect(incarnation), START_POLL_INTERVAL);
-        return;
+        onStarting(incarnation, target); return;
       }
       askExecutor(target);
     }
@@ -325,6 +324,19 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       case WRONG_PEER -> requestOfferLater(incarnation);
       case UNREACHABLE, POOL_EXHAUSTED, CLOSED -> retryLater(incarnation);
     }
+  }
+
+  /**
+   * Tries again soon. A member whose start takes longer counts as up in the meantime, because
+   * services may be waiting for it; its tasks wait for the channel.
+   */
+  private void onStarting(long incarnation, Target target) {
+    Duration delay = target.nextBackoff();
+    if (delay.compareTo(MAX_START_POLL) >= 0) {
+      delay = MAX_START_POLL;
+      reportSettled(incarnation);
+    }
+    timers.startSingleTimer(incarnation, new RetryConnect(incarnation), delay);
   }
 
   private static NegotiationFailure.Kind kindOf(Throwable failure) {
