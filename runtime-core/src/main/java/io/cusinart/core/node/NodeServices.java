@@ -25,6 +25,7 @@ import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.MemoryBudget;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.PeerId;
@@ -56,6 +57,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
   private final NodeShutdown shutdown;
   private final IncarnationListeners incarnations;
   private final NodeScheduler scheduler = new NodeScheduler(this::clockSkew);
+  private final MemoryBudget memory = MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory());
   private final NodePeers peers;
   private final ServiceStorages storages;
   private final FoundingGuard founding;
@@ -148,6 +150,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
   @Override
   public Metrics metrics() {
     return rejoinState.diagnostics().metrics();
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return memory;
   }
 
   @Override

@@ -150,4 +150,12 @@ public interface KernelServices {
   default long maxHeapBytes() {
     return Runtime.getRuntime().maxMemory();
   }
+
+  /**
+   * Returns the memory that the services of this node share. A node always returns the same budget;
+   * the default implementation returns a new one.
+   */
+  default MemoryBudget memory() {
+    return MemoryBudget.ofHeap(maxHeapBytes());
+  }
 }

@@ -4,6 +4,7 @@ import io.cusinart.core.operator.NodeHandover;
 import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MemoryBudget;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a node, from its start until it is killed or has left. Not thread-safe. */
 final class SimulatedProcess implements KernelServices {
@@ -36,6 +38,7 @@ final class SimulatedProcess implements KernelServices {
   private final NodeHandover handover =
       new NodeHandover(
           admin, poll -> executeAfter(NodeHandover.POLL_INTERVAL.toNanos(), false, poll));
+  private @Nullable MemoryBudget memory;
   private boolean paused;
   private boolean ended;
 
@@ -196,6 +199,15 @@ final class SimulatedProcess implements KernelServices {
   @Override
   public long maxHeapBytes() {
     return node.maxHeapBytes();
+  }
+
+  /** Creates the budget at its first use, because a test sets the heap after the node's start. */
+  @Override
+  public MemoryBudget memory() {
+    if (memory == null) {
+      memory = MemoryBudget.ofHeap(maxHeapBytes());
+    }
+    return memory;
   }
 
   @Override
