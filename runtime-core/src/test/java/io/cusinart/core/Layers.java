@@ -20,7 +20,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("node"),
           Set.of("console", "joining", "internal.client"),
           Set.of("operator", "internal.programs"),
-          Set.of("internal.history"),
+          Set.of("internal.history", "internal.memory"),
           Set.of("internal.debug"),
           Set.of("engine", "routing", "internal.code"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
@@ -34,8 +34,8 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("serialization", "storage", "transport", "artery"),
           Set.of("security", "datadir", "configuration"),
           Set.of("settings"),
-          Set.of("services", "json"),
-          Set.of("records"));
+          Set.of("services", "json", "internal.files"),
+          Set.of("records", "internal.heap"));
 
   private final String root;
 

@@ -36,13 +36,25 @@ final class DirectoryLock implements AutoCloseable {
       ExclusiveLock lock =
           ExclusiveLock.tryLock(directory.resolve(NAME))
               .orElseThrow(() -> new DirectoryInUseException(directory, pidIn(holder)));
-      Files.writeString(holder, Long.toString(ProcessHandle.current().pid()));
+      writePid(holder);
       return new DirectoryLock(lock);
     } catch (IOException broken) {
       throw new UncheckedIOException(
           "cannot use %s: %s; or choose another --dir"
               .formatted(directory, DiskFailure.of(broken, directory).text()),
           broken);
+    }
+  }
+
+  /** The id is only for messages, so a full disk does not keep the cluster from starting. */
+  private static void writePid(Path holder) throws IOException {
+    try {
+      Files.writeString(holder, Long.toString(ProcessHandle.current().pid()));
+    } catch (IOException failed) {
+      if (!DiskFailure.lacksSpace(failed)) {
+        throw failed;
+      }
+      Files.deleteIfExists(holder);
     }
   }
 

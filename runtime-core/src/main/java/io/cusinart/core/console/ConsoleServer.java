@@ -1,6 +1,7 @@
 package io.cusinart.core.console;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.DiskFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ServerSocketChannel;
@@ -114,14 +115,33 @@ public final class ConsoleServer implements AutoCloseable {
 
   private static ConsoleServer listen(Path socket, CommandHandler handler, Timeouts timeouts) {
     try {
+      return listenIfSpace(socket, handler, timeouts);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(
+          "the console cannot listen at %s (%s)".formatted(socket, failed.getMessage()), failed);
+    }
+  }
+
+  /** Returns a server without a socket on a full disk, which must not keep a node from starting. */
+  private static ConsoleServer listenIfSpace(Path socket, CommandHandler handler, Timeouts timeouts)
+      throws IOException {
+    try {
       ServerSocketChannel listening = ConsoleSocket.listen(socket);
       UserPrincipal owner = Files.getOwner(socket, LinkOption.NOFOLLOW_LINKS);
       var server = new ConsoleServer(listening, socket, owner, handler, timeouts);
       Thread.ofVirtual().name("cusinart-console").start(server::accept);
       return server;
     } catch (IOException failed) {
-      throw new UncheckedIOException(
-          "the console cannot listen at %s (%s)".formatted(socket, failed.getMessage()), failed);
+      if (!DiskFailure.lacksSpace(failed)) {
+        throw failed;
+      }
+      Path directory = socket.resolveSibling(".").normalize();
+      LOG.warn(
+          "The console [{}] is not available until the next start: {}",
+          socket,
+          DiskFailure.of(failed, directory).text());
+      return new ConsoleServer(
+          ServerSocketChannel.open(), socket, Files.getOwner(directory), handler, timeouts);
     }
   }
 

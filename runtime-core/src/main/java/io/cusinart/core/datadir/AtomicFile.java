@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -70,25 +71,38 @@ public final class AtomicFile {
           new IOException(
               path + " could not be kept safe before; check its disk and restart the node"));
     }
-    try {
+    // Opened first, since a failure to open it after the rename would leave the result unknown.
+    try (FileChannel directory = FileChannel.open(directory(), StandardOpenOption.READ)) {
       write(bytes);
-    } catch (IOException failed) {
-      throw new UncheckedIOException(
-          "%s cannot be written, nothing was changed: %s".formatted(temporary, reason(failed)),
-          failed);
-    }
-    uncertain = true;
-    try {
+      uncertain = true;
       Files.move(
           temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      force(directory());
+      directory.force(true);
+      uncertain = false;
     } catch (IOException failed) {
-      throw new UncheckedIOException(
-          "%s could not be kept safe, and whether the change is there after a restart is unknown: %s"
-              .formatted(path, reason(failed)),
-          failed);
+      if (uncertain) {
+        throw new UncheckedIOException(
+            "%s could not be kept safe, and whether the change is there after a restart is unknown: %s"
+                .formatted(path, reason(failed)),
+            failed);
+      }
+      if (!(DiskFailure.lacksSpace(failed) && hasDurably(bytes))) {
+        throw new UncheckedIOException(
+            "%s cannot be written, nothing was changed: %s".formatted(temporary, reason(failed)),
+            failed);
+      }
     }
-    uncertain = false;
+  }
+
+  /** Returns whether the file has these contents already, so that a full disk does not matter. */
+  private boolean hasDurably(byte[] bytes) {
+    try {
+      Files.deleteIfExists(temporary);
+      force(directory());
+      return Arrays.equals(Files.readAllBytes(path), bytes);
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private String reason(IOException failed) {

@@ -20,6 +20,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of a node, locked while the node runs, against other processes and other nodes
@@ -31,6 +33,8 @@ import java.util.stream.Stream;
  * initialized; its existing files are not changed.
  */
 public final class DataDirectory implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
   static final String ID_FILE = "node.id";
   static final String LOCK_FILE = "node.lock";
@@ -221,14 +225,26 @@ public final class DataDirectory implements AutoCloseable {
 
   /**
    * Increments the number of starts, for a new process or a new incarnation in this one. Blocks for
-   * an fsync. Must not be called concurrently.
+   * an fsync. Must not be called concurrently. On a full disk the start is not counted, since the
+   * node must run for data to be deleted.
    *
-   * @throws UncheckedIOException if the number cannot be written; it is then unchanged
+   * @throws UncheckedIOException if the number cannot be written for another reason, or at the
+   *     first start; it is then unchanged
    */
   public void startedAgain() {
     NodeIdFile next = identity.withNextStart();
-    identityFile.replace(next.text().getBytes(StandardCharsets.UTF_8));
-    identity = next;
+    try {
+      identityFile.replace(next.text().getBytes(StandardCharsets.UTF_8));
+      identity = next;
+    } catch (UncheckedIOException failed) {
+      if (identity.starts() == 0 || !DiskFailure.lacksSpace(failed)) {
+        throw failed;
+      }
+      LOG.warn(
+          "The node starts although [{}] cannot be written: {}",
+          path,
+          DiskFailure.of(failed, path).text());
+    }
   }
 
   /**

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,23 @@ public record DiskFailure(Kind kind, String text) {
               .flatMap(number -> ofNumber(number, directory))
               .orElseGet(() -> new DiskFailure(Kind.OTHER, cause.toString()));
     };
+  }
+
+  /** Returns whether an exception, or one of its causes, reports too many open files. */
+  public static boolean lacksDescriptors(Throwable failed) {
+    return hasNumber(failed, Set.of(Errno.EMFILE, Errno.ENFILE));
+  }
+
+  /** Returns whether an exception, or one of its causes, reports a lack of bytes or inodes. */
+  public static boolean lacksSpace(Throwable failed) {
+    return hasNumber(failed, Set.of(Errno.ENOSPC, Errno.EDQUOT));
+  }
+
+  private static boolean hasNumber(Throwable failed, Set<Integer> numbers) {
+    return Optional.ofNullable(deepest(failed))
+        .flatMap(cause -> SystemErrorTexts.ofThisMachine().numberOf(reason(cause)))
+        .filter(numbers::contains)
+        .isPresent();
   }
 
   private static @Nullable IOException deepest(Throwable failed) {

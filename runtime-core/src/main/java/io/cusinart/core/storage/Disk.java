@@ -1,5 +1,6 @@
 package io.cusinart.core.storage;
 
+import io.cusinart.core.internal.files.FileOpenException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -43,7 +44,10 @@ public interface Disk extends AutoCloseable {
   /** Writes into a file, which is created if necessary. */
   void write(String name, long position, ByteBuffer bytes) throws IOException;
 
-  /** Forces the content of a file to the disk. */
+  /**
+   * Forces the content of a file to the disk. This and {@link #forceNames} may be repeated after a
+   * {@link FileOpenException}, but after no other failure.
+   */
   void force(String name) throws IOException;
 
   /** Renames a file. */

@@ -3,6 +3,7 @@ package io.cusinart.core.storage;
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.datadir.ExclusiveLock;
+import io.cusinart.core.internal.files.FileOpener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -40,7 +41,13 @@ public final class DiskDirectory implements Disk {
   /** File key of the open file, by which a replaced file is detected. */
   private @Nullable Object openKey;
 
-  private DiskDirectory(Path path, ExclusiveLock lock) {
+  /**
+   * Stays open, so that a shortage of descriptors cannot keep a renamed file from being durable.
+   */
+  private FileChannel directory;
+
+  private DiskDirectory(Path path, ExclusiveLock lock) throws IOException {
+    this.directory = FileChannel.open(path, StandardOpenOption.READ);
     this.path = path;
     this.lock = lock;
   }
@@ -123,7 +130,7 @@ public final class DiskDirectory implements Disk {
     }
     closeFile();
     FileChannel next =
-        FileChannel.open(path.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileOpener.open(path.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     open = next;
     openName = name;
     openKey = keyOf(name);
@@ -155,7 +162,7 @@ public final class DiskDirectory implements Disk {
 
   @Override
   public void forceNames() throws IOException {
-    force(path);
+    directory.force(true);
   }
 
   private static Path parentOf(Path path) {
@@ -163,7 +170,7 @@ public final class DiskDirectory implements Disk {
   }
 
   static void force(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    try (FileChannel channel = FileOpener.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
@@ -174,6 +181,8 @@ public final class DiskDirectory implements Disk {
     Path aside = path.resolveSibling(path.getFileName() + "-" + label);
     Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
     Files.createDirectory(path);
+    directory.close();
+    directory = FileChannel.open(path, StandardOpenOption.READ);
     force(parentOf(path));
   }
 
@@ -189,7 +198,7 @@ public final class DiskDirectory implements Disk {
 
   @Override
   public void close() {
-    try {
+    try (FileChannel _ = directory) {
       closeFile();
     } catch (IOException failed) {
       LOG.warn("[{}] could not be closed", path, failed);

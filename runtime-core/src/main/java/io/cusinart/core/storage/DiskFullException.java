@@ -37,6 +37,11 @@ public final class DiskFullException extends IOException {
         : new DiskFullException("no file can be created: " + reason);
   }
 
+  /** Creates an exception for a write into a file that exists but cannot be opened now. */
+  static DiskFullException unopened(String reason) {
+    return new DiskFullException("its file cannot be opened: " + reason);
+  }
+
   private DiskFullException(String reason) {
     super(reason);
     this.reason = reason;

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.internal.files.FileOpenException;
+import io.cusinart.core.internal.files.FileOpener;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -110,7 +112,7 @@ final class FileTree implements Disk {
   @Override
   public void force(String name) throws IOException {
     Path path = root.resolve(name);
-    try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+    try (FileChannel file = FileOpener.open(path, StandardOpenOption.WRITE)) {
       file.force(false);
     }
     changed.addAll(List.of(parentOf(path), root));
@@ -149,6 +151,9 @@ final class FileTree implements Disk {
         DiskDirectory.force(each);
       } catch (NoSuchFileException _) {
         // The folder was deleted with its last file.
+      } catch (FileOpenException unopened) {
+        changed.add(each);
+        throw unopened;
       }
     }
   }

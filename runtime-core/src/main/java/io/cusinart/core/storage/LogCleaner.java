@@ -1,13 +1,10 @@
 package io.cusinart.core.storage;
 
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.DiskFailure;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>A log with few entries in the segment has them copied. A log with many is reported to its
  * owner first, since a snapshot is usually shorter than the entries it replaces. If the owner does
  * not react and the files grow further, these entries are copied too. So the files are never much
- * longer than four times the entries that are needed.
+ * longer than four times the entries that are needed. Only the copies for one frame are in memory.
  */
 final class LogCleaner {
 
@@ -31,10 +28,44 @@ final class LogCleaner {
   /** Each frame copies at least the size of a segment divided by this number. */
   private static final int COPY_DIVISOR = 32;
 
+  private static final int READ_BYTES = 32 * 1_024;
   private static final int NONE = 0;
 
-  /** An entry as it is in the segment. */
-  private record Candidate(LogRecord entry, long location) {}
+  /** The positions of one log's entries in the segment. */
+  private final class Candidates {
+
+    private final LogIndex log;
+    private final long[] positions;
+
+    /** The number of leading positions that are known to have left the segment. */
+    private int done;
+
+    Candidates(LogIndex log) {
+      this.log = log;
+      this.positions = log.positionsIn(segment);
+    }
+
+    private boolean isNeeded(int index) {
+      return LogIndex.segmentOf(log.locationOf(positions[index])) == segment;
+    }
+
+    /** Adds copies until they have this length, and returns their length. */
+    int addCopies(List<LogRecord> copies, int maxBytes) throws IOException {
+      while (done < positions.length && !isNeeded(done)) {
+        done++;
+      }
+      var reader = new LogReader(disk, log);
+      int length = 0;
+      for (int i = done; i < positions.length && length < maxBytes; i++) {
+        if (isNeeded(i)) {
+          byte[] bytes = reader.read(positions[i], READ_BYTES);
+          copies.add(new LogRecord(LogRecord.Kind.ENTRY, log.number(), positions[i], bytes).copy());
+          length += copies.getLast().length();
+        }
+      }
+      return length;
+    }
+  }
 
   private final Disk disk;
   private final LogCatalog catalog;
@@ -43,8 +74,8 @@ final class LogCleaner {
   /** Number of the segment that the candidates are in. */
   private int segment;
 
-  private final Queue<Candidate> ofSmallLogs = new ArrayDeque<>();
-  private final Queue<Candidate> ofLargeLogs = new ArrayDeque<>();
+  private final List<Candidates> ofSmallLogs = new ArrayList<>();
+  private final List<Candidates> ofLargeLogs = new ArrayList<>();
 
   LogCleaner(Disk disk, LogCatalog catalog, int segmentBytes) {
     this.disk = disk;
@@ -60,6 +91,15 @@ final class LogCleaner {
    * @param frameBytes length of the operations in that frame
    */
   List<LogRecord> nextCopies(SegmentWriter segments, int frameBytes) {
+    return copies(segments, Math.max(frameBytes, segmentBytes / COPY_DIVISOR));
+  }
+
+  /** Returns whether the next frame would have copies. */
+  boolean hasCopies(SegmentWriter segments) {
+    return !copies(segments, 1).isEmpty();
+  }
+
+  private List<LogRecord> copies(SegmentWriter segments, int maxBytes) {
     long liveBytes = catalog.liveBytes();
     int oldest = catalog.oldestSegment(segments.segment());
     boolean worthwhile = segments.length() > 2 * liveBytes + 2L * segmentBytes;
@@ -72,39 +112,41 @@ final class LogCleaner {
     if (segment == NONE) {
       findCandidates(oldest);
     }
-    int maxBytes = Math.max(frameBytes, segmentBytes / COPY_DIVISOR);
-    List<LogRecord> copies = copies(ofSmallLogs, maxBytes);
+    if (segments.usesReserve()) {
+      return copiesIfFew();
+    }
+    List<LogRecord> copies = read(ofSmallLogs, maxBytes);
     boolean urgent = segments.length() > 4 * liveBytes + 4L * segmentBytes;
-    return copies.isEmpty() && urgent ? copies(ofLargeLogs, maxBytes) : copies;
+    return copies.isEmpty() && urgent ? read(ofLargeLogs, maxBytes) : copies;
   }
 
-  private List<LogRecord> copies(Queue<Candidate> candidates, int maxBytes) {
-    while (!candidates.isEmpty() && !isNeeded(candidates.peek())) {
-      candidates.remove();
-    }
+  /** Spends the last space of a full disk only on copies that free the segment at once. */
+  private List<LogRecord> copiesIfFew() {
+    var all = new ArrayList<>(ofSmallLogs);
+    all.addAll(ofLargeLogs);
+    int maxBytes = segmentBytes / COPY_DIVISOR;
+    List<LogRecord> copies = read(all, maxBytes);
+    return copies.stream().mapToInt(LogRecord::length).sum() < maxBytes ? copies : List.of();
+  }
+
+  private List<LogRecord> read(List<Candidates> candidates, int maxBytes) {
     var copies = new ArrayList<LogRecord>();
-    int length = 0;
-    for (Candidate each : candidates) {
-      if (length >= maxBytes) {
-        break;
+    try {
+      int left = maxBytes;
+      for (Candidates each : candidates) {
+        left -= each.addCopies(copies, left);
       }
-      if (isNeeded(each)) {
-        copies.add(each.entry().copy());
-        length += each.entry().length();
+    } catch (RuntimeFailure.Corrupt | IOException unreadable) {
+      if (!DiskFailure.lacksDescriptors(unreadable)) {
+        LOG.error(
+            "[{}] cannot be cleaned up, so the logs take ever more space: {}; check the disk, and restart this node",
+            Segment.nameOf(segment),
+            unreadable.getMessage());
+        ofSmallLogs.clear();
+        ofLargeLogs.clear();
       }
     }
     return copies;
-  }
-
-  private boolean isNeeded(Candidate candidate) {
-    return isNeeded(candidate.entry(), candidate.location());
-  }
-
-  private boolean isNeeded(LogRecord entry, long location) {
-    return catalog
-        .log(entry.log())
-        .filter(log -> log.locationOf(entry.position()) == location)
-        .isPresent();
   }
 
   private void forgetCandidates() {
@@ -116,37 +158,12 @@ final class LogCleaner {
 
   private void findCandidates(int oldest) {
     segment = oldest;
-    var byLog = new HashMap<Integer, List<Candidate>>();
-    try {
-      String name = Segment.nameOf(oldest);
-      for (Frame frame : Segment.read(oldest, disk.read(name)).frames()) {
-        addEntries(frame, byLog);
-      }
-    } catch (CorruptJournalException | IOException unreadable) {
-      LOG.error(
-          "[{}] cannot be cleaned up, so the logs take ever more space: {}; check the disk, and restart this node",
-          Segment.nameOf(oldest),
-          unreadable.getMessage());
-    }
     for (LogIndex log : catalog.logs()) {
-      List<Candidate> found = byLog.getOrDefault(log.number(), List.of());
-      boolean large = found.size() >= MANY_ENTRIES;
+      var found = new Candidates(log);
+      boolean large = found.positions.length >= MANY_ENTRIES;
       log.setNeedsTruncation(large);
-      (large ? ofLargeLogs : ofSmallLogs).addAll(found);
-    }
-  }
-
-  private void addEntries(Frame frame, Map<Integer, List<Candidate>> byLog)
-      throws CorruptJournalException {
-    ByteBuffer body = frame.body();
-    while (LogRecord.hasNext(body)) {
-      int at = frame.position() + Frame.HEADER + body.position();
-      long location = LogIndex.location(segment, at);
-      LogRecord record = LogRecord.decode(body);
-      if (isNeeded(record, location)) {
-        byLog
-            .computeIfAbsent(record.log(), _ -> new ArrayList<>())
-            .add(new Candidate(record, location));
+      if (found.positions.length > 0) {
+        (large ? ofLargeLogs : ofSmallLogs).add(found);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.cusinart.core.storage;
 
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /**
  * The durable state of one log: its range, and the location of each entry in eight bytes. Changed
@@ -75,6 +76,13 @@ final class LogIndex {
   /** Returns where the entry at this position is; {@link #MISSING} if there is none. */
   synchronized long locationOf(long position) {
     return position < first || position >= next() ? MISSING : locations[slot(position)];
+  }
+
+  /** Returns the positions of the entries that are in a segment. */
+  synchronized long[] positionsIn(int segment) {
+    return LongStream.range(first, next())
+        .filter(position -> segmentOf(locations[slot(position)]) == segment)
+        .toArray();
   }
 
   private int slot(long position) {

@@ -19,6 +19,9 @@ final class LogJournal implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogJournal.class);
 
+  /** This part of a segment stays free on the disk, for deletions after a restart. */
+  private static final int RESERVE_DIVISOR = 4;
+
   /**
    * The settings of the journal.
    *
@@ -52,7 +55,9 @@ final class LogJournal implements AutoCloseable {
    * @throws IOException if the disk fails
    */
   static LogJournal open(Disk disk, Settings settings) throws IOException {
-    var files = new SegmentWriter.Settings(settings.segmentBytes(), settings.clock());
+    var files =
+        new SegmentWriter.Settings(
+            settings.segmentBytes(), settings.clock(), settings.segmentBytes() / RESERVE_DIVISOR);
     try {
       var catalog = new LogCatalog();
       var replay = new LogReplay(catalog, settings.owner());
@@ -150,7 +155,7 @@ final class LogJournal implements AutoCloseable {
   boolean needsCleaning() {
     int oldest = catalog.oldestSegment(segments.segment());
     return segments.firstSegment() < oldest
-        || (oldest <= operatedSegment && !cleaner.nextCopies(segments, 0).isEmpty());
+        || (oldest <= operatedSegment && cleaner.hasCopies(segments));
   }
 
   private void apply(LogRecord record, long location) {

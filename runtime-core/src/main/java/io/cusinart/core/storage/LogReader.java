@@ -44,7 +44,7 @@ final class LogReader {
    *
    * @param blockBytes bytes that will probably be read from here on
    */
-  private byte[] read(long position, int blockBytes) throws IOException {
+  byte[] read(long position, int blockBytes) throws IOException {
     long location = log.locationOf(position);
     while (true) {
       try {

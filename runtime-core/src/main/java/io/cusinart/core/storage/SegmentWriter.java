@@ -1,5 +1,6 @@
 package io.cusinart.core.storage;
 
+import io.cusinart.core.internal.files.FileOpenException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
@@ -24,13 +25,24 @@ public final class SegmentWriter {
 
   private static final int ZERO_BLOCK = 1_024 * 1_024;
 
+  /** The number of short segments that fit into the reserve. */
+  private static final int SHORT_SEGMENTS = 4;
+
   /**
    * The settings of a journal.
    *
    * @param segmentBytes length of a segment, unless a frame needs more
    * @param clock tells the times of the frames
+   * @param reserveBytes space that further segments leave free. Only a journal that was opened on a
+   *     full disk uses it, in short segments, so that its owner can record deletions
    */
-  public record Settings(int segmentBytes, InstantSource clock) {}
+  public record Settings(int segmentBytes, InstantSource clock, int reserveBytes) {
+
+    /** Creates the settings of a journal without a reserve. */
+    public Settings(int segmentBytes, InstantSource clock) {
+      this(segmentBytes, clock, 0);
+    }
+  }
 
   /** The content of a journal, as far as each segment begins with it. */
   public interface Content {
@@ -57,6 +69,7 @@ public final class SegmentWriter {
   private int segment;
   private int position;
   private int previousChecksum;
+  private boolean usesReserve;
 
   private SegmentWriter(Disk disk, Settings settings, Content content) {
     this.disk = disk;
@@ -83,6 +96,7 @@ public final class SegmentWriter {
     writer.previousChecksum = last.checksum();
     writer.rewriteLastFrame(found.last(), last);
     writer.deleteUnlistedSegments();
+    writer.usesReserve = settings.reserveBytes() > 0 && writer.isDiskFull();
     return writer;
   }
 
@@ -115,6 +129,16 @@ public final class SegmentWriter {
     for (String name : disk.names()) {
       Segment.numberOf(name).filter(number -> number < oldest).ifPresent(this::deleteSegment);
     }
+  }
+
+  private boolean isDiskFull() {
+    return disk.freeBytes() < (long) settings.segmentBytes() + settings.reserveBytes();
+  }
+
+  /** Returns whether the disk has been full since the journal was opened. */
+  boolean usesReserve() {
+    usesReserve = usesReserve && isDiskFull();
+    return usesReserve;
   }
 
   /** Returns the number of the segment to which frames are appended. */
@@ -158,6 +182,7 @@ public final class SegmentWriter {
    * Appends a frame, for which there must be room. Blocks until it is on the disk.
    *
    * @param oldest the first segment that is still needed once this frame is on the disk
+   * @throws DiskFullException if the segment cannot be opened: nothing was changed
    */
   public void append(byte[] entries, int oldest) throws IOException {
     ByteBuffer frame =
@@ -165,7 +190,11 @@ public final class SegmentWriter {
             segment, position, settings.clock().millis(), oldest, previousChecksum, entries);
     int length = frame.remaining();
     String name = Segment.nameOf(segment);
-    disk.write(name, position, frame);
+    try {
+      disk.write(name, position, frame);
+    } catch (FileOpenException unopened) {
+      throw DiskFullException.unopened(disk.reasonOf(unopened));
+    }
     disk.force(name);
     previousChecksum = Frame.checksumOf(frame);
     position += length;
@@ -183,7 +212,14 @@ public final class SegmentWriter {
    */
   private void startSegment(int number, int least) throws IOException {
     int head = Frame.HEADER + Frame.padded(content.head(0).length);
-    int size = Math.max(settings.segmentBytes(), head + least);
+    boolean isShort = usesReserve();
+    int usual = isShort ? settings.reserveBytes() / SHORT_SEGMENTS : settings.segmentBytes();
+    int size = Math.max(usual, head + least);
+    long needed = (long) size + (isShort || lengths.isEmpty() ? 0 : settings.reserveBytes());
+    long free = disk.freeBytes();
+    if (free < needed) {
+      throw new DiskFullException(needed, free);
+    }
     ByteBuffer first =
         Frame.encode(
             number,
@@ -204,10 +240,6 @@ public final class SegmentWriter {
   }
 
   private void createFile(String name, int size, ByteBuffer head) throws IOException {
-    long free = disk.freeBytes();
-    if (free < size) {
-      throw new DiskFullException(size, free);
-    }
     try {
       for (int at = 0; at < size; at += ZERO_BLOCK) {
         disk.write(name, at, ByteBuffer.allocate(Math.min(ZERO_BLOCK, size - at)));

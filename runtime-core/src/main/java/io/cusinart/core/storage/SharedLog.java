@@ -1,9 +1,11 @@
 package io.cusinart.core.storage;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.services.AppendLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -151,8 +153,10 @@ final class SharedLog implements AppendLog, LogWriter.Buffer {
     try {
       journal.read(number, from, to, batch);
     } catch (IOException failed) {
-      throw new UncheckedIOException(
-          "log [%s] cannot be read: %s".formatted(name, journal.reasonOf(failed)), failed);
+      String text = "log [%s] cannot be read: %s".formatted(name, journal.reasonOf(failed));
+      throw DiskFailure.lacksDescriptors(failed)
+          ? new RuntimeFailure.Unavailable(text, Duration.ofSeconds(1))
+          : new UncheckedIOException(text, failed);
     }
   }
 

@@ -132,7 +132,7 @@ final class LogWriterTest {
         .hasValueSatisfying(failure ->
             assertThat(failure)
                 .isInstanceOf(RuntimeFailure.Unavailable.class)
-                .hasMessageContainingAll("needs 64 KiB", "make room"));
+                .hasMessageContainingAll("needs 80 KiB", "make room"));
     assertThat(store.problem()).contains(result.orElseThrow().getMessage());
     var _ = log.append(ENTRY);
     synchronized (disk.simulated()) {

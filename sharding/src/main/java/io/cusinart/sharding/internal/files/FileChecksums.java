@@ -1,6 +1,8 @@
 package io.cusinart.sharding.internal.files;
 
+import io.cusinart.core.datadir.DiskFailure;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -46,7 +48,11 @@ final class FileChecksums {
     return product;
   }
 
-  /** Returns whether a file begins with the expected bytes; false if it is unreadable. Blocks. */
+  /**
+   * Returns whether a file begins with the expected bytes; false if it is unreadable. Blocks.
+   *
+   * @throws UncheckedIOException if the process has no descriptor for it, which is no damage
+   */
   static boolean matches(Content content, String file, FileManifest.Entry expected) {
     var checksum = new CRC32C();
     ByteBuffer block = ByteBuffer.allocate((int) Math.min(BLOCK_BYTES, expected.length()));
@@ -56,7 +62,10 @@ final class FileChecksums {
         content.read(file, position, block);
         checksum.update(block.flip());
       }
-    } catch (IOException _) {
+    } catch (IOException failed) {
+      if (DiskFailure.lacksDescriptors(failed)) {
+        throw new UncheckedIOException(failed);
+      }
       return false;
     }
     return (int) checksum.getValue() == expected.checksum();

@@ -1,5 +1,6 @@
 package io.cusinart.sharding.internal.files;
 
+import io.cusinart.core.internal.files.FileOpenException;
 import io.cusinart.core.storage.Disk;
 import io.cusinart.sharding.ShardFiles;
 import java.io.IOException;
@@ -22,7 +23,8 @@ import java.util.function.Predicate;
  * #submit} block.
  *
  * <p>A write that has failed stays in the queue and is repeated, which is safe because it has a
- * position. A failed fsync is never repeated: the kernel may have dropped the pages.
+ * position. A failed fsync is never repeated: the kernel may have dropped the pages. A file that
+ * could not be opened for its fsync is unharmed, and the caller may try again.
  */
 final class FileIo {
 
@@ -132,6 +134,8 @@ final class FileIo {
         }
       }
       disk.forceNames();
+    } catch (FileOpenException unopened) {
+      throw unopened;
     } catch (IOException failed) {
       closed = true;
       onFatal.accept(
