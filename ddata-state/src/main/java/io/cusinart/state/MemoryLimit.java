@@ -1,15 +1,17 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.services.HealthIssue;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Limits the memory of replicated state to a fraction of the heap of the smallest worker, since
- * each worker holds all of it. Thread-safe.
+ * each worker holds all of it, and to what the workers' memory budgets leave. Thread-safe.
  */
 final class MemoryLimit {
 
@@ -17,7 +19,7 @@ final class MemoryLimit {
    * State may take the size of the heap divided by this. Loading it from disk takes twice its size
    * for a moment, and the node needs memory too.
    */
-  private static final int HEAP_DIVISOR = 4;
+  static final int HEAP_DIVISOR = 4;
 
   /** Percentage of the limit from which the node reports a health issue. */
   private static final int WARNING_PERCENT = 80;
@@ -26,6 +28,7 @@ final class MemoryLimit {
 
   private final LongSupplier used;
   private final LongSupplier smallestHeap;
+  private final Supplier<Allowance> allowance;
   private volatile long limit;
   private volatile long limitNanos = System.nanoTime() - CACHED_FOR_NANOS;
 
@@ -34,14 +37,20 @@ final class MemoryLimit {
    *
    * @param used returns the current memory of all state, in bytes
    * @param smallestHeap returns the smallest maximum heap size of all workers, in bytes
+   * @param allowance returns the least memory that a worker has left for the state
    */
-  MemoryLimit(LongSupplier used, LongSupplier smallestHeap) {
+  MemoryLimit(LongSupplier used, LongSupplier smallestHeap, Supplier<Allowance> allowance) {
+    this.allowance = allowance;
     this.used = used;
     this.smallestHeap = smallestHeap;
   }
 
-  /** Cached, so that not every write looks up all workers. */
   private long limit() {
+    return Math.min(ownLimit(), allowance.get().shardBytes());
+  }
+
+  /** Cached, so that not every write looks up all workers. */
+  private long ownLimit() {
     long now = System.nanoTime();
     if (now - limitNanos >= CACHED_FOR_NANOS) {
       limit = smallestHeap.getAsLong() / HEAP_DIVISOR;
@@ -69,6 +78,10 @@ final class MemoryLimit {
   }
 
   private String described(long now) {
+    Allowance left = allowance.get();
+    if (left.shardBytes() < ownLimit()) {
+      return String.format(Locale.ROOT, "state takes %,d KiB, and %s", now >> 10, left.describe());
+    }
     return String.format(
         Locale.ROOT,
         "state takes %,d MiB of memory and may take %,d, a quarter of the heap of the smallest worker; delete some names, or give all workers more memory (-Xmx)",

@@ -5,6 +5,7 @@ import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateEntry;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Metrics;
@@ -27,6 +28,8 @@ import java.util.stream.Stream;
 /** The state of a worker, which holds a replica of all of it. Thread-safe. */
 final class WorkerState extends StateContext {
 
+  private static final String SERVICE = "state";
+
   private final Replica replica;
   private final MemoryLimit memory;
   private final Metrics.Counter updates;
@@ -34,7 +37,13 @@ final class WorkerState extends StateContext {
   WorkerState(Replica replica, KernelServices node, StateSettings settings) {
     super(node, settings);
     this.replica = replica;
-    this.memory = new MemoryLimit(replica::memoryBytes, ActorAccess.of(node)::leastWorkerHeapBytes);
+    NodeMemory budget = NodeMemory.of(node);
+    budget.declareLimit(SERVICE, () -> 0, 1.0 / MemoryLimit.HEAP_DIVISOR);
+    this.memory =
+        new MemoryLimit(
+            replica::memoryBytes,
+            ActorAccess.of(node)::leastWorkerHeapBytes,
+            () -> budget.allowanceOf(SERVICE));
     this.updates =
         node.metrics()
             .counter(
@@ -49,9 +58,10 @@ final class WorkerState extends StateContext {
     updates.increment();
   }
 
-  /** Adds the health check and the gauges of the state to its node. */
+  /** Adds the state to the memory budget, the health checks and the gauges of its node. */
   List<Registration> addMonitoring() {
     return List.of(
+        NodeMemory.of(node).track(SERVICE, () -> List.of(replica.memoryBytes())),
         node.addHealthCheck("state", memory::issue),
         node.metrics()
             .gauge("cusinart_state_bytes", "Memory of replicated state", replica::memoryBytes),

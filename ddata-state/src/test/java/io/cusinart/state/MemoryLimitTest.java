@@ -3,6 +3,7 @@ package io.cusinart.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.services.HealthIssue;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,8 @@ final class MemoryLimitTest {
   private static final long MIB = 1 << 20;
 
   private long used;
-  private final MemoryLimit limit = new MemoryLimit(() -> used, () -> 128 * MIB);
+  private Allowance allowance = Allowance.UNLIMITED;
+  private final MemoryLimit limit = new MemoryLimit(() -> used, () -> 128 * MIB, () -> allowance);
 
   @Test
   void stateAboveAQuarterOfTheHeapIsRejectedWithTheCure() {
@@ -32,5 +34,16 @@ final class MemoryLimitTest {
     assertThat(limit.issue()).isEmpty();
     used = 26 * MIB;
     assertThat(limit.issue()).get().extracting(HealthIssue::blocking).isEqualTo(false);
+  }
+
+  @Test
+  void stateTakesOnlyWhatOtherServicesLeave() {
+    allowance = new Allowance("b", 10 * MIB, 10 * MIB);
+    used = 9 * MIB;
+
+    assertThat(limit.issue()).isPresent();
+    assertThat(limit.refusal("photo", MIB)).isEmpty();
+    assertThat(limit.refusal("photo", MIB + 1).orElseThrow())
+        .hasMessageContaining("the memory budget of node b leaves 10,240 KiB");
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
 import io.cusinart.files.internal.chunks.ChunkFiles;
@@ -56,13 +57,15 @@ final class FileServer implements AutoCloseable {
         settings.maxDirectoryBytes() > 0
             ? settings.maxDirectoryBytes()
             : node.maxHeapBytes() / HEAP_PARTS;
+    NodeMemory memory = NodeMemory.of(node);
+    memory.declareLimit(NAME, settings::maxDirectoryBytes, 1.0 / HEAP_PARTS);
     long lease = settings.timing().lease().toMillis();
     Supplier<StorageReport> report =
         () ->
             new StorageReport(
                 chunks.freeBytes(),
                 state.directoryBytes(),
-                limit,
+                Math.min(limit, allowedBytes(memory, state.directoryBytes())),
                 lease,
                 state.isLeaving(),
                 state.findings());
@@ -82,6 +85,15 @@ final class FileServer implements AutoCloseable {
     parts.push(node.beforeLeaving(this::close));
     keys.awaitFile();
     node.publishAddress(NAME, s3.address());
+  }
+
+  /** Returns the size of the whole directory at which this node's shards fill their allowance. */
+  private static long allowedBytes(NodeMemory memory, long directoryBytes) {
+    return memory
+        .report()
+        .usageOf(NAME)
+        .map(own -> own.allowance().bytes() + Math.max(0, directoryBytes - own.storedBytes()))
+        .orElse(Long.MAX_VALUE);
   }
 
   /** Returns the file in the data directory, which is two levels above that of a service. */

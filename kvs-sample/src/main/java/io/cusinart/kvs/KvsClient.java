@@ -100,7 +100,12 @@ public final class KvsClient implements AutoCloseable {
             node, KvsServer.NAME, settings, StoreStateMachine::new, StoreStateMachine.VERSION);
     var store =
         new StoreClient(
-            shards, described.limits(), node.scheduler(), patience, Thread::startVirtualThread);
+            shards,
+            described.limits(),
+            node.scheduler(),
+            patience,
+            Thread::startVirtualThread,
+            StoreDescription.allowanceOn(node));
     var closed = new AtomicBoolean();
     return new KvsClient(
         store,

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
@@ -55,11 +56,13 @@ public final class KvsServer implements AutoCloseable {
   private KvsServer(KernelServices node, ReplicatedShards shards, KvsSettings settings) {
     this.shards = requireNonNull(shards, "shards");
     boolean durable = node.storage(NAME).isPresent();
-    var described = StoreDescription.of(settings, shards.count(), durable);
+    var described = StoreDescription.of(node, settings, shards.count(), durable);
+    Supplier<Allowance> allowance = StoreDescription.allowanceOn(node);
     Duration patience = settings.patience();
     this.server =
         RespServer.start(
-            new StoreClient(shards, described.limits(), node.scheduler(), patience),
+            new StoreClient(
+                shards, described.limits(), node.scheduler(), patience, Runnable::run, allowance),
             respSettings(settings),
             tlsOf(node, settings.access()),
             new TreeMap<>(
@@ -73,7 +76,12 @@ public final class KvsServer implements AutoCloseable {
             node.metrics());
     var store =
         new StoreClient(
-            shards, described.limits(), node.scheduler(), patience, Thread::startVirtualThread);
+            shards,
+            described.limits(),
+            node.scheduler(),
+            patience,
+            Thread::startVirtualThread,
+            allowance);
     this.client = new KvsClient(store, described.keyBytes());
     registrations.add(store::close);
     registrations.add(described.publish(node));
@@ -112,7 +120,7 @@ public final class KvsServer implements AutoCloseable {
             .withReplaceAfter(placement.replaceAfter())
             .withSnapshotBytes(Math.clamp(LOG_BYTES / placement.shards(), 64 << 10, 64 << 20))
             .withTimeout(settings.patience());
-    var replicas = new ReplicaGauges();
+    var replicas = new ReplicaGauges(StoreDescription.allowanceOn(node));
     var clock = new ClusterWallClock(node);
     var opened =
         RaftShards.openNamed(
@@ -138,11 +146,11 @@ public final class KvsServer implements AutoCloseable {
 
   /** Queries the leaders only if a local replica is nearly full. */
   private static Optional<HealthIssue> checkMemory(StoreClient store, ReplicaGauges replicas) {
-    if (!StoreMemory.isNearlyFull(replicas.largestBytes(), store.limits().storeBytes())) {
+    if (!StoreMemory.isNearlyFull(replicas.largestBytes(), store.shardLimitBytes())) {
       return Optional.empty();
     }
-    return BlockingKvsClient.await(store.memory())
-        .warning()
+    return store
+        .findWarning(BlockingKvsClient.await(store.memory()))
         .map(text -> HealthIssue.warns(MEMORY_CHECK, text));
   }
 

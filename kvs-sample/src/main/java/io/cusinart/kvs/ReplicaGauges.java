@@ -1,5 +1,6 @@
 package io.cusinart.kvs;
 
+import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
 import io.cusinart.kvs.store.StoreStateMachine;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /** The gauges for the keys in the replicas of one node. Thread-safe. */
@@ -15,9 +17,15 @@ final class ReplicaGauges {
   /** Weak, so that the state machine of a replica that has moved away is released. */
   private final Set<StoreStateMachine> machines = Collections.newSetFromMap(new WeakHashMap<>());
 
+  private final Supplier<Allowance> allowance;
+
+  ReplicaGauges(Supplier<Allowance> allowance) {
+    this.allowance = allowance;
+  }
+
   /** Creates the state machine of a replica and counts it from now on. */
   synchronized StoreStateMachine newStateMachine(LongSupplier wallClock) {
-    var machine = new StoreStateMachine(wallClock);
+    var machine = new StoreStateMachine(wallClock, () -> allowance.get().shardBytes());
     machines.add(machine);
     return machine;
   }

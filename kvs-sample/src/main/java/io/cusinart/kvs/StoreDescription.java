@@ -1,6 +1,8 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
@@ -10,6 +12,7 @@ import io.cusinart.kvs.store.StoreBatch;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * The settings of a store that its clients follow. A client asks any server for them. Immutable.
@@ -30,19 +33,26 @@ record StoreDescription(int shards, int replicas, int keyBytes, int valueBytes, 
           "kvs-description", RecordCodec.of(Request.class), RecordCodec.of(StoreDescription.class));
   private static final Duration RETRY_AFTER = Duration.ofMillis(200);
 
-  static StoreDescription of(KvsSettings settings, int shards, boolean durable) {
+  /** Describes the store of a server, and declares its limit to the node's memory budget. */
+  static StoreDescription of(
+      KernelServices node, KvsSettings settings, int shards, boolean durable) {
     KvsSettings.Limits limits = settings.limits();
     double share = durable ? HEAP_SHARE : HEAP_SHARE_WITHOUT_DISK;
+    NodeMemory.of(node).declareLimit(KvsServer.NAME, limits::memoryBytes, share);
     long memory =
-        limits.memoryBytes() == 0
-            ? (long) (Runtime.getRuntime().maxMemory() * share)
-            : limits.memoryBytes();
+        limits.memoryBytes() == 0 ? (long) (node.maxHeapBytes() * share) : limits.memoryBytes();
     return new StoreDescription(
         shards,
         settings.placement().replicas(),
         limits.keyBytes(),
         limits.valueBytes(),
         memory / shards);
+  }
+
+  /** Returns the source of the least memory that a node with replicas has left for the store. */
+  static Supplier<Allowance> allowanceOn(KernelServices node) {
+    NodeMemory memory = NodeMemory.of(node);
+    return () -> memory.allowanceOf(KvsServer.NAME);
   }
 
   /** Asks the workers in turn until one replies. Blocks. */

@@ -78,7 +78,39 @@ public final class BatchCodec {
 
   /** Returns an encoded batch with the leader's wall-clock time appended. */
   static byte[] withWallTime(byte[] batch, long wallMillis) {
-    byte[] field = encode(Long.BYTES, target -> target.fixed(WALL_TIME, wallMillis));
+    return append(batch, encode(Long.BYTES, target -> target.fixed(WALL_TIME, wallMillis)));
+  }
+
+  /**
+   * Returns an encoded batch whose memory limit, if it has one, is at most this. The field is
+   * appended: every release reads the last of its occurrences.
+   */
+  static byte[] withMemoryLimit(byte[] batch, long maxBytes) {
+    long limit = Math.max(1, maxBytes);
+    return memoryLimitOf(batch) > limit
+        ? append(batch, encode(Long.BYTES, target -> target.number(STORE_BYTES, limit)))
+        : batch;
+  }
+
+  /** Returns 0 if a batch has no limit, or is malformed. */
+  private static long memoryLimitOf(byte[] batch) {
+    var source = new ProtobufReader(batch);
+    long limit = 0;
+    try {
+      for (int field; (field = source.next()) != 0; ) {
+        if (field == STORE_BYTES) {
+          limit = source.number();
+        } else {
+          source.skip();
+        }
+      }
+      return limit;
+    } catch (ProtocolFailure _) {
+      return 0;
+    }
+  }
+
+  private static byte[] append(byte[] batch, byte[] field) {
     byte[] joined = Arrays.copyOf(batch, batch.length + field.length);
     System.arraycopy(field, 0, joined, batch.length, field.length);
     return joined;

@@ -3,12 +3,14 @@ package io.cusinart.kvs.store;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.ReplicatedShards;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -36,6 +38,7 @@ public final class StoreClient {
   private final Scheduler scheduler;
   private final Duration patience;
   private final Executor callbacks;
+  private final Supplier<Allowance> allowance;
   private final List<Queues> queues;
   private final Map<Object, CompletableFuture<BatchReply>> underWay = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -62,6 +65,21 @@ public final class StoreClient {
       Scheduler scheduler,
       Duration patience,
       Executor callbacks) {
+    this(shards, limits, scheduler, patience, callbacks, () -> Allowance.UNLIMITED);
+  }
+
+  /**
+   * Creates a client that reports the lower limit which the leaders apply while a node's memory
+   * budget is short.
+   */
+  public StoreClient(
+      ReplicatedShards shards,
+      StoreBatch.Limits limits,
+      Scheduler scheduler,
+      Duration patience,
+      Executor callbacks,
+      Supplier<Allowance> allowance) {
+    this.allowance = allowance;
     this.shards = requireNonNull(shards, "shards");
     this.limits = requireNonNull(limits, "limits");
     this.scheduler = requireNonNull(scheduler, "scheduler");
@@ -102,7 +120,17 @@ public final class StoreClient {
 
   /** Returns the memory limit of all shards together; 0 if there is none. */
   public long maxMemoryBytes() {
-    return limits.storeBytes() == Long.MAX_VALUE ? 0 : limits.storeBytes() * count();
+    return limits.storeBytes() == Long.MAX_VALUE ? 0 : shardLimitBytes() * count();
+  }
+
+  /** Returns the size up to which a shard can grow now. */
+  public long shardLimitBytes() {
+    return Math.clamp(allowance.get().shardBytes(), 1, Math.max(1, limits.storeBytes()));
+  }
+
+  /** Returns the allowance if it is lower than the store's own limit. */
+  private Optional<Allowance> findShortage() {
+    return Optional.of(allowance.get()).filter(each -> each.shardBytes() < limits.storeBytes());
   }
 
   /**
@@ -121,12 +149,28 @@ public final class StoreClient {
     return CompletableFuture.allOf(sizes.toArray(CompletableFuture<?>[]::new))
         .thenApply(_ ->
             new StoreMemory(
-                sizes.stream().map(CompletableFuture::resultNow).toList(), limits.storeBytes()));
+                sizes.stream().map(CompletableFuture::resultNow).toList(), shardLimitBytes()));
   }
 
   /** Returns the message for a write that was refused because this shard is full. */
   public String describeFull(int shard) {
-    return StoreMemory.refusal(shard, limits.storeBytes(), count());
+    return findShortage()
+        .map(each -> "the store has reached its limit in shard " + shard + ": " + each.describe())
+        .orElseGet(() -> StoreMemory.refusal(shard, limits.storeBytes(), count()));
+  }
+
+  /** Returns the warning for a shard that is nearly full, if there is one. */
+  public Optional<String> findWarning(StoreMemory usage) {
+    return usage
+        .warning()
+        .map(text ->
+            findShortage()
+                .map(each ->
+                    "shard "
+                        + usage.fullestShard()
+                        + " of the key-value store is nearly full: "
+                        + each.describe())
+                .orElse(text));
   }
 
   /** Carries out one operation. Fails like {@link #send(int, StoreBatch)}. */
@@ -221,7 +265,7 @@ public final class StoreClient {
    * which does not report its memory, still does that.
    */
   private CompletionStage<BatchReply> requestIfItFits(int shard, StoreBatch batch) {
-    long limit = batch.limits().storeBytes();
+    long limit = Math.min(batch.limits().storeBytes(), allowance.get().shardBytes());
     if (!batch.atomic() || limit == Long.MAX_VALUE || batch.addedBytes() == 0) {
       return request(shard, batch, 0);
     }

@@ -38,6 +38,7 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
   private static final long MAX_SILENCE_MILLIS = 2_000;
 
   private final LongSupplier wallClock;
+  private final LongSupplier maxBytes;
   private long lastCommandMillis;
   private volatile int size;
   private volatile long bytes;
@@ -52,7 +53,18 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
 
   /** Creates an empty shard with a clock that returns milliseconds since 1970. */
   public StoreStateMachine(LongSupplier wallClock) {
+    this(wallClock, () -> Long.MAX_VALUE);
+  }
+
+  /**
+   * Creates an empty shard that, as the leader, lowers the memory limit of the commands that it
+   * logs.
+   *
+   * @param maxBytes returns the size up to which all replicas can hold the shard now
+   */
+  public StoreStateMachine(LongSupplier wallClock, LongSupplier maxBytes) {
     this.wallClock = wallClock;
+    this.maxBytes = maxBytes;
   }
 
   private ShardTime now(long groupMillis) {
@@ -61,7 +73,8 @@ public final class StoreStateMachine implements ReplicatedStateMachine {
 
   @Override
   public byte[] prepare(byte[] command) {
-    return BatchCodec.withWallTime(command, wallClock.getAsLong());
+    byte[] limited = BatchCodec.withMemoryLimit(command, maxBytes.getAsLong());
+    return BatchCodec.withWallTime(limited, wallClock.getAsLong());
   }
 
   @Override

@@ -12,6 +12,8 @@ import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.health.HealthRules;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.memory.MemoryMonitor;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.operator.NodeClient;
@@ -57,7 +59,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
   private final NodeShutdown shutdown;
   private final IncarnationListeners incarnations;
   private final NodeScheduler scheduler = new NodeScheduler(this::clockSkew);
-  private final MemoryBudget memory = MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory());
+  private final NodeMemory memory;
   private final NodePeers peers;
   private final ServiceStorages storages;
   private final FoundingGuard founding;
@@ -79,6 +81,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     this.peers = new NodePeers(rejoinState.streams(), rejoinState.membership(), scheduler);
     healthProtocol().register(peers);
     this.storages = new ServiceStorages(rejoinState.data(), metrics());
+    this.memory = new NodeMemory(this, rejoinState.data().isPresent());
     this.founding =
         new FoundingGuard(
             rejoinState.settings(),
@@ -96,6 +99,8 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(Configurators.class, rejoinState.live().configurators());
     registry.provideBuiltIn(NodeControl.class, control());
     rejoinState.identity().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
+    registry.provideBuiltIn(NodeMemory.class, memory);
+    MemoryMonitor.start(this);
   }
 
   /** Starts the plugins of the node. Blocks. */
@@ -154,7 +159,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   @Override
   public MemoryBudget memory() {
-    return memory;
+    return memory.budget();
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.cusinart.core.services;
 
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The part of a node's heap that stored data and the buffers of all ports share. Stored data may
@@ -12,19 +14,30 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class MemoryBudget {
 
   private final long heapBytes;
+  private final LongSupplier spareBytes;
   private final Map<String, Buffers> ports = new ConcurrentSkipListMap<>();
   private final AtomicLong bufferBytes = new AtomicLong();
 
-  private MemoryBudget(long heapBytes) {
+  private MemoryBudget(long heapBytes, LongSupplier spareBytes) {
     this.heapBytes = heapBytes;
+    this.spareBytes = spareBytes;
   }
 
   /** Creates a budget that belongs to no node. A service uses {@link KernelServices#memory}. */
   public static MemoryBudget ofHeap(long heapBytes) {
+    return ofHeap(heapBytes, () -> Long.MAX_VALUE);
+  }
+
+  /**
+   * Creates a budget whose buffers give way to stored data.
+   *
+   * @param spareBytes returns how much more data may be stored; called for each reservation
+   */
+  public static MemoryBudget ofHeap(long heapBytes, LongSupplier spareBytes) {
     if (heapBytes <= 0) {
       throw new IllegalArgumentException("heapBytes must be above 0 but is " + heapBytes);
     }
-    return new MemoryBudget(heapBytes);
+    return new MemoryBudget(heapBytes, spareBytes);
   }
 
   /**
@@ -36,8 +49,20 @@ public final class MemoryBudget {
     return ports.computeIfAbsent(service, _ -> new Buffers());
   }
 
+  /** Returns the memory that each service has reserved for buffers. */
+  public Map<String, Long> bufferBytes() {
+    var used = new TreeMap<String, Long>();
+    ports.forEach((service, buffers) -> used.put(service, buffers.usedBytes()));
+    return used;
+  }
+
+  /** Returns the memory that buffers take from the part of the budget for stored data. */
+  public long borrowedBytes() {
+    return Math.max(0, bufferBytes.get() - heapBytes / 8);
+  }
+
   private long bufferLimitBytes() {
-    return heapBytes / 4;
+    return heapBytes / 8 + Math.clamp(spareBytes.getAsLong(), 0, heapBytes / 8);
   }
 
   /** The memory that the requests and replies of one service take. Thread-safe. */

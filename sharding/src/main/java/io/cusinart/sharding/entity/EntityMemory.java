@@ -1,5 +1,7 @@
 package io.cusinart.sharding.entity;
 
+import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
@@ -15,11 +17,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory of stored entities. Each shard gets an equal share of a worker's limit, so that
- * its leader can decide alone and still protect the followers. Thread-safe.
+ * its leader can decide alone and still protect the followers. The share is smaller while other
+ * services use the memory budget of a replica's node. Thread-safe.
  */
 final class EntityMemory {
 
   private static final Logger LOG = LoggerFactory.getLogger(EntityMemory.class);
+
+  private static final String SERVICE = "entities";
 
   /** The rest of the heap is left for logs, snapshots in transfer and the application. */
   private static final int HEAP_DIVISOR = 4;
@@ -35,12 +40,15 @@ final class EntityMemory {
 
   private final KernelServices node;
   private final EntitySettings settings;
+  private final NodeMemory budget;
   private @Nullable Reading share;
   private @Nullable Reading fullest;
 
   EntityMemory(KernelServices node, EntitySettings settings) {
     this.node = node;
     this.settings = settings;
+    this.budget = NodeMemory.of(node);
+    budget.declareLimit(SERVICE, settings::maxMemoryBytes, 1.0 / HEAP_DIVISOR);
   }
 
   /** Returns the refusal of a command that would take a shard beyond its share. */
@@ -85,6 +93,15 @@ final class EntityMemory {
   }
 
   private String describe(long usedBytes) {
+    Allowance allowance = budget.allowanceOf(SERVICE);
+    if (allowance.shardBytes() < ownShareBytes()) {
+      return String.format(
+          Locale.ROOT,
+          "a shard of stored entities uses %,d of its %,d KiB: %s",
+          usedBytes >> 10,
+          allowance.shardBytes() >> 10,
+          allowance.describe());
+    }
     return String.format(
         Locale.ROOT,
         "a shard of stored entities uses %,d of its %,d KiB, and cannot grow beyond that; delete entities, or raise %s on all workers",
@@ -94,6 +111,10 @@ final class EntityMemory {
   }
 
   private long shareBytes() {
+    return Math.min(ownShareBytes(), budget.allowanceOf(SERVICE).shardBytes());
+  }
+
+  private long ownShareBytes() {
     return recent(share)
         .orElseGet(() -> {
           HashSpace space = settings.shards().space();

@@ -1,5 +1,6 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.core.internal.memory.MemoryReport;
 import io.cusinart.sharding.internal.directory.MemberCondition;
 import io.cusinart.sharding.internal.directory.MemberCondition.Content;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
@@ -10,6 +11,7 @@ import io.cusinart.sharding.internal.replica.ShardReplica;
 import io.cusinart.sharding.internal.storage.ReplicaDisk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the condition that this node reports to the other members. Stateless. */
@@ -54,7 +56,15 @@ final class LocalCondition {
         round(free),
         sizes,
         damaged,
-        copiedBytes >> COPIED_UNIT_BITS << COPIED_UNIT_BITS);
+        copiedBytes >> COPIED_UNIT_BITS << COPIED_UNIT_BITS,
+        memoryOf(disk.memory().report(), disk.service()));
+  }
+
+  private static MemberCondition.Memory memoryOf(MemoryReport report, String service) {
+    Optional<MemoryReport.Usage> own = report.usageOf(service);
+    return new MemberCondition.Memory(
+        round(report.storedBytes() - own.map(MemoryReport.Usage::storedBytes).orElse(0L)),
+        own.filter(each -> each.ownLimitBytes() > 0).isPresent() ? report.limitBytes() : 0);
   }
 
   private static Content contentOf(@Nullable ShardReplica replica) {

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * The memory and disk space that members have for replicas, spent first-fit in the order of the
- * shards during one assignment. Members that report no capacity have no limit. Not thread-safe.
+ * shards during one assignment. The data of a member's other services counts too. Members that
+ * report no capacity have no limit. Not thread-safe.
  */
 final class ReplicaBudget {
 
@@ -27,6 +29,14 @@ final class ReplicaBudget {
 
   /** Heaps within this factor count as equal, since collectors report one -Xmx differently. */
   private static final double HEAP_TOLERANCE = 1.15;
+
+  /**
+   * Share of its budget that a member fills if it cannot hold all shards, so that they can grow.
+   */
+  private static final double PARTIAL_SHARE = 0.75;
+
+  /** Equal data of other services can differ by this factor, since it is measured on each node. */
+  private static final double SIZE_TOLERANCE = 1.05;
 
   /** A replica keeps a snapshot and a log of that size while it writes the next, larger one. */
   private static final int COPIES_ON_DISK = 4;
@@ -74,7 +84,7 @@ final class ReplicaBudget {
     if (condition == null || row.members().isVoter(member) || sizes[shard] == 0) {
       return !overloadedBy(shard).contains(member);
     }
-    long limit = Math.max(shareOf(condition, LOW_WATERMARK), provenBytes(condition));
+    long limit = Math.max(capacityOf(condition), provenBytes(member, condition));
     long disk = (arriving.getOrDefault(member, 0L) + sizes[shard]) * COPIES_ON_DISK;
     // A learner has passed the test of the disk before its copy began to use the space.
     return loadWith(member, shard) <= limit
@@ -90,14 +100,31 @@ final class ReplicaBudget {
   }
 
   private long loadWith(long member, int shard) {
-    return held.getOrDefault(member, 0L) + arriving.getOrDefault(member, 0L) + sizes[shard];
+    MemberCondition condition = members.get(member);
+    return (condition == null ? 0 : condition.otherBytes())
+        + held.getOrDefault(member, 0L)
+        + arriving.getOrDefault(member, 0L)
+        + sizes[shard];
+  }
+
+  /** Returns the load up to which a member takes replicas without making the service full. */
+  private long capacityOf(MemberCondition condition) {
+    long capacity = shareOf(condition, LOW_WATERMARK);
+    MemberCondition.Memory memory = condition.memory();
+    if (memory == null || memory.limitBytes() == 0) {
+      return capacity;
+    }
+    boolean holdsAll = memory.otherBytes() + LongStream.of(sizes).sum() <= memory.limitBytes();
+    return holdsAll ? capacity : Math.min(capacity, (long) (PARTIAL_SHARE * memory.limitBytes()));
   }
 
   /** Returns the most that a member with no larger heap holds, so that equals can replace it. */
-  private long provenBytes(MemberCondition condition) {
+  private long provenBytes(long member, MemberCondition condition) {
     return members.entrySet().stream()
-        .filter(each -> !isLarger(each.getValue(), condition))
-        .mapToLong(each -> held.getOrDefault(each.getKey(), 0L))
+        .filter(each -> each.getKey() != member && !isLarger(each.getValue(), condition))
+        .mapToLong(each ->
+            held.getOrDefault(each.getKey(), 0L)
+                + (long) (SIZE_TOLERANCE * each.getValue().otherBytes()))
         .reduce(0, Math::max);
   }
 

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.internal.directory;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The capacity of a member and the state of its replicas, as it reports them. Immutable.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param shardBytes the approximate size of its replica of each shard
  * @param damaged shards of which it has lost entries by which it still votes
  * @param copiedBytes the size of the files that it has copied from others since it started
+ * @param memory its memory budget; null from earlier releases
  */
 public record MemberCondition(
     boolean removing,
@@ -18,7 +20,16 @@ public record MemberCondition(
     long freeDiskBytes,
     List<Long> shardBytes,
     List<Integer> damaged,
-    long copiedBytes) {
+    long copiedBytes,
+    @Nullable Memory memory) {
+
+  /**
+   * The memory budget of a member.
+   *
+   * @param otherBytes the data that its other services store in the heap
+   * @param limitBytes the size of all data at which this service refuses writes; 0 if it never does
+   */
+  public record Memory(long otherBytes, long limitBytes) {}
 
   /** Creates the condition of a member that has copied no files. */
   public MemberCondition(
@@ -28,7 +39,7 @@ public record MemberCondition(
       long freeDiskBytes,
       List<Long> shardBytes,
       List<Integer> damaged) {
-    this(removing, content, heapBytes, freeDiskBytes, shardBytes, damaged, 0);
+    this(removing, content, heapBytes, freeDiskBytes, shardBytes, damaged, 0, null);
   }
 
   /** The content of some replicas. That of several together is the greatest. */
@@ -51,5 +62,9 @@ public record MemberCondition(
 
   public long bytesOf(int shard) {
     return shard < shardBytes.size() ? shardBytes.get(shard) : 0;
+  }
+
+  public long otherBytes() {
+    return memory == null ? 0 : memory.otherBytes();
   }
 }

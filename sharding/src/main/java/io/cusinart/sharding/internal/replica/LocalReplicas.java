@@ -1,6 +1,8 @@
 package io.cusinart.sharding.internal.replica;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.internal.directory.ShardTable;
 import io.cusinart.sharding.internal.directory.TableAgreement;
@@ -41,6 +43,7 @@ public final class LocalReplicas {
   /** The shards whose files are in use: by a replica, or while one is opened, closed or deleted. */
   private final Set<Integer> inUse = ConcurrentHashMap.newKeySet();
 
+  private final Registration memory;
   private volatile Optional<String> openFailure = Optional.empty();
   private volatile boolean closed;
 
@@ -52,6 +55,13 @@ public final class LocalReplicas {
     this.context = context;
     this.agreement = agreement;
     this.machines = machines;
+    this.memory = context.disk().memory().track(context.name(), this::measureSizes);
+  }
+
+  private List<Long> measureSizes() {
+    List<ShardReplica> replicas = List.copyOf(all());
+    long files = context.disk().volatileFileBytes() / Math.max(1, replicas.size());
+    return replicas.stream().map(each -> each.stateBytes() + files).toList();
   }
 
   /** Opens the replicas that are on the disk. Blocks. */
@@ -140,6 +150,10 @@ public final class LocalReplicas {
   }
 
   private void start(int shard, ShardTable table) {
+    if (context.disk().lacksDescriptors()) {
+      inUse.remove(shard);
+      return;
+    }
     try {
       var replica = new ShardReplica(shard, agreement.member(), context, table, machines);
       running.put(shard, replica);
@@ -147,6 +161,15 @@ public final class LocalReplicas {
         var _ = replica.close();
       }
     } catch (RuntimeException failed) {
+      if (failed instanceof RuntimeFailure.Unavailable || DiskFailure.lacksDescriptors(failed)) {
+        LOG.warn(
+            "The replica of shard [{}] of [{}] pauses: {}",
+            shard,
+            context.name(),
+            failed.getMessage());
+        inUse.remove(shard);
+        return;
+      }
       LOG.error(
           "The replica of shard [{}] of [{}] cannot be opened", shard, context.name(), failed);
       openFailure = Optional.of(failed.toString());
@@ -211,6 +234,7 @@ public final class LocalReplicas {
   /** Stops all replicas. The stage completes when their files are released. */
   public CompletableFuture<Void> close() {
     closed = true;
+    memory.close();
     return CompletableFuture.allOf(
         all().stream()
             .map(each -> each.close().toCompletableFuture())

@@ -1,5 +1,6 @@
 package io.cusinart.sharding.internal.replica;
 
+import io.cusinart.core.services.Storage;
 import io.cusinart.core.storage.Disk;
 import io.cusinart.sharding.internal.directory.ShardTable;
 import io.cusinart.sharding.internal.storage.RaftJournal;
@@ -20,8 +21,27 @@ record ReplicaFiles(RaftJournal journal, SnapshotStore snapshots, Optional<Disk>
 
   /** Opens the files, and deletes entries that are useless without their snapshot. Blocks. */
   static ReplicaFiles open(ReplicaContext context, ShardTable table, int shard, long member) {
-    var journal = new RaftJournal(context.disk().logs(), shard);
-    SnapshotStore snapshots = SnapshotOwner.open(context, table, shard, member, journal);
+    var logs = new OpenedLogs(context.disk().logs());
+    var snapshots = new OpenedLogs(context.disk().snapshots());
+    try {
+      return open(context, table, shard, member, logs, snapshots);
+    } catch (RuntimeException failed) {
+      logs.closeAll();
+      snapshots.closeAll();
+      throw failed;
+    }
+  }
+
+  private static ReplicaFiles open(
+      ReplicaContext context,
+      ShardTable table,
+      int shard,
+      long member,
+      Storage logs,
+      Storage snapshotLogs) {
+    var journal = new RaftJournal(logs, shard);
+    SnapshotStore snapshots =
+        SnapshotOwner.open(context, snapshotLogs, table, shard, member, journal);
     Optional<Disk> directory = context.disk().files(snapshots.directoryName());
     if (snapshots.latest() == null && (journal.isNew() || !journal.continues(null))) {
       directory.ifPresent(each -> setAside(each, context.scheduler().currentTimeMillis()));
@@ -34,7 +54,7 @@ record ReplicaFiles(RaftJournal journal, SnapshotStore snapshots, Optional<Disk>
         shard,
         context.name());
     journal.deleteEntries(0);
-    return new ReplicaFiles(new RaftJournal(context.disk().logs(), shard), snapshots, directory);
+    return new ReplicaFiles(new RaftJournal(logs, shard), snapshots, directory);
   }
 
   /** Keeps files whose snapshot is lost from being overwritten: they may be the only copy. */

@@ -86,10 +86,25 @@ final class ReplicaState {
     ReplicatedStateMachine empty = machines.get();
     this.files =
         empty instanceof DiskStateMachine
-            ? new ReplicatedFiles(hostOf(context, stored), source, onFatal)
+            ? openFiles(context, stored, source, onFatal)
             : StateFiles.NONE;
     files.reset(empty);
     this.machine = new SessionStateMachine(empty);
+  }
+
+  /** Releases the logs if it fails, so that the replica can be opened again. */
+  private static ReplicatedFiles openFiles(
+      ReplicaContext context,
+      ReplicaFiles stored,
+      FileSource source,
+      Consumer<RuntimeException> onFatal) {
+    try {
+      return new ReplicatedFiles(hostOf(context, stored), source, onFatal);
+    } catch (UncheckedIOException failed) {
+      stored.journal().close();
+      stored.snapshots().close();
+      throw failed;
+    }
   }
 
   private static ReplicatedFiles.Host hostOf(ReplicaContext context, ReplicaFiles stored) {
@@ -291,7 +306,8 @@ final class ReplicaState {
     if (!writing
         && (compaction.isSnapshotDue(raft.isSendingSnapshot(), journal.takeTruncationRequest())
             || (appliedIndex > (latest == null ? 0 : latest.index())
-                && files.wantsSnapshot(raft.isSendingSnapshot())))) {
+                && files.wantsSnapshot(raft.isSendingSnapshot())))
+        && (isOnDisk() || context.disk().admitSnapshot(machine.sizeBytes()))) {
       onSnapshot();
       context.disk().onWritten();
       transfer.write(

@@ -27,8 +27,12 @@ final class SnapshotOwner {
 
   /** Opens the snapshots that belong to the group founded with this table. Blocks. */
   static SnapshotStore open(
-      ReplicaContext context, ShardTable table, int shard, long member, RaftJournal journal) {
-    Storage storage = context.disk().snapshots();
+      ReplicaContext context,
+      Storage storage,
+      ShardTable table,
+      int shard,
+      long member,
+      RaftJournal journal) {
     byte[] identity = identityOf(table);
     String suffix = "-" + HexFormat.of().formatHex(identity);
     if (storage.logs().contains(SnapshotStore.nameOf(shard, 0) + suffix)) {

@@ -163,8 +163,11 @@ final class ResultTable implements ReplicatedStateMachine {
     for (int count = in.readInt(); count > 0; count--) {
       String key = in.readUTF();
       long expiresMillis = in.readLong();
-      byte[] result = new byte[in.readInt()];
-      in.readFully(result);
+      int length = in.readInt();
+      byte[] result = in.readNBytes(Math.max(0, length));
+      if (result.length != length) {
+        throw new IOException("the snapshot ends within a result of %s bytes".formatted(length));
+      }
       add(new Entry(key, result, expiresMillis));
     }
   }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
@@ -25,11 +27,13 @@ import java.util.function.Supplier;
 final class ShardedResultStore implements ResultStore {
 
   static final int SHARDS = 8;
+  private static final String SERVICE = "results";
   private static final int MAX_KEY_LENGTH = 512;
   private static final int HEAP_DIVISOR = 16;
   private static final int SNAPSHOT_BYTES = 4 << 20;
 
   private final KernelServices node;
+  private final NodeMemory memory;
   private final ReplicatedShards shards;
   private final Supplier<ResultSettings> settings;
 
@@ -38,6 +42,8 @@ final class ShardedResultStore implements ResultStore {
     this.node = node;
     this.shards = shards;
     this.settings = settings;
+    this.memory = NodeMemory.of(node);
+    memory.declareLimit(SERVICE, () -> settings.get().maxMemoryBytes(), 1.0 / HEAP_DIVISOR);
   }
 
   /** Opens the store on a node, which closes it. Blocks while its files are read. */
@@ -47,7 +53,7 @@ final class ShardedResultStore implements ResultStore {
             .withSpace(new HashSpace(SHARDS, HashSpace.DEFAULT_REPLICAS))
             .withSnapshotBytes(SNAPSHOT_BYTES);
     return new ShardedResultStore(
-        node, RaftShards.openNamed(node, "results", layout, ResultTable::new, 0), settings);
+        node, RaftShards.openNamed(node, SERVICE, layout, ResultTable::new, 0), settings);
   }
 
   @Override
@@ -56,7 +62,8 @@ final class ShardedResultStore implements ResultStore {
     if (problem.isPresent()) {
       return CompletableFuture.failedStage(new RuntimeFailure.Invalid(problem.get()));
     }
-    long limitBytes = shardLimitBytes();
+    Allowance allowance = memory.allowanceOf(SERVICE);
+    long limitBytes = Math.min(shardLimitBytes(), allowance.shardBytes());
     var put = new ResultTable.Put(key, result, Math.max(1, timeToLive.toMillis()), limitBytes);
     return shards
         .execute(shards.shardOf(key.getBytes(UTF_8)), put.encode())
@@ -65,7 +72,8 @@ final class ShardedResultStore implements ResultStore {
               if (failure != null) {
                 throw new CompletionException(PeerClient.causeOf(failure));
               }
-              return ResultTable.resultOf(reply).orElseThrow(() -> full(result, limitBytes));
+              return ResultTable.resultOf(reply)
+                  .orElseThrow(() -> full(result, limitBytes, allowance));
             },
             node.scheduler()::execute);
   }
@@ -127,7 +135,12 @@ final class ShardedResultStore implements ResultStore {
     return heap / HEAP_DIVISOR / SHARDS;
   }
 
-  private static RuntimeFailure full(byte[] result, long limitBytes) {
+  private static RuntimeFailure full(byte[] result, long limitBytes, Allowance allowance) {
+    if (limitBytes == allowance.shardBytes()) {
+      return new RuntimeFailure.Invalid(
+          "the result store is full: %s more bytes do not fit, because %s"
+              .formatted(result.length, allowance.describe()));
+    }
     return new RuntimeFailure.Invalid(
         ("the result store is full: %d more bytes do not fit into a shard's %d of %d bytes; raise"
                 + " cusinart.results.max-memory (live: Results::MaxMemory), or wait until results expire")

@@ -1,6 +1,9 @@
 package io.cusinart.sharding.internal.storage;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
@@ -10,6 +13,7 @@ import io.cusinart.core.storage.DiskAccess;
 import io.cusinart.sharding.raft.RaftSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -31,11 +35,14 @@ public final class ReplicaDisk {
   /** A file that is written once, so that a copy of it can be told from the original. */
   private static final String ORIGIN = "origin";
 
+  private final String service;
+  private final NodeMemory memory;
   private final Storage logs;
   private final Storage snapshots;
   private final AppendLog logsBarrier;
   private final AppendLog snapshotsBarrier;
   private final Scheduler scheduler;
+  private final SnapshotAdmission admission = new SnapshotAdmission();
   private volatile Optional<RuntimeFailure> failure = Optional.empty();
   private volatile boolean written;
   private volatile boolean probing;
@@ -43,11 +50,27 @@ public final class ReplicaDisk {
 
   /** Opens the storages of a service, or keeps all in memory if the node has none. Blocks. */
   public ReplicaDisk(KernelServices node, String name) {
+    this.service = name;
+    this.memory = NodeMemory.of(node);
     this.logs = node.storage(name).orElseGet(VolatileStorage::new);
     this.snapshots = node.storage(name + "-snapshots").orElseGet(VolatileStorage::new);
     this.logsBarrier = logs.log(BARRIER);
     this.snapshotsBarrier = snapshots.log(BARRIER);
     this.scheduler = node.scheduler();
+  }
+
+  public String service() {
+    return service;
+  }
+
+  /** Returns the accounts of the node's heap, where the replicas keep their state. */
+  public NodeMemory memory() {
+    return memory;
+  }
+
+  /** Returns the size of the large files that a node without a data directory has in its heap. */
+  public long volatileFileBytes() {
+    return logs instanceof VolatileStorage inMemory ? inMemory.fileBytes() : 0;
   }
 
   public Storage logs() {
@@ -95,6 +118,27 @@ public final class ReplicaDisk {
           + Files.getAttribute(file.get(), "creationTime");
     } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
       return ""; // Counts as a copy if the origin was known before.
+    }
+  }
+
+  /** Returns whether a replica may begin a snapshot of this size, which is negative if unknown. */
+  public boolean admitSnapshot(long bytes) {
+    return directory()
+        .flatMap(DiskSpace::at)
+        .map(space -> admission.admit(bytes, space.usable(), scheduler.nanoTime()))
+        .orElse(true);
+  }
+
+  /** Returns whether the process has too many open files to open another. Blocks briefly. */
+  public boolean lacksDescriptors() {
+    Optional<Path> directory = directory();
+    try {
+      if (directory.isPresent()) {
+        FileChannel.open(directory.get()).close();
+      }
+      return false;
+    } catch (IOException failed) {
+      return DiskFailure.lacksDescriptors(failed);
     }
   }
 

@@ -10,7 +10,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class SnapshotWriter extends OutputStream {
 
-  private static final int MAX_PARTS_UNDER_WAY = 16;
+  /** Up to 4 MiB, but only 1/256 of the heap, since all shards may write at the same time. */
+  private static final int MAX_PARTS_UNDER_WAY =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 256 / SnapshotStore.PART_BYTES, 1, 16);
 
   private final SnapshotStore.Writer target;
   private final byte[] part = new byte[SnapshotStore.PART_BYTES];

@@ -26,7 +26,14 @@ public final class VolatileStorage implements Storage, DiskAccess {
   private final Map<String, Disk> disks = new ConcurrentHashMap<>();
 
   /** The space of all disks together: a quarter of the heap. */
-  private final AtomicLong freeBytes = new AtomicLong(Runtime.getRuntime().maxMemory() / 4);
+  private final long capacityBytes = Runtime.getRuntime().maxMemory() / 4;
+
+  private final AtomicLong freeBytes = new AtomicLong(capacityBytes);
+
+  /** Returns the memory that the files of all disks take. */
+  long fileBytes() {
+    return capacityBytes - freeBytes.get();
+  }
 
   @Override
   public Path directory() {

@@ -1,0 +1,35 @@
+package io.cusinart.sharding.entity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.services.Registration;
+import io.cusinart.testkit.services.SimulatedCluster;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class EntityMemoryTest {
+
+  private static final long MIB = 1 << 20;
+
+  @Test
+  void entitiesTakeOnlyWhatOtherServicesLeave() {
+    var cluster = new SimulatedCluster(1, 1);
+    cluster.node(1).setMaxHeapBytes(200 * MIB);
+    var memory = new EntityMemory(cluster.node(1).services(), EntitySettings.DEFAULT);
+    NodeMemory budget = NodeMemory.of(cluster.node(1).services());
+    var _ = budget.track("entities", () -> Collections.nCopies(12, 0L));
+    Registration store = budget.track("kvs", () -> List.of(98 * MIB));
+
+    assertThat(memory.check("page/a", 0, MIB)).isEmpty();
+    assertThat(memory.issue()).isPresent();
+    assertThat(memory.check("page/a", 0, 2 * MIB).orElseThrow().toString())
+        .contains("the memory budget of node node-1 leaves");
+
+    store.close();
+    cluster.advance(Duration.ofSeconds(1));
+    assertThat(memory.check("page/a", 0, 2 * MIB)).isEmpty();
+  }
+}
