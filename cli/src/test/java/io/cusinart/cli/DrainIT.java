@@ -42,7 +42,7 @@ final class DrainIT {
       supervisor.awaitAllUp(TIMEOUT);
       Awaitility.await("both nodes in status")
           .atMost(TIMEOUT)
-          .until(() -> CliResult.of("status", "--dir", dir).out().lines().count() == 4);
+          .until(() -> countTableLines(dir) == 4);
       String at = supervisor.nodes().get(1).nodeEndpoint();
       var task =
           CompletableFuture.supplyAsync(
@@ -77,5 +77,10 @@ final class DrainIT {
               "cusinart drain: node-1 is the only worker that is up; start another one first, or"
                   + " drain it anyway with --force\n");
     }
+  }
+
+  private static long countTableLines(String dir) {
+    String status = CliResult.of("status", "--dir", dir).out();
+    return status.lines().filter(line -> !line.startsWith("memory of")).count();
   }
 }

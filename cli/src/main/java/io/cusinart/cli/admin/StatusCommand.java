@@ -41,10 +41,12 @@ public final class StatusCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try (OperatorClient client = endpoint.openClient()) {
       Status status = client.status();
+      MemoryList memory = MemoryList.collect(client);
       if (json) {
-        out.println(StatusJson.of(status, shardsOf(client, status).all()));
+        out.println(StatusJson.of(status, shardsOf(client, status).all(), memory));
       } else {
         print(status, out);
+        memory.summary().forEach(out::println);
         shardsOf(client, status).summary().forEach(out::println);
       }
     }

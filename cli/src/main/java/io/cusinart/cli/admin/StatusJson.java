@@ -80,9 +80,11 @@ final class StatusJson {
     return JSON.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsString(fields);
   }
 
-  static String of(Status status, Collection<ShardStatus> shards) throws JsonProcessingException {
+  static String of(Status status, Collection<ShardStatus> shards, MemoryList memory)
+      throws JsonProcessingException {
     ObjectNode fields = JSON.valueToTree(status);
     fields.set("shards", JSON.valueToTree(shards));
+    fields.set("memory", JSON.valueToTree(memory.reports()));
     return JSON.writeValueAsString(fields);
   }
 }

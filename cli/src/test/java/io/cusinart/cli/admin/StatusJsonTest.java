@@ -26,7 +26,9 @@ final class StatusJsonTest {
 
     String json =
         StatusJson.of(
-                new Status("c", "a", "", List.of(new NodeLine(node, load, List.of()))), List.of())
+                new Status("c", "a", "", List.of(new NodeLine(node, load, List.of()))),
+                List.of(),
+                new MemoryList(List.of()))
             .replaceAll("\\s", "");
 
     assertThat(json)
@@ -40,7 +42,9 @@ final class StatusJsonTest {
     var line = new NodeLine(node, null, List.of(HealthIssue.blocks("disk", "full")));
 
     assertThat(
-            StatusJson.of(new Status("c", "a", "", List.of(line)), List.of()).replaceAll("\\s", ""))
+            StatusJson.of(
+                    new Status("c", "a", "", List.of(line)), List.of(), new MemoryList(List.of()))
+                .replaceAll("\\s", ""))
         .contains("\"reasons\":[{\"check\":\"disk\",\"blocking\":true,\"text\":\"full\"}]");
     assertThat(StatusJson.of("b", new Event(7, 1_000, "up", "a", "a is up")))
         .isEqualTo(

@@ -1,0 +1,60 @@
+package io.cusinart.cli.admin;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.memory.MemoryReport;
+import io.cusinart.core.internal.memory.MemoryReport.Usage;
+import io.cusinart.core.operator.OperatorClient;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+
+/** The use of the memory budgets of a cluster's nodes. Immutable. */
+record MemoryList(List<MemoryReport> reports) {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final double MIB = 1 << 20;
+
+  private static final Comparator<Usage> BY_FULLNESS =
+      Comparator.comparing(Usage::hasReplicas)
+          .thenComparingLong(
+              each -> each.hasReplicas() ? each.storedBytes() - each.limitBytes() : 0)
+          .thenComparingLong(Usage::bufferBytes);
+
+  /** Asks a node. One of an earlier release, or one that is not a member, reports nothing. */
+  static MemoryList collect(OperatorClient client) {
+    try {
+      String reply = client.query(MemoryReport.SERVICE, "list", "{}", TIMEOUT);
+      return new MemoryList(List.of(ShardList.parse(reply, MemoryReport[].class)));
+    } catch (RuntimeFailure _) {
+      return new MemoryList(List.of());
+    }
+  }
+
+  /** Returns a line for each service, about the node on which it has the least room. */
+  List<String> summary() {
+    var fullest = new TreeMap<String, Usage>();
+    reports.stream()
+        .flatMap(each -> each.services().stream())
+        .forEach(each -> fullest.merge(each.service(), each, BinaryOperator.maxBy(BY_FULLNESS)));
+    return fullest.values().stream().map(MemoryList::describe).toList();
+  }
+
+  private static String describe(Usage usage) {
+    String stored =
+        String.format(
+            Locale.ROOT,
+            "%.1f of %.1f MiB stored, ",
+            usage.storedBytes() / MIB,
+            usage.limitBytes() / MIB);
+    return String.format(
+        Locale.ROOT,
+        "memory of %s: %s%.1f MiB in buffers on %s",
+        usage.service(),
+        usage.hasReplicas() ? stored : "",
+        usage.bufferBytes() / MIB,
+        usage.allowance().node());
+  }
+}
