@@ -12,6 +12,8 @@ import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.health.HealthRules;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.memory.MemoryMonitor;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.operator.NodeClient;
@@ -25,6 +27,7 @@ import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.MemoryBudget;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.PeerId;
@@ -56,6 +59,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
   private final NodeShutdown shutdown;
   private final IncarnationListeners incarnations;
   private final NodeScheduler scheduler = new NodeScheduler(this::clockSkew);
+  private final NodeMemory memory;
   private final NodePeers peers;
   private final ServiceStorages storages;
   private final FoundingGuard founding;
@@ -78,6 +82,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     rejoinState.diagnostics().registerProtocols(peers);
     peers.startClosingUnused();
     this.storages = new ServiceStorages(rejoinState.data(), metrics());
+    this.memory = new NodeMemory(this, rejoinState.data().isPresent());
     this.founding =
         new FoundingGuard(
             rejoinState.settings(),
@@ -95,6 +100,8 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(Configurators.class, rejoinState.live().configurators());
     registry.provideBuiltIn(NodeControl.class, control());
     rejoinState.identity().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
+    registry.provideBuiltIn(NodeMemory.class, memory);
+    MemoryMonitor.start(this);
   }
 
   /** Starts the plugins of the node. Blocks. */
@@ -149,6 +156,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
   @Override
   public Metrics metrics() {
     return rejoinState.diagnostics().metrics();
+  }
+
+  @Override
+  public MemoryBudget memory() {
+    return memory.budget();
   }
 
   @Override
