@@ -9,7 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>http</artifactId>
-  <description>The HTTP server that services share, with the node's TLS.</description>
+  <description>The HTTP server that services share, and the limits for the clients of all ports.</description>
 
   <properties>
     <module.name>io.cusinart.http</module.name>
@@ -31,6 +31,13 @@
     <dependency>
       <groupId>io.cusinart</groupId>
       <artifactId>runtime-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>runtime-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

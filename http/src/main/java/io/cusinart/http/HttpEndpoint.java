@@ -3,6 +3,8 @@ package io.cusinart.http;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.http.internal.ClientPort;
+import io.cusinart.http.internal.HttpClients;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -10,7 +12,6 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.Http2Settings;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,16 +33,19 @@ import org.slf4j.LoggerFactory;
  * The port of a service for HTTP/1.1 and HTTP/2, with an event loop of its own. Thread-safe.
  *
  * <p>The port uses TLS if the node has a certificate, and follows its renewals. Without one it must
- * be on a loopback address.
+ * be on a loopback address. Idle and stalled clients are disconnected.
  */
 public final class HttpEndpoint implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpEndpoint.class);
-  private static final int MAX_CONNECTIONS = 10_000;
   private static final int MAX_STREAMS = 1_000;
-  private static final int STREAM_WINDOW_BYTES = 1 << 20;
-  private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
-  private static final int FRAME_BYTES = 256 * 1_024;
+
+  /** Covers the windows of all streams, so that a stream that waits cannot block the others. */
+  private static final int CONNECTION_WINDOW_BYTES = 1 << 30;
+
+  /** Streams that a client may cancel in 30 s. A gRPC client has no other way to end a stream. */
+  private static final int MAX_RESETS = 300_000;
+
   private static final int MAX_HEAD_BYTES = 16 * 1_024;
   private static final Duration BIND_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
@@ -54,6 +57,14 @@ public final class HttpEndpoint implements AutoCloseable {
     /** The service authenticates each request itself. */
     CHECKED_BY_SERVICE
   }
+
+  /**
+   * Where and for whom a port listens.
+   *
+   * @param section the section with the settings {@code host} and {@code port}, for messages
+   * @param port 0 selects a free one
+   */
+  public record Binding(String section, String host, int port, Clients clients) {}
 
   private final Vertx vertx;
   private final HttpServer server;
@@ -83,7 +94,11 @@ public final class HttpEndpoint implements AutoCloseable {
       int port,
       Clients clients,
       Function<Vertx, Handler<HttpServerRequest>> handlers) {
-    return start(node.findService(TlsIdentity.class), section, host, port, clients, handlers);
+    return start(
+        ClientPort.of(node, section.substring(section.lastIndexOf('.') + 1)),
+        node.findService(TlsIdentity.class),
+        new Binding(section, host, port, clients),
+        handlers);
   }
 
   /** Binds a port in a process that is not a node. The port uses TLS if there is an identity. */
@@ -94,23 +109,34 @@ public final class HttpEndpoint implements AutoCloseable {
       int port,
       Clients clients,
       Function<Vertx, Handler<HttpServerRequest>> handlers) {
-    InetAddress local = resolve(section, host, identity.isPresent());
-    HttpServerOptions options = options().setHost(local.getHostAddress()).setPort(port);
-    identity.ifPresent(each -> useTls(options, each, clients));
-    Vertx vertx = newVertx();
-    var connections = new AtomicInteger();
+    return start(
+        ClientPort.standalone(), identity, new Binding(section, host, port, clients), handlers);
+  }
+
+  /** Binds a port whose clients count against the given limits. */
+  public static HttpEndpoint start(
+      ClientPort limits,
+      Optional<TlsIdentity> identity,
+      Binding binding,
+      Function<Vertx, Handler<HttpServerRequest>> handlers) {
+    InetAddress local = resolve(binding.section(), binding.host(), identity.isPresent());
+    HttpServerOptions options = options().setHost(local.getHostAddress()).setPort(binding.port());
+    identity.ifPresent(each -> useTls(options, each, binding.clients()));
+    var clients = new HttpClients(limits, identity.isPresent());
+    Vertx vertx = Vertx.builder().with(vertxOptions()).withTransport(clients.transport()).build();
     HttpServer server =
         vertx
             .createHttpServer(options)
-            .connectionHandler(each -> admit(each, connections))
+            .connectionHandler(clients::onConnection)
             .exceptionHandler(failed -> LOG.debug("A connection has failed", failed))
-            .requestHandler(handlers.apply(vertx));
+            .requestHandler(clients.guard(handlers.apply(vertx)));
     Optional<Throwable> failure = await(server.listen(), BIND_TIMEOUT);
     if (failure.isPresent()) {
       var _ = await(vertx.close(), GRACE_PERIOD);
       throw new RuntimeFailure.Invalid(
           "port %s on %s cannot be bound (%s); stop the program that uses it, or choose another with --port or %s.port"
-              .formatted(port, host, failure.get().getMessage(), section));
+              .formatted(
+                  binding.port(), binding.host(), failure.get().getMessage(), binding.section()));
     }
     return new HttpEndpoint(vertx, server, new InetSocketAddress(local, server.actualPort()));
   }
@@ -136,18 +162,17 @@ public final class HttpEndpoint implements AutoCloseable {
     }
   }
 
-  private static Vertx newVertx() {
-    return Vertx.vertx(
-        new VertxOptions()
-            .setEventLoopPoolSize(1)
-            .setWorkerPoolSize(1)
-            .setUseDaemonThread(true)
-            // The node reports stalls itself; Vert.x would log a stack trace each second.
-            .setBlockedThreadCheckInterval(TimeUnit.HOURS.toMillis(1))
-            .setFileSystemOptions(
-                new FileSystemOptions()
-                    .setClassPathResolvingEnabled(false)
-                    .setFileCachingEnabled(false)));
+  private static VertxOptions vertxOptions() {
+    return new VertxOptions()
+        .setEventLoopPoolSize(1)
+        .setWorkerPoolSize(1)
+        .setUseDaemonThread(true)
+        // The node reports stalls itself; Vert.x would log a stack trace each second.
+        .setBlockedThreadCheckInterval(TimeUnit.HOURS.toMillis(1))
+        .setFileSystemOptions(
+            new FileSystemOptions()
+                .setClassPathResolvingEnabled(false)
+                .setFileCachingEnabled(false));
   }
 
   private static HttpServerOptions options() {
@@ -155,13 +180,14 @@ public final class HttpEndpoint implements AutoCloseable {
         .setTcpKeepAlive(true)
         .setMaxInitialLineLength(MAX_HEAD_BYTES)
         .setMaxHeaderSize(MAX_HEAD_BYTES)
-        .setMaxChunkSize(FRAME_BYTES)
+        .setMaxChunkSize(HttpClients.FRAME_BYTES)
+        .setHttp2RstFloodMaxRstFramePerWindow(MAX_RESETS)
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
         .setInitialSettings(
             new Http2Settings()
                 .setMaxConcurrentStreams(MAX_STREAMS)
-                .setMaxFrameSize(FRAME_BYTES)
-                .setInitialWindowSize(STREAM_WINDOW_BYTES));
+                .setMaxFrameSize(HttpClients.FRAME_BYTES)
+                .setInitialWindowSize(HttpClients.STREAM_WINDOW_BYTES));
   }
 
   private static void useTls(HttpServerOptions options, TlsIdentity identity, Clients clients) {
@@ -172,15 +198,6 @@ public final class HttpEndpoint implements AutoCloseable {
         .setKeyCertOptions(KeyCertOptions.wrap(identity.keys()))
         .setTrustOptions(TrustOptions.wrap(identity.trust()))
         .setClientAuth(clients == Clients.CERTIFICATE ? ClientAuth.REQUIRED : ClientAuth.NONE);
-  }
-
-  private static void admit(HttpConnection connection, AtomicInteger open) {
-    connection
-        .closeHandler(_ -> open.decrementAndGet())
-        .exceptionHandler(failed -> LOG.debug("A connection has failed", failed));
-    if (open.incrementAndGet() > MAX_CONNECTIONS) {
-      var _ = connection.close();
-    }
   }
 
   private static Optional<Throwable> await(Future<?> future, Duration timeout) {

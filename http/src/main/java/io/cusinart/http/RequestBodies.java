@@ -1,5 +1,7 @@
 package io.cusinart.http;
 
+import io.cusinart.http.internal.ClientExchange;
+import io.cusinart.http.internal.ClientState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -7,14 +9,19 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Reads whole request bodies, within limits for their size, their time and the memory of all of
- * them. Not thread-safe: it belongs to the event loop of one {@link HttpEndpoint}.
+ * Reads whole request bodies, within limits for their size, their time and the node's memory
+ * budget. Not thread-safe: it belongs to the event loop of one {@link HttpEndpoint}.
  */
 public final class RequestBodies {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** Smaller parts are joined, since each has an overhead. */
+  private static final int MIN_PART_BYTES = 4 << 10;
 
   /** A body that was not read, with the status for the reply. */
   public static final class Refused extends RuntimeException {
@@ -36,14 +43,11 @@ public final class RequestBodies {
 
   private final Vertx vertx;
   private final int maxBodyBytes;
-  private final long maxTotalBytes;
-  private long totalBytes;
 
-  /** Creates a reader whose bodies together may take an eighth of the heap. */
+  /** Creates a reader. A body counts against the budget until the reply to it has left. */
   public RequestBodies(Vertx vertx, int maxBodyBytes) {
     this.vertx = vertx;
     this.maxBodyBytes = maxBodyBytes;
-    this.maxTotalBytes = Math.max(maxBodyBytes, Runtime.getRuntime().maxMemory() / 8);
   }
 
   /**
@@ -51,49 +55,72 @@ public final class RequestBodies {
    * dropped, so that the client gets to read the reply.
    */
   public Future<byte[]> read(HttpServerRequest request) {
+    ClientExchange exchange = ClientExchange.of(request);
     if (request.headers().contains(HttpHeaders.EXPECT, HttpHeaders.CONTINUE, true)) {
       var _ = request.response().writeContinue();
     }
-    var reading = new Reading();
+    var reading = new Reading(exchange);
     long timer = vertx.setTimer(TIMEOUT.toMillis(), _ -> reading.onTimeout());
+    exchange.setState(ClientState.WAITING);
     request
         .handler(reading::add)
         .exceptionHandler(reading.result::tryFail)
-        .endHandler(
-            _ -> reading.result.tryComplete(reading.body.getBytes(0, reading.body.length())));
+        .endHandler(_ -> reading.result.tryComplete(reading.join()));
     return reading
         .result
         .future()
-        .andThen(_ -> {
+        .andThen(result -> {
           vertx.cancelTimer(timer);
-          totalBytes -= reading.body.length();
-          reading.body = Buffer.buffer(0);
+          reading.parts.clear();
+          exchange.setState(ClientState.BUSY);
+          if (result.failed()) {
+            exchange.discardInput();
+            var _ = exchange.lease().add(-reading.length);
+          }
         });
   }
 
   private final class Reading {
 
     final Promise<byte[]> result = Promise.promise();
-    Buffer body = Buffer.buffer();
+    final ClientExchange exchange;
+    final List<Buffer> parts = new ArrayList<>();
+    int length;
+
+    Reading(ClientExchange exchange) {
+      this.exchange = exchange;
+    }
 
     void add(Buffer part) {
-      if (result.future().isComplete()) {
-        return;
-      }
-      if (body.length() + part.length() > maxBodyBytes) {
-        result.fail(
+      exchange.countInput();
+      length += part.length();
+      if (length > maxBodyBytes) {
+        result.tryFail(
             new Refused(
                 413, "the body has more than %s bytes; send it in parts".formatted(maxBodyBytes)));
-      } else if (totalBytes + part.length() > maxTotalBytes) {
-        result.fail(
+      } else if (!exchange.hasRoom()) {
+        result.tryFail(
             new Refused(
                 503,
-                "requests of %s MiB are being received, the limit; try again"
-                    .formatted(totalBytes >> 20)));
+                "requests and replies take %s MiB, the limit of this node; try again"
+                    .formatted(exchange.port().limitBytes() >> 20)));
+      } else if (part.length() >= MIN_PART_BYTES) {
+        parts.add(part);
+      } else if (parts.isEmpty() || parts.getLast().length() >= MIN_PART_BYTES) {
+        parts.add(Buffer.buffer(part.length()).appendBuffer(part));
       } else {
-        totalBytes += part.length();
-        body.appendBuffer(part);
+        parts.getLast().appendBuffer(part);
       }
+    }
+
+    byte[] join() {
+      var body = new byte[length];
+      int offset = 0;
+      for (Buffer each : parts) {
+        each.getBytes(0, each.length(), body, offset);
+        offset += each.length();
+      }
+      return body;
     }
 
     void onTimeout() {

@@ -3,6 +3,8 @@ package io.cusinart.dashboard.internal;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.http.HttpEndpoint;
+import io.cusinart.http.internal.AllowedHosts;
+import io.cusinart.http.internal.ClientPort;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +42,16 @@ public final class Dashboard implements AutoCloseable {
       String ownHost,
       Optional<TlsIdentity> identity,
       Supplier<List<String>> seeds) {
+    return start(settings, ownHost, identity, seeds, ClientPort.standalone());
+  }
+
+  /** Binds the port of a node, whose browsers share the node's limits. */
+  static Dashboard start(
+      DashboardSettings settings,
+      String ownHost,
+      Optional<TlsIdentity> identity,
+      Supplier<List<String>> seeds,
+      ClientPort limits) {
     var hosts =
         new AllowedHosts(
             Stream.concat(Stream.of(settings.host(), ownHost), settings.allowedHosts().stream()));
@@ -51,11 +63,13 @@ public final class Dashboard implements AutoCloseable {
     try {
       endpoint =
           HttpEndpoint.start(
+              limits,
               identity,
-              DashboardSettings.SECTION,
-              settings.host(),
-              settings.port(),
-              HttpEndpoint.Clients.CERTIFICATE,
+              new HttpEndpoint.Binding(
+                  DashboardSettings.SECTION,
+                  settings.host(),
+                  settings.port(),
+                  HttpEndpoint.Clients.CERTIFICATE),
               _ -> new DashboardRoutes(hosts, state, lookup, poller::keepAwake));
     } catch (RuntimeException failed) {
       admin.close();

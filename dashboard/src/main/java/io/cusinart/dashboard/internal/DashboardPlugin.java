@@ -6,6 +6,7 @@ import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.http.internal.ClientPort;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,7 +36,8 @@ public final class DashboardPlugin implements NodePlugin {
             DashboardSettings.from(node.config()),
             HostPort.of(address).host(),
             node.findService(TlsIdentity.class),
-            () -> List.of(address));
+            () -> List.of(address),
+            ClientPort.of(node, NAME));
     var _ = node.beforeLeaving(dashboard::close);
     node.publishAddress(NAME, dashboard.address());
   }

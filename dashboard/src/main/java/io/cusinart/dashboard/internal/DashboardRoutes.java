@@ -6,6 +6,8 @@ import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.http.HttpCaller;
+import io.cusinart.http.internal.AllowedHosts;
+import io.cusinart.http.internal.ClientExchange;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -46,28 +48,30 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
 
   @Override
   public void handle(HttpServerRequest request) {
+    ClientExchange exchange = ClientExchange.of(request);
+    exchange.discardInput();
     HostAndPort authority = request.authority();
     String host = authority == null ? "" : authority.host();
     Optional<String> missingRole = findMissingRole(request, Role.OBSERVE);
     if (!hosts.contains(host)) {
       refuse(
-          request,
+          exchange,
           421,
           "the dashboard is not served under the name [%s]; use its own address, or add the name to dashboard.allowed-hosts"
               .formatted(HealthIssue.oneLine(host, 100)));
     } else if (missingRole.isPresent()) {
-      refuse(request, 403, missingRole.get());
+      refuse(exchange, 403, missingRole.get());
     } else if (isCrossOrigin(request, String.valueOf(authority))) {
-      refuse(request, 403, "pages of other sites may not read the dashboard");
+      refuse(exchange, 403, "pages of other sites may not read the dashboard");
     } else if (!request.method().equals(HttpMethod.GET)
         && !request.method().equals(HttpMethod.HEAD)) {
       request.response().putHeader("Allow", "GET, HEAD");
-      refuse(request, 405, "the dashboard is read-only; use GET");
+      refuse(exchange, 405, "the dashboard is read-only; use GET");
     } else {
       try {
-        route(request);
+        route(exchange);
       } catch (IllegalArgumentException malformed) {
-        refuse(request, 400, String.valueOf(malformed.getMessage()));
+        refuse(exchange, 400, String.valueOf(malformed.getMessage()));
       }
     }
   }
@@ -86,33 +90,34 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
     return origin != null && !origin.replaceFirst("^https?://", "").equalsIgnoreCase(authority);
   }
 
-  private void route(HttpServerRequest request) {
+  private void route(ClientExchange exchange) {
+    HttpServerRequest request = exchange.request();
     String path = Objects.requireNonNullElse(request.path(), "");
     switch (path) {
       case "/api/overview" -> {
         String cursor = request.getParam("cursor", "");
-        replyWithJson(request, () -> state.overview(cursor));
+        replyWithJson(exchange, () -> state.overview(cursor));
       }
       case "/api/task" -> {
         TaskId task = TaskId.parse(request.getParam("id", "").strip());
         boolean mayDebug = findMissingRole(request, Role.DEBUG).isEmpty();
-        replyWithJson(request, () -> lookup.describe(task, mayDebug));
+        replyWithJson(exchange, () -> lookup.describe(task, mayDebug));
       }
       default ->
           assets
               .find(path)
               .ifPresentOrElse(
-                  asset -> send(request, 200, asset.contentType(), asset.content()),
-                  () -> refuse(request, 404, "there is no such page; the dashboard is at /"));
+                  asset -> send(exchange, 200, asset.contentType(), asset.content()),
+                  () -> refuse(exchange, 404, "there is no such page; the dashboard is at /"));
     }
   }
 
   /** Computes a reply on a virtual thread. */
-  private void replyWithJson(HttpServerRequest request, Supplier<Object> reply) {
+  private void replyWithJson(ClientExchange exchange, Supplier<Object> reply) {
     onDataRequest.run();
     if (!replies.tryAcquire()) {
       refuse(
-          request,
+          exchange,
           503,
           "the dashboard is answering %s requests, the limit; try again"
               .formatted(MAX_CONCURRENT_REPLIES));
@@ -120,31 +125,33 @@ final class DashboardRoutes implements Handler<HttpServerRequest> {
     }
     Thread.startVirtualThread(() -> {
       try {
-        send(request, 200, "application/json", Buffer.buffer(CommandJson.write(reply.get())));
+        send(exchange, 200, "application/json", Buffer.buffer(CommandJson.write(reply.get())));
       } catch (RuntimeException failed) {
         LOG.warn("The dashboard could not answer a request", failed);
-        refuse(request, 500, "the dashboard has failed; see its log");
+        refuse(exchange, 500, "the dashboard has failed; see its log");
       } finally {
         replies.release();
       }
     });
   }
 
-  private static void refuse(HttpServerRequest request, int status, String why) {
+  private static void refuse(ClientExchange exchange, int status, String why) {
     String line = HealthIssue.oneLine(why, MAX_MESSAGE_CHARS) + "\n";
-    send(request, status, "text/plain; charset=utf-8", Buffer.buffer(line));
+    send(exchange, status, "text/plain; charset=utf-8", Buffer.buffer(line));
   }
 
-  private static void send(HttpServerRequest request, int status, String type, Buffer body) {
-    var _ =
-        request
-            .response()
-            .setStatusCode(status)
-            .putHeader("Content-Type", type)
-            .putHeader("Content-Security-Policy", POLICY)
-            .putHeader("X-Content-Type-Options", "nosniff")
-            .putHeader("Cross-Origin-Resource-Policy", "same-origin")
-            .putHeader("Cache-Control", "no-store")
-            .end(body);
+  private static void send(ClientExchange exchange, int status, String type, Buffer body) {
+    exchange.execute(() -> {
+      exchange
+          .request()
+          .response()
+          .setStatusCode(status)
+          .putHeader("Content-Type", type)
+          .putHeader("Content-Security-Policy", POLICY)
+          .putHeader("X-Content-Type-Options", "nosniff")
+          .putHeader("Cross-Origin-Resource-Policy", "same-origin")
+          .putHeader("Cache-Control", "no-store");
+      exchange.endOrRefuse(body);
+    });
   }
 }

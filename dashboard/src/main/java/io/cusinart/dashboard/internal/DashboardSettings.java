@@ -2,6 +2,7 @@ package io.cusinart.dashboard.internal;
 
 import com.typesafe.config.Config;
 import io.cusinart.core.settings.HostName;
+import io.cusinart.http.internal.AllowedHosts;
 import java.util.List;
 
 /** The settings of the section {@code cusinart.dashboard}. Immutable. */
@@ -11,17 +12,10 @@ public record DashboardSettings(String host, int port, List<String> allowedHosts
   /** Normalizes the names and checks the values. */
   public DashboardSettings {
     host = HostName.normalize(host);
-    allowedHosts = allowedHosts.stream().map(HostName::normalize).toList();
+    allowedHosts = AllowedHosts.checkSetting(SECTION + ".allowed-hosts", allowedHosts);
     if (port < 0 || port > 65_535) {
       throw new IllegalArgumentException(
           "%s.port must be 0 to 65535 but is %s".formatted(SECTION, port));
-    }
-    for (String each : allowedHosts) {
-      if (!each.matches("[\\w.-]+|\\[[0-9a-f:.]+]")) {
-        throw new IllegalArgumentException(
-            "%s.allowed-hosts must be host names without a scheme or port but one is [%s]"
-                .formatted(SECTION, each));
-      }
     }
   }
 

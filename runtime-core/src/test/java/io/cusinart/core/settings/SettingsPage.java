@@ -68,7 +68,16 @@ final class SettingsPage {
 
   /** Modules with their own part of the page, in order. */
   private static final List<String> MODULES =
-      List.of("state", "chat", "kvs", "log-service", "files", "dashboard", "healing", "results");
+      List.of(
+          "state",
+          "chat",
+          "kvs",
+          "log-service",
+          "files",
+          "dashboard",
+          "healing",
+          "results",
+          "clients");
 
   private static final SettingsSchema SCHEMA = SettingsSchema.ofReference();
   private static final Map<String, String> LIVE = LiveNames.byKey();

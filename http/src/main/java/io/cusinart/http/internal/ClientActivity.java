@@ -1,0 +1,66 @@
+package io.cusinart.http.internal;
+
+import java.time.Duration;
+
+/**
+ * The recent activity of a connection or a request, and the rules for disconnecting it. Immutable.
+ *
+ * @param bytes the memory that it holds
+ * @param inactiveNanos the time since the client's last progress
+ * @param holdingNanos the time for which the server has waited for the client's current buffer
+ */
+record ClientActivity(ClientState state, long bytes, long inactiveNanos, long holdingNanos) {
+
+  /** Time without progress after which a client counts as stalled. */
+  static final long STALLED_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** Time for one buffer after which a client counts as slow. */
+  static final long SLOW_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** Disconnecting a client that holds less memory would gain too little. */
+  private static final int MIN_RECLAIMED_BYTES = 2 << 10;
+
+  /** Returns whether the deadline of the state has passed. */
+  boolean isOverdue(ClientSettings settings) {
+    return switch (state) {
+      case WAITING -> inactiveNanos > settings.stallTimeout().toNanos();
+      case IDLE -> inactiveNanos > settings.idleTimeout().toNanos();
+      case BUSY, UNUSED, QUIET -> false;
+    };
+  }
+
+  /**
+   * Returns whether the client may be disconnected because others need memory.
+   *
+   * @param urgent whether even short requests are refused, so that a brief pause is sufficient
+   */
+  boolean mayLoseMemory(boolean urgent) {
+    return state != ClientState.BUSY
+        && bytes >= MIN_RECLAIMED_BYTES
+        && (isStalledOrSlow() || (urgent && inactiveNanos > 0));
+  }
+
+  /** Returns whether the client may be disconnected because its port has no place for another. */
+  boolean mayLosePlace(ClientSettings settings) {
+    return switch (state) {
+      case BUSY -> false;
+      case WAITING -> isStalledOrSlow();
+      case IDLE -> true;
+      case UNUSED -> inactiveNanos >= SLOW_NANOS;
+      case QUIET -> inactiveNanos > settings.idleTimeout().toNanos();
+    };
+  }
+
+  private boolean isStalledOrSlow() {
+    return inactiveNanos >= STALLED_NANOS || holdingNanos >= SLOW_NANOS;
+  }
+
+  long waitedNanos() {
+    return Math.max(inactiveNanos, holdingNanos);
+  }
+
+  /** Returns the space-time product, by which the clients that lose memory are ordered. */
+  double cost() {
+    return (double) bytes * waitedNanos();
+  }
+}

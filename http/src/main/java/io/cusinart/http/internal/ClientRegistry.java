@@ -1,0 +1,284 @@
+package io.cusinart.http.internal;
+
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MemoryBudget;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections of all ports of a node. When memory or file descriptors run short, it disconnects
+ * the clients that hold them without using them, on whichever port. Thread-safe.
+ */
+final class ClientRegistry {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ClientRegistry.class);
+  private static final long SCAN_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** Connections that each port may have, even if the others have used up the descriptors. */
+  private static final int MIN_CONNECTIONS = 16;
+
+  private record Candidate(BufferLease lease, ClientActivity activity) {}
+
+  private record Waiter(
+      BufferLease lease, long bytes, long deadlineNanos, CompletableFuture<Boolean> result) {}
+
+  private final MemoryBudget budget;
+  private final long maxConnections;
+  private final Set<MemoryBudget.Buffers> accounts = new CopyOnWriteArraySet<>();
+  private final AtomicBoolean grantScheduled = new AtomicBoolean();
+  private volatile boolean hasWaiters;
+
+  // Guarded by this.
+  private final Set<ClientConnection> connections = new LinkedHashSet<>();
+  private final List<Waiter> waiters = new ArrayList<>();
+  private boolean retryScheduled;
+  private long nextScanNanos = System.nanoTime();
+  private long newestFirstUntilNanos = System.nanoTime();
+  private long nextLogNanos = System.nanoTime();
+
+  ClientRegistry(MemoryBudget budget, long maxConnections) {
+    this.budget = budget;
+    this.maxConnections = maxConnections;
+  }
+
+  /** Returns the registry of a node, which the first port creates. */
+  static synchronized ClientRegistry of(KernelServices node) {
+    return node.findService(ClientRegistry.class)
+        .orElseGet(() -> {
+          var created = new ClientRegistry(node.memory(), FileDescriptors.forClients());
+          var _ = node.provide(ClientRegistry.class, created);
+          return created;
+        });
+  }
+
+  MemoryBudget.Buffers accountOf(String service) {
+    MemoryBudget.Buffers account = budget.buffers(service);
+    accounts.add(account);
+    return account;
+  }
+
+  long usedBytes() {
+    long bytes = 0;
+    for (MemoryBudget.Buffers each : accounts) {
+      bytes += each.usedBytes();
+    }
+    return bytes;
+  }
+
+  /** Adds a connection, if necessary in place of another. Returns false if there is no place. */
+  synchronized boolean add(ClientConnection connection, int maxOfPort) {
+    ClientPort port = connection.port();
+    boolean portIsFull = port.connections() >= maxOfPort;
+    if (portIsFull || connections.size() >= maxConnections) {
+      Optional<ClientConnection> idlest =
+          findIdlest(portIsFull ? connectionsOf(port) : all(), ClientConnection::dispensableNanos);
+      idlest.ifPresent(each -> {
+        remove(each);
+        each.lease().revoke();
+        report(portIsFull ? "a port has no place for connections" : "file descriptors are short");
+      });
+      if (idlest.isEmpty() && (portIsFull || port.connections() >= MIN_CONNECTIONS)) {
+        return false;
+      }
+    }
+    connections.add(connection);
+    port.countConnections(1);
+    return true;
+  }
+
+  synchronized void remove(ClientConnection connection) {
+    if (connections.remove(connection)) {
+      connection.port().countConnections(-1);
+    }
+  }
+
+  private Stream<ClientConnection> all() {
+    return connections.stream();
+  }
+
+  private Stream<ClientConnection> connectionsOf(ClientPort port) {
+    return all().filter(each -> each.port() == port);
+  }
+
+  /** Returns the first of the items that have been dispensable for the longest time. */
+  private static <T> Optional<T> findIdlest(Stream<T> among, ToLongFunction<T> dispensableNanos) {
+    record Ranked<T>(T item, long nanos) {}
+    return among
+        .map(each -> new Ranked<>(each, dispensableNanos.applyAsLong(each)))
+        .filter(each -> each.nanos() >= 0)
+        .reduce((first, next) -> next.nanos() > first.nanos() ? next : first)
+        .map(Ranked::item);
+  }
+
+  /** Ends the request of a port that has waited longest for its client, if one may be ended. */
+  synchronized boolean revokeIdlestRequest(ClientPort port) {
+    Optional<BufferLease> idlest =
+        findIdlest(
+            connectionsOf(port).flatMap(ClientConnection::requestLeases), port::dispensableNanos);
+    idlest.ifPresent(each -> {
+      each.revoke();
+      report("a port has no place for requests");
+    });
+    return idlest.isPresent();
+  }
+
+  /** Returns whether a lease may have the size that it has just reached, after making room. */
+  boolean allows(ClientPort port, long leaseBytes) {
+    MemoryLimits limits = port.limits();
+    long ceiling = limits.forLease(leaseBytes);
+    if (usedBytes() > ceiling) {
+      reclaim(usedBytes() - ceiling, limits);
+    }
+    return usedBytes() <= ceiling || limits.isAlone(leaseBytes, port.account().usedBytes());
+  }
+
+  /** Revokes the leases of stalled and slow clients until this much memory is released. */
+  private synchronized void reclaim(long bytes, MemoryLimits limits) {
+    if (System.nanoTime() - nextScanNanos < 0) {
+      return;
+    }
+    boolean urgent = usedBytes() > limits.forShortRequests();
+    List<Candidate> candidates =
+        all()
+            .flatMap(ClientConnection::leases)
+            .map(each -> new Candidate(each, each.activity()))
+            .filter(each -> each.activity().mayLoseMemory(urgent))
+            .sorted(Comparator.comparingDouble(each -> -each.activity().cost()))
+            .toList();
+    // Releases a little more than is needed, so that not every reservation causes a scan.
+    long released = -limits.limitBytes() / 32;
+    for (int i = 0; i < candidates.size() && released < bytes; i++) {
+      released += candidates.get(i).activity().bytes();
+      candidates.get(i).lease().revoke();
+      newestFirstUntilNanos = System.nanoTime() + 2 * ClientActivity.STALLED_NANOS;
+      report("the memory for requests and replies is short");
+    }
+    if (released < bytes) {
+      nextScanNanos = System.nanoTime() + SCAN_INTERVAL_NANOS;
+    }
+  }
+
+  private void report(String reason) {
+    if (System.nanoTime() - nextLogNanos >= 0) {
+      nextLogNanos = System.nanoTime() + LOG_INTERVAL_NANOS;
+      LOG.info("Disconnecting idle, stalled or slow clients, because {}", reason);
+    }
+  }
+
+  /** Implements {@link BufferLease#acquire}. */
+  synchronized CompletableFuture<Boolean> acquire(BufferLease lease, long bytes, Duration timeout) {
+    if (waiters.isEmpty() && tryGrant(lease, bytes, 0)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var result = new CompletableFuture<Boolean>();
+    waiters.add(new Waiter(lease, bytes, System.nanoTime() + timeout.toNanos(), result));
+    hasWaiters = true;
+    onRelease();
+    return result;
+  }
+
+  /**
+   * Reserves the memory of a transfer if there is room.
+   *
+   * @param waitingBytes what waiting leases hold; it is left out, since they could wait for ever
+   */
+  private boolean tryGrant(BufferLease lease, long bytes, long waitingBytes) {
+    MemoryLimits limits = lease.port().limits();
+    long ceiling = limits.forTransfers() + Math.min(waitingBytes, limits.forWaiting()) - bytes;
+    if (usedBytes() > ceiling) {
+      reclaim(usedBytes() - ceiling, limits);
+    }
+    long portBytes = lease.port().account().usedBytes() - waitingBytesOf(lease.port());
+    boolean granted = usedBytes() <= ceiling || limits.isAlone(bytes, portBytes + bytes);
+    if (granted) {
+      lease.change(bytes);
+    }
+    return granted;
+  }
+
+  private long waitingBytesOf(ClientPort port) {
+    return waiters.stream()
+        .filter(each -> each.lease().port() == port)
+        .mapToLong(each -> each.lease().activity().bytes())
+        .sum();
+  }
+
+  /** Lets the waiting leases try again. */
+  void onRelease() {
+    if (hasWaiters && grantScheduled.compareAndSet(false, true)) {
+      GlobalEventExecutor.INSTANCE.execute(() -> {
+        grantScheduled.set(false);
+        serveWaiters().forEach(Runnable::run);
+      });
+    }
+  }
+
+  /**
+   * Serves the waiting leases in their order. While clients are found stalled, the newest come
+   * first, so that a request does not wait behind a crowd that will stall too (adaptive LIFO;
+   * Maurer, "Fail at Scale", 2015). Returns actions that must run without the lock.
+   */
+  private synchronized List<Runnable> serveWaiters() {
+    var completions = new ArrayList<Runnable>();
+    boolean newestFirst = System.nanoTime() - newestFirstUntilNanos < 0;
+    long waitingBytes = 0;
+    for (Waiter waiter : List.copyOf(newestFirst ? waiters.reversed() : waiters)) {
+      long held = waiter.lease().activity().bytes();
+      boolean fits = waitingBytes + held <= waiter.lease().port().limits().forWaiting();
+      if (waiter.lease().isClosed()
+          || System.nanoTime() - waiter.deadlineNanos() > 0
+          || (waitingBytes > 0 && !fits)) {
+        waiters.remove(waiter);
+        completions.add(() -> waiter.result().complete(false));
+      } else {
+        waitingBytes += held;
+      }
+    }
+    var blocked = new HashSet<ClientPort>();
+    for (Waiter waiter : List.copyOf(newestFirst ? waiters.reversed() : waiters)) {
+      ClientPort port = waiter.lease().port();
+      long held = waiter.lease().activity().bytes();
+      if (!blocked.contains(port) && tryGrant(waiter.lease(), waiter.bytes(), waitingBytes)) {
+        waiters.remove(waiter);
+        waitingBytes -= held;
+        completions.add(() -> waiter.result().complete(true));
+      } else {
+        blocked.add(port);
+      }
+    }
+    hasWaiters = !waiters.isEmpty();
+    scheduleRetry();
+    return completions;
+  }
+
+  /** Deadlines pass and clients become stalled without any release. */
+  private void scheduleRetry() {
+    if (hasWaiters && !retryScheduled) {
+      retryScheduled = true;
+      var _ =
+          GlobalEventExecutor.INSTANCE.schedule(
+              this::retry, 2 * SCAN_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private synchronized void retry() {
+    retryScheduled = false;
+    onRelease();
+  }
+}
