@@ -7,6 +7,7 @@ import io.cusinart.log.v1.LogProto.ConsumeRequest;
 import io.cusinart.log.v1.LogProto.ConsumeResponse;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A stream of records that follows its log. The next page is read only when the client has taken
@@ -21,21 +22,22 @@ final class ConsumeStream {
 
   private final GrpcCall call;
   private final ConsumeRequest request;
-  private final LogCursor cursor;
+  private final LogClient client;
   private final AccessList.Caller caller;
   private final PageBudget budget;
+  private volatile LogCursor cursor;
 
-  ConsumeStream(
-      GrpcCall call,
-      ConsumeRequest request,
-      LogClient client,
-      AccessList.Caller caller,
-      PageBudget budget) {
+  /** The offset of the next record to send. The cursor is ahead after a page was dropped. */
+  private volatile long offset;
+
+  ConsumeStream(GrpcCall call, ConsumeRequest request, LogClient client, AccessList.Caller caller) {
     this.call = call;
     this.request = request;
     this.cursor = client.cursor(request.getLog(), OptionalLong.of(request.getOffset()));
     this.caller = caller;
-    this.budget = budget;
+    this.budget = call.pages();
+    this.client = client;
+    this.offset = request.getOffset();
   }
 
   /** Returns the most records that a response may have. */
@@ -56,8 +58,15 @@ final class ConsumeStream {
   }
 
   private void readNext() {
+    call.after(budget.withRetry(this::readPage), this::send);
+  }
+
+  private CompletionStage<RecordPage> readPage() {
+    if (cursor.offset() != offset) {
+      cursor = client.cursor(request.getLog(), OptionalLong.of(offset));
+    }
     int max = request.getMax() == 0 ? SINGLE_RECORDS_PER_PAGE : maxOf(request);
-    call.after(cursor.next(max, budget.pageBytes(), WAIT), this::send);
+    return cursor.next(max, budget.pageBytes(), WAIT).thenApply(budget::count);
   }
 
   private void send(RecordPage page) {
@@ -68,6 +77,8 @@ final class ConsumeStream {
     } else if (page.count() > 0) {
       call.send(page.response());
     }
-    call.whenWritable(this::readNext);
+    offset = cursor.offset();
+    budget.release();
+    call.whenSent(this::readNext);
   }
 }

@@ -1,18 +1,17 @@
 package io.cusinart.log.internal.server;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.protobuf.MessageLite;
+import io.cusinart.http.internal.ClientExchange;
+import io.cusinart.http.internal.ClientState;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StandardProto.ErrorStatus;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcMessage;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.MessageSizeOverflowException;
+import io.vertx.grpc.common.impl.GrpcReadStreamBase;
 import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.io.ByteArrayInputStream;
@@ -22,28 +21,53 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 
 /** One open gRPC call, with its messages as bytes. Used on the event loop of its port only. */
 final class GrpcCall {
 
+  /** Tells the server's own UNAVAILABLE from that of a gRPC library whose connection broke. */
+  private static final String APPENDED_TRAILER = "cusinart-appended";
+
+  private static final int PREFIX_BYTES = 5;
+
+  /** The memory of a queued message beside its bytes. */
+  private static final int MESSAGE_BYTES = 256;
+
   private final GrpcServerRequest<Buffer, Buffer> request;
   private final GrpcServerResponse<Buffer, Buffer> response;
-  private final Context context = requireNonNull(Vertx.currentContext());
+  private final ClientExchange exchange;
+  private final PageBudget pages;
   private final Consumer<LogFailure> onFailure;
   private final List<Runnable> whenEnded = new ArrayList<>();
+  private final GrpcMessage placeholder = GrpcMessage.message("identity", Buffer.buffer(0));
   private Runnable onShutdown = () -> {};
+  private Runnable whenSent = () -> {};
+
+  /** The length of the messages that have arrived whole, as they were sent. */
+  private long deliveredBytes;
+
+  private int unsentMessages;
+  private boolean awaitsRequest;
+  private boolean quiet;
+  private boolean paused;
   private boolean ended;
 
-  GrpcCall(GrpcServerRequest<Buffer, Buffer> request, Consumer<LogFailure> onFailure) {
+  GrpcCall(
+      GrpcServerRequest<Buffer, Buffer> request,
+      ClientExchange exchange,
+      PageBudget budget,
+      Consumer<LogFailure> onFailure) {
     this.request = request;
     this.response = request.response();
+    this.exchange = exchange;
+    this.pages = budget.of(exchange.lease());
     this.onFailure = onFailure;
     request.errorHandler(_ -> markEnded());
     request.exceptionHandler(_ -> markEnded());
     response.exceptionHandler(_ -> markEnded());
+    exchange.whenFinished(this::markEnded);
   }
 
   private static LogFailure tooLarge() {
@@ -71,10 +95,42 @@ final class GrpcCall {
 
   /** Runs the action for a server that stops. Thread-safe. */
   void shutDown() {
-    context.runOnContext(_ -> onShutdown.run());
+    exchange.execute(() -> onShutdown.run());
   }
 
-  /** Passes on each message, or the reason why it cannot be read or was refused. */
+  PageBudget pages() {
+    return pages;
+  }
+
+  /** Notes whether the call is a stream that has nothing to do, and may stay so. */
+  void setQuiet(boolean next) {
+    quiet = next;
+    publishState();
+  }
+
+  /** Stops or resumes the flow of messages. A few may still arrive. */
+  void setPaused(boolean next) {
+    paused = next;
+    exchange.setPaused(next);
+    publishState();
+  }
+
+  private boolean isWithinMessage() {
+    return exchange.receivedBytes() > deliveredBytes;
+  }
+
+  private void publishState() {
+    if (awaitsRequest || (isWithinMessage() && !paused)) {
+      exchange.setState(ClientState.WAITING);
+    } else {
+      exchange.setState(quiet ? ClientState.QUIET : ClientState.BUSY);
+    }
+  }
+
+  /**
+   * Passes on each message, or the reason why it cannot be read or was refused. A message counts
+   * against the node's budget until {@link #release} or the end of the call.
+   */
   void onMessages(Consumer<byte[]> handler, Consumer<LogFailure> onRefused) {
     request.invalidMessageHandler(invalid ->
         onRefused.accept(
@@ -83,30 +139,97 @@ final class GrpcCall {
                 : Code.INVALID_ARGUMENT.failure("a message is malformed")));
     request.messageHandler(message -> {
       try {
-        if (!ended) {
-          handler.accept(bytesOf(message));
+        if (!ended && message != placeholder) {
+          handler.accept(receive(message));
         }
       } catch (LogFailure refused) {
         onRefused.accept(refused);
       }
+      publishState();
+    });
+    exchange.onData(() -> {
+      publishState();
+      if (!ended
+          && isWithinMessage()
+          && (paused ? exchange.port().isExhausted() : !exchange.hasRoom())) {
+        exchange.discardInput();
+        onRefused.accept(pages.noMemory());
+      }
     });
   }
 
-  /** Passes on the only message of a call that takes one. */
+  private byte[] receive(GrpcMessage message) {
+    long sentBytes = PREFIX_BYTES + message.payload().length();
+    deliveredBytes += sentBytes;
+    exchange.countInput();
+    // Vert.x keeps the last message for as long as the stream is open, unless another follows.
+    ((GrpcReadStreamBase<?, ?>) request).handleMessage(placeholder);
+    byte[] bytes = bytesOf(message);
+    if (!exchange.lease().tryAdd(bytes.length - sentBytes)) {
+      throw pages.noMemory();
+    }
+    return bytes;
+  }
+
+  /** Stops counting messages of this length. */
+  void release(long bytes) {
+    var _ = exchange.lease().add(-bytes);
+  }
+
+  /** Passes on the first message of a call that takes one. */
   void onRequest(Consumer<byte[]> handler) {
-    var received = new AtomicBoolean();
+    awaitRequest();
     onMessages(
         bytes -> {
-          if (!received.getAndSet(true)) {
+          if (awaitsRequest) {
+            awaitsRequest = false;
+            exchange.discardInput();
             handler.accept(bytes);
           }
         },
         this::fail);
     request.endHandler(_ -> {
-      if (!received.get()) {
-        fail(Code.INVALID_ARGUMENT.failure("the call has no request message"));
+      if (awaitsRequest) {
+        fail(noRequest());
       }
     });
+  }
+
+  /** Passes on the message of a call once it is certain that no second one would be dropped. */
+  void onWholeRequest(Consumer<byte[]> handler) {
+    var messages = new ArrayList<byte[]>(1);
+    awaitRequest();
+    onMessages(
+        bytes -> {
+          if (!messages.isEmpty()) {
+            throw Code.INVALID_ARGUMENT.failure(
+                "the call has several request messages; use ProduceStream");
+          }
+          messages.add(bytes);
+        },
+        this::fail);
+    request.endHandler(_ -> {
+      awaitsRequest = false;
+      publishState();
+      try {
+        if (messages.isEmpty() || isWithinMessage()) {
+          throw noRequest();
+        } else if (!ended) {
+          handler.accept(messages.removeFirst());
+        }
+      } catch (LogFailure refused) {
+        fail(refused);
+      }
+    });
+  }
+
+  private void awaitRequest() {
+    awaitsRequest = true;
+    publishState();
+  }
+
+  private static LogFailure noRequest() {
+    return Code.INVALID_ARGUMENT.failure("the call has no request message, or an incomplete one");
   }
 
   private static byte[] bytesOf(GrpcMessage message) {
@@ -129,7 +252,7 @@ final class GrpcCall {
   <T> void after(CompletionStage<T> stage, Consumer<T> then) {
     var _ =
         stage.whenComplete((value, failed) ->
-            context.runOnContext(_ -> {
+            exchange.execute(() -> {
               try {
                 if (failed != null) {
                   fail(LogFailure.of(failed));
@@ -156,21 +279,29 @@ final class GrpcCall {
         Buffer.buffer(message.remaining())
             .appendBytes(
                 message.array(), message.arrayOffset() + message.position(), message.remaining());
-    var _ = response.write(bytes).onFailure(_ -> markEnded());
+    unsentMessages++;
+    var _ =
+        exchange
+            .send(bytes.length() + MESSAGE_BYTES, () -> response.write(bytes))
+            .onFailure(_ -> markEnded())
+            .onSuccess(_ -> onSent());
   }
 
-  /** Runs an action as soon as the client has read enough of what was sent. */
-  void whenWritable(Runnable then) {
+  private void onSent() {
+    if (--unsentMessages == 0 && !ended) {
+      Runnable action = whenSent;
+      whenSent = () -> {};
+      action.run();
+    }
+  }
+
+  /** Runs an action as soon as the messages that were sent have left. */
+  void whenSent(Runnable then) {
     if (ended) {
       return;
     }
-    if (response.writeQueueFull()) {
-      response.drainHandler(_ -> {
-        response.drainHandler(null);
-        if (!ended) {
-          then.run();
-        }
-      });
+    if (unsentMessages > 0) {
+      whenSent = then;
     } else {
       then.run();
     }
@@ -184,8 +315,7 @@ final class GrpcCall {
   void end() {
     if (!ended) {
       markEnded();
-      request.resume(); // Drops what the client has still sent, which frees its window.
-      var _ = response.end();
+      var _ = exchange.send(0, response::end);
     }
   }
 
@@ -198,6 +328,8 @@ final class GrpcCall {
     if (failure.code() == Code.OUT_OF_RANGE) {
       message = "offset out of range: " + Long.toUnsignedString(failure.offset());
       response.trailers().set("grpc-status-details-bin", detailsOf(failure, message));
+    } else if (failure.code() == Code.UNAVAILABLE) {
+      response.trailers().set(APPENDED_TRAILER, "none");
     }
     response.status(GrpcStatus.valueOf(failure.code().grpc)).statusMessage(message);
     end();

@@ -1,10 +1,12 @@
 package io.cusinart.log.internal.server;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.http.internal.ClientExchange;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.client.LogClient;
 import io.cusinart.log.internal.client.LogConnection;
-import io.cusinart.log.internal.client.LogCursor;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.machine.LogStateMachine;
@@ -16,7 +18,12 @@ import io.cusinart.log.v1.LogProto.ConsumeResponse;
 import io.cusinart.log.v1.LogProto.GetServersRequest;
 import io.cusinart.log.v1.LogProto.ProduceResponse;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.grpc.common.WireFormat;
+import io.vertx.grpc.server.GrpcServer;
+import io.vertx.grpc.server.GrpcServerOptions;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -24,12 +31,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code log.v1.Log} and {@code grpc.health.v1.Health}. Used on the event loop of its port
  * only, except for {@link #shutDown}.
  */
-final class GrpcCalls implements Handler<GrpcServerRequest<Buffer, Buffer>> {
+final class GrpcCalls {
 
   private static final String SERVICE = "log.v1.Log";
   private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
@@ -42,6 +50,9 @@ final class GrpcCalls implements Handler<GrpcServerRequest<Buffer, Buffer>> {
   private final Set<GrpcCall> open = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
   private int produceStreams;
+
+  /** The request that Vert.x is turning into a call; a call does not expose its request. */
+  private @Nullable ClientExchange arriving;
 
   GrpcCalls(
       LogConnection connection,
@@ -70,18 +81,39 @@ final class GrpcCalls implements Handler<GrpcServerRequest<Buffer, Buffer>> {
     open.forEach(GrpcCall::shutDown);
   }
 
-  @Override
-  public void handle(GrpcServerRequest<Buffer, Buffer> request) {
-    var call = new GrpcCall(request, onFailure);
+  /** Returns the handler of the HTTP/2 requests that are gRPC calls. */
+  Handler<HttpServerRequest> handler(Vertx vertx) {
+    var options =
+        new GrpcServerOptions()
+            .setMaxMessageSize(AppendRequest.MAX_REQUEST_BYTES)
+            .removeEnabledFormat(WireFormat.JSON);
+    GrpcServer server = GrpcServer.server(vertx, options).callHandler(this::handle);
+    return request -> {
+      arriving = ClientExchange.of(request);
+      server.handle(request);
+      arriving = null;
+    };
+  }
+
+  private void handle(GrpcServerRequest<Buffer, Buffer> request) {
+    var call = new GrpcCall(request, requireNonNull(arriving), budget, onFailure);
     open.add(call);
     call.whenEnded(() -> open.remove(call));
-    if (stopping) {
-      call.fail(stopping());
-      return;
+    try {
+      HttpCalls.requireRole(request.connection());
+      if (stopping) {
+        throw stopping();
+      }
+      route(request, call);
+    } catch (LogFailure refused) {
+      call.fail(refused);
     }
+  }
+
+  private void route(GrpcServerRequest<Buffer, Buffer> request, GrpcCall call) {
     AccessList.Caller caller = access.callerOf(request.connection());
     switch (request.fullMethodName()) {
-      case SERVICE + "/Produce" -> call.onRequest(bytes -> produce(call, bytes, caller));
+      case SERVICE + "/Produce" -> call.onWholeRequest(bytes -> produce(call, bytes, caller));
       case SERVICE + "/Consume" -> call.onRequest(bytes -> consume(call, consumeOf(bytes), caller));
       case SERVICE + "/ProduceStream" -> {
         produceStreams++;
@@ -90,7 +122,7 @@ final class GrpcCalls implements Handler<GrpcServerRequest<Buffer, Buffer>> {
       }
       case SERVICE + "/ConsumeStream" ->
           call.onRequest(
-              bytes -> new ConsumeStream(call, consumeOf(bytes), client, caller, budget).start());
+              bytes -> new ConsumeStream(call, consumeOf(bytes), client, caller).start());
       case SERVICE + "/GetServers" ->
           call.onRequest(bytes -> {
             String log = LogStateMachine.parse(GetServersRequest.parser(), bytes).getLog();
@@ -100,6 +132,7 @@ final class GrpcCalls implements Handler<GrpcServerRequest<Buffer, Buffer>> {
       case "grpc.health.v1.Health/Watch" ->
           call.onRequest(bytes -> {
             call.onShutdown(() -> call.fail(stopping()));
+            call.setQuiet(true);
             watchHealth(call, bytes, HealthResponse.getDefaultInstance());
           });
       default ->
@@ -125,9 +158,11 @@ final class GrpcCalls implements Handler<GrpcServerRequest<Buffer, Buffer>> {
   private void consume(GrpcCall call, ConsumeRequest request, AccessList.Caller caller) {
     String log = LogClient.on(request.getLog()).getLog();
     caller.require(AccessList.Action.CONSUME, log);
-    LogCursor cursor = client.cursor(log, OptionalLong.of(request.getOffset()));
+    OptionalLong offset = OptionalLong.of(request.getOffset());
+    int max = Math.max(1, ConsumeStream.maxOf(request));
+    PageBudget pages = call.pages();
     call.after(
-        budget.read(bytes -> cursor.require(Math.max(1, ConsumeStream.maxOf(request)), bytes)),
+        pages.withRetry(() -> pages.read(bytes -> client.cursor(log, offset).require(max, bytes))),
         page -> {
           if (request.getMax() == 0) {
             call.reply(ConsumeResponse.newBuilder().setRecord(page.records().getFirst()).build());
@@ -135,6 +170,7 @@ final class GrpcCalls implements Handler<GrpcServerRequest<Buffer, Buffer>> {
             call.send(page.response());
             call.end();
           }
+          pages.release();
         });
   }
 

@@ -1,21 +1,29 @@
 package io.cusinart.log.internal.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.Role;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.http.HttpCaller;
 import io.cusinart.http.RequestBodies;
+import io.cusinart.http.internal.ClientExchange;
+import io.cusinart.log.internal.client.LogConnection;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
-import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.URLDecoder;
 import java.util.HashMap;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -26,36 +34,92 @@ final class HttpCalls implements Handler<HttpServerRequest> {
   /** Enough for the largest request in base64. */
   private static final int MAX_BODY_BYTES = 8 << 20;
 
-  private final JsonRoutes routes;
+  /** A request for a host name that is not this server's. */
+  private static final class MisdirectedException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    MisdirectedException(String host) {
+      super(
+          "the log is not served under the name [%s]; use its address, or add the name to clients.allowed-hosts"
+              .formatted(HealthIssue.oneLine(host, 100)));
+    }
+  }
+
+  private final LogConnection connection;
   private final AccessList access;
+  private final PageBudget budget;
+  private final HostCheck hosts;
   private final RequestBodies bodies;
   private final Consumer<LogFailure> onFailure;
 
-  HttpCalls(Vertx vertx, JsonRoutes routes, AccessList access, Consumer<LogFailure> onFailure) {
-    this.routes = routes;
+  HttpCalls(
+      Vertx vertx,
+      LogConnection connection,
+      AccessList access,
+      PageBudget budget,
+      HostCheck hosts,
+      Consumer<LogFailure> onFailure) {
+    this.connection = connection;
     this.access = access;
+    this.budget = budget;
+    this.hosts = hosts;
     this.bodies = new RequestBodies(vertx, MAX_BODY_BYTES);
     this.onFailure = onFailure;
   }
 
+  /** Refuses a certificate without the role {@code submit}, which every request needs. */
+  static void requireRole(HttpConnection client) {
+    try {
+      var _ = HttpCaller.nameOf(client, Role.SUBMIT);
+    } catch (RuntimeFailure refused) {
+      throw Code.PERMISSION_DENIED.failure("%s", refused.getMessage());
+    }
+  }
+
   @Override
   public void handle(HttpServerRequest request) {
-    Context context = requireNonNull(Vertx.currentContext());
-    Executor loop = task -> context.runOnContext(_ -> task.run());
+    ClientExchange exchange = ClientExchange.of(request);
+    PageBudget pages = budget.of(exchange.lease());
     var _ =
         bodies
             .read(request)
             .toCompletionStage()
-            .thenCompose(body -> routes.handle(callOf(request, body, loop)))
+            .thenCompose(body -> route(exchange, body, pages))
             .whenCompleteAsync(
                 (json, failed) -> {
                   if (failed == null) {
-                    reply(request, 200, json);
+                    moveWarningToHeader(json, request);
+                    reply(exchange, 200, json);
                   } else {
-                    refuse(request, PeerClient.causeOf(failed));
+                    refuse(exchange, PeerClient.causeOf(failed));
                   }
+                  pages.release();
                 },
-                loop);
+                exchange::execute);
+  }
+
+  private CompletionStage<ObjectNode> route(
+      ClientExchange exchange, byte[] body, PageBudget pages) {
+    HttpServerRequest request = exchange.request();
+    requireRole(request.connection());
+    JsonRoutes.Call call = callOf(request, body, exchange::execute);
+    return hosts
+        .allows(request)
+        .thenCompose(allowed -> {
+          if (!allowed) {
+            throw new MisdirectedException(HostCheck.hostOf(request));
+          }
+          return pages.withRetry(() -> new JsonRoutes(connection, pages).handle(call));
+        });
+  }
+
+  /** A warning names ignored parameters. In the body it could confuse strict clients. */
+  private static void moveWarningToHeader(ObjectNode json, HttpServerRequest request) {
+    JsonNode warning = json.remove("warning");
+    if (warning != null) {
+      request.response().putHeader("Warning", "299 - \"" + warning.asText() + "\"");
+    }
   }
 
   private JsonRoutes.Call callOf(HttpServerRequest request, byte[] body, Executor loop) {
@@ -66,7 +130,11 @@ final class HttpCalls implements Handler<HttpServerRequest> {
     }
     try {
       var parameters = new HashMap<String, String>();
-      request.params().forEach(each -> parameters.put(each.getKey(), each.getValue()));
+      request
+          .params()
+          .forEach(each ->
+              parameters.merge(
+                  each.getKey(), each.getValue(), (a, b) -> a.equals(b) ? a : a + "," + b));
       List<String> path =
           Stream.of(String.valueOf(request.path()).split("/", -1))
               .filter(each -> !each.isEmpty())
@@ -84,30 +152,34 @@ final class HttpCalls implements Handler<HttpServerRequest> {
     }
   }
 
-  private void refuse(HttpServerRequest request, Throwable cause) {
+  private void refuse(ClientExchange exchange, Throwable cause) {
+    int status;
+    String message = String.valueOf(cause.getMessage());
     if (cause instanceof RequestBodies.Refused refused) {
-      reply(request, refused.status(), JsonReplies.object().put("error", refused.getMessage()));
-      return;
+      status = refused.status();
+    } else if (cause instanceof MisdirectedException) {
+      status = 421;
+    } else {
+      LogFailure failure = LogFailure.of(cause);
+      onFailure.accept(failure);
+      status = failure.code().http;
+      message = failure.getMessage();
     }
-    LogFailure failure = LogFailure.of(cause);
-    onFailure.accept(failure);
-    if (failure.code() == Code.UNIMPLEMENTED) {
-      request.response().putHeader("Allow", failure.getMessage().replaceFirst(".*; use ", ""));
-    } else if (failure.code() == Code.UNAVAILABLE) {
-      request.response().putHeader("Retry-After", "1");
+    if (status == Code.UNIMPLEMENTED.http) {
+      exchange.request().response().putHeader("Allow", message.replaceFirst(".*; use ", ""));
+    } else if (status == Code.UNAVAILABLE.http) {
+      exchange.request().response().putHeader("Retry-After", "1");
     }
-    reply(request, failure.code().http, JsonReplies.object().put("error", failure.getMessage()));
+    reply(exchange, status, JsonReplies.object().put("error", message));
   }
 
-  private static void reply(HttpServerRequest request, int status, ObjectNode json) {
-    if (!request.response().closed()) {
-      var _ =
-          request
-              .response()
-              .setStatusCode(status)
-              .putHeader("Content-Type", "application/json")
-              .putHeader("X-Content-Type-Options", "nosniff")
-              .end(json + "\n");
-    }
+  private static void reply(ClientExchange exchange, int status, ObjectNode json) {
+    exchange
+        .request()
+        .response()
+        .setStatusCode(status)
+        .putHeader("Content-Type", "application/json")
+        .putHeader("X-Content-Type-Options", "nosniff");
+    exchange.end(Buffer.buffer(json + "\n"));
   }
 }

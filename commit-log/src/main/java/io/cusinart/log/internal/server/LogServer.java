@@ -3,26 +3,27 @@ package io.cusinart.log.internal.server;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.http.HttpEndpoint;
-import io.cusinart.log.internal.client.AppendRequest;
+import io.cusinart.http.internal.ClientPort;
 import io.cusinart.log.internal.client.LogConnection;
 import io.cusinart.log.internal.client.LogServiceSettings;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.vertx.core.Handler;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.grpc.server.GrpcServer;
-import io.vertx.grpc.server.GrpcServerOptions;
 import java.net.InetSocketAddress;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The front ends of the commit log on one node: HTTP and gRPC on one port, and commands.
@@ -40,18 +41,30 @@ public final class LogServer implements AutoCloseable {
       LogConnection connection,
       AccessList access) {
     Metrics metrics = node.metrics();
-    var budget = new PageBudget();
+    ClientPort port = ClientPort.of(node, "log");
+    var budget = new PageBudget(port);
     var routes = new JsonRoutes(connection, budget);
+    Stream<String> ownHosts =
+        Stream.concat(
+            Stream.of(settings.host()),
+            node.findService(Cusinart.class).stream()
+                .map(each -> HostPort.of(each.self().address()).host()));
+    var hosts = new HostCheck(Stream.concat(ownHosts, port.settings().allowedHosts().stream()));
     Consumer<LogFailure> onFailure = failureCounter(metrics);
     this.grpc = new GrpcCalls(connection, access, budget, onFailure);
     this.endpoint =
         HttpEndpoint.start(
-            node,
-            LogServiceSettings.SECTION,
-            settings.host(),
-            settings.port(),
-            HttpEndpoint.Clients.CERTIFICATE,
-            vertx -> dispatcher(vertx, new HttpCalls(vertx, routes, access, onFailure), grpc));
+            port,
+            node.findService(TlsIdentity.class),
+            new HttpEndpoint.Binding(
+                LogServiceSettings.SECTION,
+                settings.host(),
+                settings.port(),
+                HttpEndpoint.Clients.CERTIFICATE),
+            vertx ->
+                dispatcher(
+                    new HttpCalls(vertx, connection, access, budget, hosts, onFailure),
+                    grpc.handler(vertx)));
     connection.advertise(endpoint.address());
     this.registrations =
         List.of(
@@ -87,12 +100,7 @@ public final class LogServer implements AutoCloseable {
   }
 
   private static Handler<HttpServerRequest> dispatcher(
-      Vertx vertx, HttpCalls json, GrpcCalls grpc) {
-    var options =
-        new GrpcServerOptions()
-            .setMaxMessageSize(AppendRequest.MAX_REQUEST_BYTES)
-            .removeEnabledFormat(io.vertx.grpc.common.WireFormat.JSON);
-    GrpcServer calls = GrpcServer.server(vertx, options).callHandler(grpc);
+      HttpCalls json, Handler<HttpServerRequest> calls) {
     return request -> {
       String type = String.valueOf(request.getHeader(HttpHeaders.CONTENT_TYPE));
       boolean isGrpc =

@@ -36,6 +36,10 @@ final class ProduceStream {
   private final IntSupplier streams;
   private final Queue<Request> gathered = new ArrayDeque<>();
   private int gatheredBytes;
+
+  /** The length of the messages in the command that is in flight. */
+  private int sendingBytes;
+
   private boolean sending;
   private boolean inputEnded;
 
@@ -51,6 +55,7 @@ final class ProduceStream {
 
   void start() {
     call.open();
+    call.setQuiet(true);
     call.onMessages(this::add, this::refuse);
     call.request()
         .endHandler(_ -> {
@@ -90,11 +95,8 @@ final class ProduceStream {
       call.end();
     }
     int limit = Math.min(MAX_GATHERED_BYTES, TOTAL_BYTES / Math.max(1, streams.getAsInt()));
-    if (gatheredBytes >= limit && !call.isEnded()) {
-      call.request().pause();
-    } else {
-      call.request().resume();
-    }
+    call.setQuiet(!sending);
+    call.setPaused(gatheredBytes >= limit && !call.isEnded());
   }
 
   /** Takes the first requests that are for the same log. */
@@ -109,6 +111,7 @@ final class ProduceStream {
       chain.add(next.append.toBuilder().setChained(!chain.isEmpty()).build());
       bytes += next.bytes;
       gatheredBytes -= next.bytes;
+      sendingBytes += next.bytes - REQUEST_BYTES;
     }
     return chain;
   }
@@ -117,7 +120,9 @@ final class ProduceStream {
     for (Result each : results) {
       call.send(ProduceResponse.newBuilder().setOffset(LogFailure.check(each).getOffset()).build());
     }
-    call.whenWritable(() -> {
+    call.release(sendingBytes);
+    sendingBytes = 0;
+    call.whenSent(() -> {
       sending = false;
       proceed();
     });
