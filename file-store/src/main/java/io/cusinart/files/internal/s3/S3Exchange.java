@@ -1,77 +1,65 @@
 package io.cusinart.files.internal.s3;
 
+import io.cusinart.files.internal.chunks.ChunkStore;
+import io.cusinart.http.internal.ClientExchange;
 import io.netty.buffer.Unpooled;
-import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.buffer.BufferInternal;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * One request and its reply as blocking calls, with back-pressure in both directions. Created on
  * the event loop, and then used by one thread.
  */
-final class S3Exchange {
+final class S3Exchange implements AutoCloseable {
 
-  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Time for which the rest of a refused body is dropped, so that its sender reads the reply. */
-  private static final Duration LINGER = Duration.ofSeconds(30);
+  /** The lease's stall timeout ends the wait for a write; this is only a safeguard. */
+  private static final Duration WRITE_TIMEOUT = Duration.ofDays(1);
 
-  private static final int WINDOW_BUFFERS = 8;
+  /** The share of the budget in use up to which a download reads its next block ahead. */
+  private static final double LIGHT_LOAD = 0.125;
+
+  private static final int SMALL_OBJECT_BYTES = 16 << 10;
+  private static final int MAX_DOCUMENT_BYTES = 4 << 20;
   private static final byte[] END = {};
 
-  private final Context context;
+  private final ClientExchange exchange;
   private final HttpServerRequest request;
   private final HttpServerResponse response;
-
-  /** Bounded by the number of buffers that were fetched. */
-  private final BlockingQueue<byte[]> received = new LinkedBlockingQueue<>();
-
-  private volatile boolean broken;
-  private volatile boolean complete;
+  private final ClientWait wait;
+  private final BodyQueue body;
+  private final int blocksPerDownload;
+  private volatile boolean gone;
   private boolean reading;
-  private boolean drained;
-  private int taken;
-  private Future<Void> lastWrite = Future.succeededFuture();
+  private boolean begun;
+  private long reservedBytes;
+  private CompletableFuture<Boolean> lastWrite = CompletableFuture.completedFuture(true);
 
-  S3Exchange(Context context, HttpServerRequest request) {
-    this.context = context;
-    this.request = request;
+  /**
+   * Takes over a request that has just arrived.
+   *
+   * @param blocksPerDownload the most blocks that a download holds while it waits for its client
+   */
+  S3Exchange(ClientExchange exchange, RequestThreads threads, int blocksPerDownload) {
+    this.exchange = exchange;
+    this.request = exchange.request();
     this.response = request.response();
-    request.pause();
-    request
-        .handler(buffer -> {
-          if (buffer.length() > 0) {
-            received.add(buffer.getBytes(0, buffer.length()));
-          } else {
-            request.fetch(1);
-          }
-        })
-        .exceptionHandler(_ -> onBroken())
-        .endHandler(_ -> {
-          complete = true;
-          received.add(END);
-        });
-    response.closeHandler(_ -> onBroken());
-  }
-
-  private void onBroken() {
-    broken = true;
-    received.add(END);
+    this.wait = new ClientWait(threads);
+    this.body = new BodyQueue(exchange, wait::signal);
+    this.blocksPerDownload = blocksPerDownload;
+    exchange.whenFinished(() -> {
+      gone = true;
+      wait.signal();
+    });
   }
 
   String method() {
@@ -102,48 +90,61 @@ final class S3Exchange {
 
   /** Returns the next bytes of the body; none at its end. */
   byte[] read() {
-    if (drained) {
-      return END;
-    } else if (!reading) {
+    if (!reading) {
+      long length = declaredLength();
+      reserve(memoryOfBody(length), length);
       reading = true;
-      if (expectsContinue()) {
-        var _ = response.writeContinue();
-      }
-      fetch(WINDOW_BUFFERS);
-    } else if (++taken % (WINDOW_BUFFERS / 2) == 0) {
-      fetch(WINDOW_BUFFERS / 2);
+      body.start(expectsContinue());
     }
-    byte[] next = take();
-    drained = next.length == 0;
-    if (drained && broken && !complete) {
+    Duration timeout = exchange.port().settings().stallTimeout();
+    if (!wait.until(() -> gone || body.isReady(), timeout)) {
+      throw new S3Exception(
+          400,
+          "RequestTimeout",
+          "the body has stalled for %s s; nothing was stored".formatted(timeout.toSeconds()));
+    } else if (!body.isReady()) {
       throw S3Exception.incomplete("the connection was closed");
     }
-    return next;
+    return Objects.requireNonNullElse(body.poll(), END);
   }
 
-  private void fetch(int buffers) {
-    context.runOnContext(_ -> {
-      if (!complete) {
-        request.fetch(buffers);
-      }
-    });
+  private long declaredLength() {
+    String declared = Objects.requireNonNullElse(request.getHeader("content-length"), "");
+    return declared.matches("[0-9]{1,18}") ? Long.parseLong(declared) : Long.MAX_VALUE;
   }
 
-  private byte[] take() {
-    try {
-      byte[] next = received.poll(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-      if (next == null) {
-        throw new S3Exception(
-            400,
-            "RequestTimeout",
-            "the body has stalled for %s s; nothing was stored"
-                .formatted(IDLE_TIMEOUT.toSeconds()));
+  /** The body of a POST is a document, which is collected whole; an object is stored in blocks. */
+  private long memoryOfBody(long length) {
+    return switch (method()) {
+      case "POST" -> 2 * Math.min(length, MAX_DOCUMENT_BYTES);
+      case "PUT" -> length <= SMALL_OBJECT_BYTES ? length : ChunkStore.BLOCK_BYTES;
+      default -> 0;
+    };
+  }
+
+  /** Waits for the memory of a transfer. One of at most a block does not queue behind others. */
+  private void reserve(long bytes, long length) {
+    if ((bytes > 0 && length > ChunkStore.BLOCK_BYTES) || !exchange.lease().tryAdd(bytes)) {
+      CompletableFuture<Boolean> granted = exchange.lease().acquire(bytes, MEMORY_TIMEOUT);
+      if (!await(granted)) {
+        throw noMemory();
       }
-      return next;
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("the node is stopping");
     }
+    reservedBytes += bytes;
+  }
+
+  private S3Exception noMemory() {
+    return new S3Exception(
+        503,
+        "SlowDown",
+        "requests and replies take %s MiB, the limit of this node; try again"
+            .formatted(exchange.port().limitBytes() >> 20));
+  }
+
+  /** Returns the result; false if the client has gone. */
+  private boolean await(CompletableFuture<Boolean> result) {
+    var _ = result.thenRun(wait::signal);
+    return wait.until(() -> gone || result.isDone(), WRITE_TIMEOUT) && result.getNow(false);
   }
 
   /** Sets a header of the reply. */
@@ -158,32 +159,60 @@ final class S3Exchange {
   }
 
   void send(XmlDocument document) {
-    header("Content-Type", "application/xml").end(200, document.finish());
+    byte[] content = document.finish();
+    // A listing can be asked for again, whereas the reply to a change must be sent.
+    if (method().equals("GET")) {
+      if (!exchange.lease().tryAdd(content.length)) {
+        throw noMemory();
+      }
+      reservedBytes += content.length;
+    }
+    header("Content-Type", "application/xml").end(200, content);
   }
 
-  /** Begins a reply whose body follows in {@link #write}. */
+  /** Begins a reply whose body follows in {@link #write}. Waits for the memory of its blocks. */
   void begin(int status, long length) {
+    if (!method().equals("HEAD")) {
+      reserve(Math.min(length, (long) blocksPerDownload * ChunkStore.BLOCK_BYTES), length);
+    }
     response.setStatusCode(status);
     header("Content-Length", length);
   }
 
-  /** Sends a block once the one before has left. */
+  /**
+   * Sends a block, and waits until it has left. While memory is plentiful it waits only for the
+   * block before, and counts this one in addition to the reservation.
+   */
   void write(byte[] block) {
-    Future<Void> previous = lastWrite;
-    lastWrite = response.write(wrap(block));
-    await(previous);
+    boolean ahead = exchange.port().load() < LIGHT_LOAD;
+    CompletableFuture<Boolean> previous = lastWrite;
+    var written = new CompletableFuture<Boolean>();
+    lastWrite = written;
+    begun = true;
+    exchange.execute(() -> {
+      var _ =
+          exchange
+              .send(ahead ? block.length : 0, () -> response.write(wrap(block)))
+              .onComplete(result -> written.complete(result.succeeded()));
+    });
+    if (!await(ahead ? previous : written)) {
+      throw S3Exception.incomplete("the client does not read the reply");
+    }
   }
 
-  /** Ends the body. Waits until it has left, so that slow clients cannot pile up buffers. */
+  /** Ends the body. Does not wait: the block counts against the budget until it has left. */
   void end(byte[] lastBlock) {
-    lastWrite = response.end(wrap(lastBlock));
-    dropRestOfBody();
-    await(lastWrite);
+    begun = true;
+    long reserved = reservedBytes;
+    exchange.execute(() -> {
+      exchange.end(wrap(lastBlock));
+      var _ = exchange.lease().add(-reserved);
+    });
   }
 
-  private void end(int status, byte[] body) {
+  private void end(int status, byte[] content) {
     response.setStatusCode(status);
-    end(body);
+    end(content);
   }
 
   /** Avoids the copy that {@code Buffer.buffer} makes. */
@@ -191,42 +220,25 @@ final class S3Exchange {
     return BufferInternal.buffer(Unpooled.wrappedBuffer(block));
   }
 
-  private static void await(Future<Void> write) {
-    if (write.succeeded()) {
-      return;
-    }
-    try {
-      write
-          .toCompletionStage()
-          .toCompletableFuture()
-          .get(IDLE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new CancellationException("the node is stopping");
-    } catch (ExecutionException | TimeoutException _) {
-      throw S3Exception.incomplete("the client does not read the reply");
-    }
-  }
-
   /** Sends an error, or resets the connection if the reply has begun. Does not block. */
   void fail(S3Exception error) {
-    if (response.headWritten() || response.closed()) {
-      context.runOnContext(_ -> abort());
+    if (begun || gone) {
+      exchange.execute(exchange::abort);
       return;
     }
-    boolean head = method().equals("HEAD");
     response.headers().clear();
-    response.setStatusCode(error.status);
     header("Content-Type", "application/xml");
     if (bodyIsWithheld()) {
       header("Connection", "close");
     }
-    // Clients must be able to parse the error, whatever the key that it names.
+    end(error.status, method().equals("HEAD") ? END : documentOf(error));
+  }
+
+  /** Clients must be able to parse the error, whatever the key that it names. */
+  private static byte[] documentOf(S3Exception error) {
     String message =
         String.valueOf(error.getMessage()).replaceAll("[\\p{Cntrl}\\uFFFE\\uFFFF]", "?");
-    byte[] body = new XmlDocument("Error").add("Code", error.code).add("Message", message).finish();
-    var _ = response.end(Buffer.buffer(head ? END : body));
-    dropRestOfBody();
+    return new XmlDocument("Error").add("Code", error.code).add("Message", message).finish();
   }
 
   /** Tests if the client may never send the body that it has announced. */
@@ -234,26 +246,9 @@ final class S3Exchange {
     return !reading && expectsContinue() && request.version() != HttpVersion.HTTP_2;
   }
 
-  private void abort() {
-    if (request.version() != HttpVersion.HTTP_2
-        && request.connection() instanceof ConnectionBase connection) {
-      // Vert.x's own close waits for queued writes, which a stalled client never reads.
-      var _ = connection.channelHandlerContext().close();
-    } else {
-      var _ = response.reset();
-    }
-  }
-
-  private void dropRestOfBody() {
-    if (complete) {
-      return;
-    }
-    context.runOnContext(_ -> {
-      if (!complete) {
-        long timer = context.owner().setTimer(LINGER.toMillis(), _ -> abort());
-        request.handler(_ -> {}).endHandler(_ -> context.owner().cancelTimer(timer));
-        request.resume();
-      }
-    });
+  /** Returns the thread to the pool. */
+  @Override
+  public void close() {
+    wait.close();
   }
 }

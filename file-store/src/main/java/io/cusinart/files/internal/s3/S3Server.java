@@ -3,13 +3,16 @@ package io.cusinart.files.internal.s3;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.files.FilesSettings;
-import io.cusinart.files.internal.chunks.ChunkPeers;
+import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.objects.FileStore;
 import io.cusinart.http.HttpEndpoint;
+import io.cusinart.http.internal.ClientExchange;
+import io.cusinart.http.internal.ClientPort;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -22,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +36,10 @@ import org.slf4j.LoggerFactory;
 public final class S3Server implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(S3Server.class);
-  private static final int THREADS = 64;
-  private static final int MAX_QUEUED_REQUESTS = 1_024;
+
+  /** The blocks that a download holds if it reads ahead from another node. */
+  private static final int REMOTE_BLOCKS = 3;
+
   private static final Duration MAX_QUEUE_TIME = Duration.ofSeconds(30);
   private static final List<String> METHODS = List.of("GET", "HEAD", "PUT", "POST", "DELETE");
 
@@ -45,8 +49,7 @@ public final class S3Server implements AutoCloseable {
   private final Metrics metrics;
   private final Map<String, Metrics.Timer> timers = new ConcurrentHashMap<>();
   private final Map<String, Metrics.Counter> errors = new ConcurrentHashMap<>();
-  private final ThreadPoolExecutor threads =
-      ChunkPeers.newPool("cusinart-files-request-", THREADS, MAX_QUEUED_REQUESTS);
+  private final RequestThreads threads;
   private final HttpEndpoint endpoint;
 
   private S3Server(KernelServices node, FilesSettings settings, FileStore store, AccessKeys keys) {
@@ -54,13 +57,17 @@ public final class S3Server implements AutoCloseable {
     this.keys = keys;
     this.router = new S3Router(store);
     this.metrics = node.metrics();
+    ClientPort port = ClientPort.of(node, "files");
+    this.threads = new RequestThreads(port);
     this.endpoint =
         HttpEndpoint.start(
-            node,
-            "cusinart.files",
-            settings.host(),
-            settings.port(),
-            HttpEndpoint.Clients.CHECKED_BY_SERVICE,
+            port,
+            node.findService(TlsIdentity.class),
+            new HttpEndpoint.Binding(
+                "cusinart.files",
+                settings.host(),
+                settings.port(),
+                HttpEndpoint.Clients.CHECKED_BY_SERVICE),
             _ -> this::accept);
   }
 
@@ -77,7 +84,9 @@ public final class S3Server implements AutoCloseable {
 
   private void accept(HttpServerRequest request) {
     Context context = requireNonNull(Vertx.currentContext());
-    var exchange = new S3Exchange(context, request);
+    ClientExchange client = ClientExchange.of(request);
+    boolean holdsAllChunks = store.nodes().all().size() <= ChunkLocation.COPIES;
+    var exchange = new S3Exchange(client, threads, holdsAllChunks ? 1 : REMOTE_BLOCKS);
     long arrivedNanos = System.nanoTime();
     // Set by whichever comes first: a thread, or the end of the time in the queue.
     var claimed = new AtomicBoolean();
@@ -89,15 +98,23 @@ public final class S3Server implements AutoCloseable {
                 new S3Exception(
                     503,
                     "SlowDown",
-                    "all %s threads of this node are busy; try again".formatted(THREADS)));
+                    "all %s threads of this node are busy; try again"
+                        .formatted(RequestThreads.THREADS)));
           }
         };
     long timer = context.owner().setTimer(MAX_QUEUE_TIME.toMillis(), _ -> refuse.run());
+    client.onData(() -> {
+      if (!client.hasRoom() && client.port().isExhausted()) {
+        refuse.run();
+      }
+    });
     try {
       threads.execute(() -> {
         if (!claimed.getAndSet(true)) {
           context.owner().cancelTimer(timer);
-          serve(exchange, arrivedNanos);
+          try (exchange) {
+            serve(exchange, arrivedNanos);
+          }
         }
       });
     } catch (RejectedExecutionException _) {
@@ -169,6 +186,6 @@ public final class S3Server implements AutoCloseable {
   @Override
   public void close() {
     endpoint.close();
-    threads.shutdownNow();
+    threads.stop();
   }
 }
