@@ -23,6 +23,10 @@
       <artifactId>runtime-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -79,13 +83,14 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>chat-server sees the kernel only, its tests the testkit too.</message>
+                  <message>chat-server sees the kernel and http only, its tests the testkit too.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
                     <includes>
                       <include>io.cusinart:runtime-api</include>
                       <include>io.cusinart:runtime-core</include>
+                      <include>io.cusinart:http</include>
                       <include>io.cusinart:runtime-testkit:*:*:test</include>
                       <include>io.cusinart:process-tools:*:*:test</include>
                     </includes>

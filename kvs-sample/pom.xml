@@ -28,6 +28,10 @@
       <artifactId>sharding</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>http</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -107,13 +111,14 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>kvs-sample sees the kernel and sharding only, its tests the testkit too.</message>
+                  <message>kvs-sample sees the kernel, sharding and http only, its tests the testkit too.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
                     <includes>
                       <include>io.cusinart:runtime-api</include>
                       <include>io.cusinart:runtime-core</include>
+                      <include>io.cusinart:http</include>
                       <include>io.cusinart:sharding</include>
                       <include>io.cusinart:runtime-testkit:*:*:test</include>
                       <include>io.cusinart:process-tools:*:*:test</include>

@@ -9,6 +9,7 @@ import io.cusinart.chat.room.Server;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.artery.PekkoClassLoader;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.http.internal.ClientPort;
 import java.security.SecureRandom;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ public final class ChatServer implements AutoCloseable {
 
   private ChatServer(KernelServices node, ChatSettings settings, ChatLog log) {
     requireCertificate(node, settings);
+    ClientPort clients = ClientPort.of(node, "chat");
     this.connections = new ClientConnections(settings.mostUnread());
     var self =
         new Server(new SecureRandom().nextLong(), node.membership().now().self().id().value());
@@ -62,7 +64,8 @@ public final class ChatServer implements AutoCloseable {
                 settings.connections().most(),
                 settings.connections().perAddress()),
             client -> actors.tell(new ChatRoom.ClientConnected(client)),
-            log::out);
+            log::out,
+            clients);
     askAndAwait(ChatRoom.AwaitSync::new);
     if (actors.getWhenTerminated().toCompletableFuture().isDone()) {
       close();

@@ -1,6 +1,9 @@
 package io.cusinart.chat.clients;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.http.internal.ClientConnection;
+import io.cusinart.http.internal.ClientPort;
+import io.cusinart.http.internal.ClientState;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -38,6 +41,8 @@ public final class ClientAcceptor implements AutoCloseable {
   private final ConnectionLimiter limiter;
   private final Consumer<Client> onConnected;
   private final Consumer<String> log;
+  private final ClientPort clients;
+  private volatile int maxConnections;
 
   private Optional<Channel> plain = Optional.empty();
   private Optional<Channel> encrypted = Optional.empty();
@@ -53,9 +58,21 @@ public final class ClientAcceptor implements AutoCloseable {
       Limits limits,
       Consumer<Client> onConnected,
       Consumer<String> log) {
+    this(connections, limits, onConnected, log, ClientPort.standalone());
+  }
+
+  /** Creates an acceptor whose users share the limits of a node. */
+  public ClientAcceptor(
+      ClientConnections connections,
+      Limits limits,
+      Consumer<Client> onConnected,
+      Consumer<String> log,
+      ClientPort clients) {
+    this.clients = clients;
+    this.maxConnections = limits.maxConnections();
     this.connections = connections;
     this.limits = limits;
-    this.limiter = new ConnectionLimiter(limits.maxConnections(), limits.maxPerAddress());
+    this.limiter = new ConnectionLimiter(limits.maxPerAddress());
     this.onConnected = onConnected;
     this.log = log;
   }
@@ -85,7 +102,7 @@ public final class ClientAcceptor implements AutoCloseable {
 
   /** Changes the limit of connections. Those that are open stay open. Thread-safe. */
   public void setMaxConnections(int limit) {
-    limiter.setMax(limit);
+    maxConnections = limit;
   }
 
   private static int portOf(Channel channel) {
@@ -129,21 +146,41 @@ public final class ClientAcceptor implements AutoCloseable {
 
   private void accept(SocketChannel channel) {
     InetSocketAddress from = channel.remoteAddress();
-    Optional<String> refusal = limiter.addConnection(from.getAddress());
     Client client = connections.createClient(channel);
     channel
         .pipeline()
         .addLast(new TelnetDecoder())
         .addLast(new LineDecoder(limits.maxLineBytes()))
         .addLast(new ClientHandler(client));
-    if (refusal.isPresent()) {
-      client.writeAndClose(
-          Unpooled.copiedBuffer(refusal.get() + "\n", StandardCharsets.ISO_8859_1));
+    if (!limiter.addConnection(from.getAddress())) {
+      refuse(
+          client,
+          "%s connections from your address are open, close one first"
+              .formatted(limits.maxPerAddress()));
       return;
     }
     channel.closeFuture().addListener(_ -> limiter.removeConnection(from.getAddress()));
+    Optional<ClientConnection> admitted =
+        clients.admit(channel, maxConnections, ClientState.UNUSED);
+    if (admitted.isEmpty()) {
+      refuse(
+          client,
+          "this server is full (%s connections), try another"
+              .formatted(Math.min(maxConnections, clients.connections())));
+      return;
+    }
+    // The room has its own deadlines for a user, who keeps its place from its first line on.
+    channel
+        .pipeline()
+        .get(ClientHandler.class)
+        .onLine(() -> admitted.get().setState(ClientState.BUSY));
     log.accept("Accepted connection from %s: %s".formatted(from.getHostString(), from.getPort()));
     onConnected.accept(client);
+  }
+
+  private static void refuse(Client client, String reason) {
+    client.writeAndClose(
+        Unpooled.copiedBuffer("*** " + reason + "\n", StandardCharsets.ISO_8859_1));
   }
 
   /** Stops listening. Open connections stay open. */

@@ -9,14 +9,21 @@ import io.netty.handler.codec.TooLongFrameException;
 final class ClientHandler extends SimpleChannelInboundHandler<String> {
 
   private final Client client;
+  private Runnable onLine = () -> {};
 
   ClientHandler(Client client) {
     this.client = client;
   }
 
+  /** Sets an action that runs for each line of the user. */
+  void onLine(Runnable action) {
+    onLine = action;
+  }
+
   @Override
   protected void channelRead0(ChannelHandlerContext context, String line) {
     if (!client.isClosing()) {
+      onLine.run();
       client.lineReceived();
       client.listener().onLine(line);
     }

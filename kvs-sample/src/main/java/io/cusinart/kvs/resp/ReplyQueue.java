@@ -113,16 +113,11 @@ final class ReplyQueue {
 
   private void send(ByteBuf buffer, boolean closes) {
     int bytes = buffer.readableBytes();
-    countUnread(bytes);
-    var sent = channel.writeAndFlush(buffer).addListener(_ -> countUnread(-bytes));
+    unreadBytes += bytes;
+    var sent = channel.writeAndFlush(buffer).addListener(_ -> unreadBytes -= bytes);
     if (closes) {
       var _ = sent.addListener(ChannelFutureListener.CLOSE);
     }
-  }
-
-  private void countUnread(int difference) {
-    unreadBytes += difference;
-    var _ = memory.change(difference);
   }
 
   /** Releases the memory of a connection that has ended. */

@@ -2,6 +2,7 @@ package io.cusinart.kvs.resp;
 
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
+import io.cusinart.http.internal.ClientState;
 import io.cusinart.kvs.resp.ShardLanes.Step;
 import io.cusinart.kvs.store.BatchReply;
 import io.cusinart.kvs.store.Operation;
@@ -38,6 +39,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
   private final RespSession session;
   private final RespDecoder decoder;
   private final Channel channel;
+  private final RequestMemory memory;
 
   private final StoreClient store;
   private final ShardLanes lanes;
@@ -46,6 +48,11 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
 
   /** True if the next request waits for all earlier ones, or a running one must stay alone. */
   private boolean alone;
+
+  /** The size of the waiting requests, and the part of it that the budget knows. */
+  private long waitingBytes;
+
+  private long countedBytes;
 
   private boolean closing;
   private boolean inputClosed;
@@ -61,6 +68,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
     this.session = session;
     this.decoder = decoder;
     this.channel = channel;
+    this.memory = memory;
     this.pending = new ReplyQueue(channel, metrics, memory);
     this.store = context.store();
     this.lanes = new ShardLanes(store, channel.eventLoop(), pending::hold, this::advance);
@@ -70,7 +78,11 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
   @Override
   protected void channelRead0(ChannelHandlerContext handler, RespRequest request) {
     waiting.add(request);
+    waitingBytes += request.sizeBytes();
     startRequests();
+    if (!waiting.isEmpty()) {
+      channel.config().setAutoRead(false);
+    }
   }
 
   @Override
@@ -99,6 +111,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
     } else if (event instanceof SslHandshakeCompletionEvent && maySubmit(handler)) {
       session.trust();
       decoder.setRestricted(false);
+      advance();
     }
     super.userEventTriggered(handler, event);
   }
@@ -124,6 +137,11 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
       pending.writeReplies();
     } while (!waiting.isEmpty() && canStart());
     channel.config().setAutoRead(waiting.isEmpty() && !closing);
+    if (waitingBytes != countedBytes) {
+      var _ = memory.change(waitingBytes - countedBytes);
+      countedBytes = waitingBytes;
+    }
+    memory.connection().setState(state());
     if (inputClosed && waiting.isEmpty() && pending.isEmpty()) {
       var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
@@ -132,6 +150,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
   private void startRequests() {
     while (!waiting.isEmpty() && canStart()) {
       alone = false;
+      waitingBytes -= waiting.getFirst().sizeBytes();
       start(waiting.removeFirst());
     }
   }
@@ -152,6 +171,7 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
       alone = plan instanceof CommandPlan.Alone;
       if (alone && !pending.isEmpty()) {
         waiting.addFirst(request);
+        waitingBytes += request.sizeBytes();
       } else {
         pending.add(name, request, run(plan));
       }
@@ -278,14 +298,15 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
             replies -> transaction.toReply(replies.getFirst())));
   }
 
-  /** Returns whether the client owes the rest of a request, or has not read its replies. */
-  boolean waitsForClient() {
-    return !channel.isWritable() || (channel.config().isAutoRead() && decoder.isWithinRequest());
-  }
-
-  /** Returns a number that changes when a client that owes something gets on with it. */
-  long progress() {
-    return decoder.requests() * 31 + channel.bytesBeforeWritable();
+  private ClientState state() {
+    if (!session.authenticated) {
+      return ClientState.IDLE;
+    } else if (!pending.isEmpty() || !waiting.isEmpty()) {
+      return ClientState.BUSY;
+    } else if (decoder.isWithinRequest()) {
+      return ClientState.WAITING;
+    }
+    return decoder.requests() == 0 ? ClientState.UNUSED : ClientState.QUIET;
   }
 
   @Override

@@ -191,6 +191,10 @@ final class RespDecoder extends ByteToMessageDecoder {
       if (in.readableBytes() < partBytes + 2) {
         return false;
       }
+      if (in.getShort(in.readerIndex() + (int) partBytes) != ('\r' << 8 | '\n')) {
+        throw protocolError(
+            "an argument does not end after its %s announced bytes".formatted(partBytes));
+      }
       parts.add(Bytes.of(ByteBufUtil.getBytes(in, in.readerIndex(), (int) partBytes)));
       in.skipBytes((int) partBytes + 2);
       storedBytes += partBytes + PART_BYTES;

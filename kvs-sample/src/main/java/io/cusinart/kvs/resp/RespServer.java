@@ -2,6 +2,9 @@ package io.cusinart.kvs.resp;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Metrics;
+import io.cusinart.http.internal.ClientConnection;
+import io.cusinart.http.internal.ClientPort;
+import io.cusinart.http.internal.ClientState;
 import io.cusinart.kvs.store.StoreClient;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -26,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -37,18 +39,17 @@ public final class RespServer implements AutoCloseable {
   /** A little less than the largest command of the shards. */
   private static final int MAX_REQUEST_BYTES = 7 << 20;
 
-  private static final int MAX_UNREAD_BYTES = 1 << 20;
+  /** Unread replies at which a connection stops while memory is short. */
+  private static final int MAX_UNREAD_BYTES = 64 << 10;
 
   private final CommandContext context;
   private final Optional<Supplier<SSLEngine>> tls;
   private final EventLoopGroup group;
   private final Channel listening;
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final AtomicInteger connections = new AtomicInteger();
+  private final ClientPort port;
   private final AtomicLong nextId = new AtomicLong();
   private final RequestMetrics metrics;
-
-  private final RequestMemory memory = new RequestMemory(Runtime.getRuntime().maxMemory() / 6);
 
   private final long startNanos = System.nanoTime();
   private volatile int maxConnections;
@@ -58,7 +59,9 @@ public final class RespServer implements AutoCloseable {
       RespSettings settings,
       Optional<Supplier<SSLEngine>> tls,
       Map<String, String> details,
-      Metrics metrics) {
+      Metrics metrics,
+      ClientPort port) {
+    this.port = port.withStallTimeout(settings.stallTimeout());
     this.metrics = new RequestMetrics(metrics);
     this.context =
         new CommandContext(store, settings, store.scheduler()::currentTimeMillis, figures(details));
@@ -99,7 +102,18 @@ public final class RespServer implements AutoCloseable {
       Optional<Supplier<SSLEngine>> tls,
       Map<String, String> details,
       Metrics metrics) {
-    return new RespServer(store, settings, tls, details, metrics);
+    return start(store, settings, tls, details, metrics, ClientPort.standalone());
+  }
+
+  /** Starts a server whose clients share the limits of a node. */
+  public static RespServer start(
+      StoreClient store,
+      RespSettings settings,
+      Optional<Supplier<SSLEngine>> tls,
+      Map<String, String> details,
+      Metrics metrics,
+      ClientPort port) {
+    return new RespServer(store, settings, tls, details, metrics, port);
   }
 
   /** Returns the address on which the server listens. */
@@ -109,7 +123,7 @@ public final class RespServer implements AutoCloseable {
 
   /** Returns the number of open connections. */
   public int connections() {
-    return connections.get();
+    return port.connections();
   }
 
   /** Changes the limit of connections. Those that are open stay open. */
@@ -131,7 +145,7 @@ public final class RespServer implements AutoCloseable {
 
       @Override
       public int connections() {
-        return connections.get();
+        return port.connections();
       }
 
       @Override
@@ -186,28 +200,23 @@ public final class RespServer implements AutoCloseable {
     var _ = channels.add(channel);
     tls.ifPresent(engines -> channel.pipeline().addLast(new SslHandler(engines.get())));
     RespSettings settings = context.settings();
-    if (connections.incrementAndGet() > maxConnections) {
-      connections.decrementAndGet();
+    boolean trusted = tls.isEmpty() && !context.needsPassword();
+    Optional<ClientConnection> admitted =
+        port.admit(channel, maxConnections, trusted ? ClientState.UNUSED : ClientState.IDLE);
+    if (admitted.isEmpty()) {
       var refusal =
           Unpooled.copiedBuffer(
               "-ERR max number of clients reached\r\n", StandardCharsets.US_ASCII);
       var _ = channel.writeAndFlush(refusal).addListener(ChannelFutureListener.CLOSE);
       return;
     }
-    var _ = channel.closeFuture().addListener(_ -> connections.decrementAndGet());
+    var memory = new RequestMemory(admitted.get());
     var session =
         new RespSession(
-            nextId.incrementAndGet(),
-            String.valueOf(channel.remoteAddress()),
-            tls.isEmpty() && !context.needsPassword(),
-            memory);
+            nextId.incrementAndGet(), String.valueOf(channel.remoteAddress()), trusted, memory);
     var decoder = new RespDecoder(settings.maxValueBytes(), MAX_REQUEST_BYTES, memory);
     var connection = new RespConnection(context, session, decoder, channel, metrics, memory);
-    channel
-        .pipeline()
-        .addLast(decoder)
-        .addLast(connection)
-        .addLast(new StallHandler(connection, settings.stallTimeout()));
+    channel.pipeline().addLast(decoder).addLast(connection);
   }
 
   /** Closes all connections. Blocks for three seconds at most. */
