@@ -7,6 +7,8 @@ import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.settings.HostName;
 import io.cusinart.core.settings.ReferenceConf;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 
 /**
@@ -16,6 +18,7 @@ import java.util.Objects;
  * @param port 0 selects a free one
  * @param accessKey with {@code secretKey} the key pair of S3 clients; both empty to generate one
  * @param maxDirectoryBytes heap for the directory; 0 is a quarter of the heap
+ * @param domains host names of the store; {@code BUCKET.DOMAIN} then addresses a bucket
  */
 public record FilesSettings(
     String host,
@@ -23,7 +26,8 @@ public record FilesSettings(
     String accessKey,
     String secretKey,
     long maxDirectoryBytes,
-    Timing timing) {
+    Timing timing,
+    List<String> domains) {
 
   private static final String ROOT = "cusinart.files";
 
@@ -69,6 +73,28 @@ public record FilesSettings(
           "%s.max-directory must be 0 or more but is %s".formatted(ROOT, maxDirectoryBytes));
     }
     checkKeys(accessKey, secretKey);
+    domains = domains.stream().map(FilesSettings::normalizeDomain).toList();
+  }
+
+  /** Creates settings without domains. */
+  public FilesSettings(
+      String host,
+      int port,
+      String accessKey,
+      String secretKey,
+      long maxDirectoryBytes,
+      Timing timing) {
+    this(host, port, accessKey, secretKey, maxDirectoryBytes, timing, List.of());
+  }
+
+  private static String normalizeDomain(String domain) {
+    String name = domain.strip().toLowerCase(Locale.ROOT);
+    if (!name.matches("[a-z0-9_][a-z0-9_.-]{0,252}")) {
+      throw new IllegalArgumentException(
+          "%s.domains must be host names without a scheme, port or *, such as s3.example.org, but has [%s]"
+              .formatted(ROOT, HealthIssue.oneLine(domain, 128)));
+    }
+    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
   }
 
   private static void checkKeys(String accessKey, String secretKey) {
@@ -110,7 +136,8 @@ public record FilesSettings(
             files.getDuration("timeout"),
             files.getDuration("lease"),
             files.getDuration("replace-after"),
-            files.getDuration("scrub-interval")));
+            files.getDuration("scrub-interval")),
+        files.getStringList("domains"));
   }
 
   private static String orVariable(String value, String variable) {
@@ -119,12 +146,14 @@ public record FilesSettings(
 
   /** Returns a copy with another port for S3 clients; 0 selects a free one. */
   public FilesSettings withPort(int newPort) {
-    return new FilesSettings(host, newPort, accessKey, secretKey, maxDirectoryBytes, timing);
+    return new FilesSettings(
+        host, newPort, accessKey, secretKey, maxDirectoryBytes, timing, domains);
   }
 
   /** Returns a copy with this key pair for S3 clients. */
   public FilesSettings withKeys(String newAccessKey, String newSecretKey) {
-    return new FilesSettings(host, port, newAccessKey, newSecretKey, maxDirectoryBytes, timing);
+    return new FilesSettings(
+        host, port, newAccessKey, newSecretKey, maxDirectoryBytes, timing, domains);
   }
 
   /** Hides the secret key. */

@@ -4,11 +4,15 @@ import io.cusinart.files.internal.directory.DirectoryCommand.DeleteBucket;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListObjects;
 import io.cusinart.files.internal.directory.DirectoryReply.BucketEntry;
 import io.cusinart.files.internal.directory.DirectoryReply.ObjectPage;
+import io.cusinart.files.internal.directory.RefusedException;
+import io.cusinart.files.internal.directory.RefusedException.Reason;
 import io.cusinart.files.internal.objects.FileStore;
 import java.util.List;
 
 /** The operations on buckets. */
 record BucketOperations(FileStore store) {
+
+  private static final int MAX_CONFIGURATION_BYTES = 64 << 10;
 
   void list(S3Call call) {
     S3Request request = call.request();
@@ -31,9 +35,26 @@ record BucketOperations(FileStore store) {
   }
 
   void create(S3Call call) {
-    var _ = call.body().readXml(true); // It names a region, and any is accepted.
+    if (isMeantForObject(call)) {
+      throw new S3Exception(
+          400,
+          "InvalidRequest",
+          "the request has an object but no key, so it would create the bucket [%s]; nothing was stored"
+              .formatted(S3Exception.shown(call.bucket())));
+    }
     store.createBucket(call.bucket());
     call.reply().header("Location", "/" + call.bucket()).send(200);
+  }
+
+  /** Reads the body, which may name a region; any is accepted. */
+  private static boolean isMeantForObject(S3Call call) {
+    if (call.request().parameter("x-id").endsWith("Object")
+        || call.body().isDeclaredLargerThan(MAX_CONFIGURATION_BYTES)) {
+      return true;
+    }
+    byte[] body = call.body().readXml(true);
+    return body.length > 0
+        && XmlRequest.findRoot(body).filter(root -> root.startsWith("CreateBucket")).isEmpty();
   }
 
   void delete(S3Call call) {
@@ -61,8 +82,23 @@ record BucketOperations(FileStore store) {
     call.reply().send(new XmlDocument("Tagging").begin("TagSet"));
   }
 
-  private void requireBucket(S3Call call) {
-    var query = new ListObjects(call.bucket(), "", "", "", 0, false);
-    var _ = store.query(call.bucket(), query, ObjectPage.class);
+  void requireBucket(S3Call call) {
+    requireBucket(call.bucket());
+  }
+
+  private void requireBucket(String name) {
+    var _ = store.query(name, new ListObjects(name, "", "", "", 0, false), ObjectPage.class);
+  }
+
+  boolean exists(String name) {
+    try {
+      requireBucket(name);
+      return true;
+    } catch (RefusedException refused) {
+      if (refused.reason() == Reason.NO_SUCH_BUCKET) {
+        return false;
+      }
+      throw refused;
+    }
   }
 }

@@ -62,6 +62,9 @@ record MultipartOperations(FileStore store) {
       throw S3Exception.invalid(
           "partNumber must be 1 to %s but is %s".formatted(MAX_PARTS, number));
     }
+    // Without this check, an unknown upload would be noticed only after up to 5 GiB.
+    var query = new ListParts(call.bucket(), call.key(), uploadOf(call), 0, 0);
+    var _ = store.query(call.bucket(), query, PartPage.class);
     Consumer<Content> command =
         content ->
             store.execute(

@@ -8,8 +8,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The head of a request in path style. The path is never normalized: all behind the bucket is the
- * key. Immutable.
+ * The head of a request. The path is never normalized: all behind the bucket is the key. Immutable.
  *
  * @param path as it was sent
  * @param bucket empty for the service itself
@@ -17,6 +16,7 @@ import java.util.regex.Pattern;
  * @param headers by names in lower case, with the {@code x-amz-} parameters of a presigned URL;
  *     values have one character for each byte
  * @param sentHeaders the names of those that were sent as headers
+ * @param virtualHosted whether the host names the bucket, so that the whole path is the key
  */
 record S3Request(
     String method,
@@ -25,14 +25,15 @@ record S3Request(
     String key,
     SortedMap<String, String> query,
     SortedMap<String, String> headers,
-    Set<String> sentHeaders) {
+    Set<String> sentHeaders,
+    boolean virtualHosted) {
 
   private static final Pattern HEADER_NAME = Pattern.compile("[a-z0-9!#$%&'*+.^_`|~-]+");
 
-  /** Parses a request, whose repeated headers are joined by commas. */
+  /** Parses a request as path style. Its repeated headers are joined by commas. */
   static S3Request parse(String method, String path, String rawQuery, Map<String, String> sent) {
-    if (!path.startsWith("/") || path.startsWith("//")) {
-      throw new S3Exception(400, "InvalidURI", "the path must be /BUCKET/KEY");
+    if (!path.startsWith("/")) {
+      throw invalidPath();
     }
     String[] names = path.substring(1).split("/", 2);
     SortedMap<String, String> query = parseQuery(rawQuery);
@@ -47,8 +48,27 @@ record S3Request(
       }
     });
     String key = names.length > 1 ? UriCoding.decode(names[1]) : "";
+    String bucket = UriCoding.decode(names[0]);
     return new S3Request(
-        method, path, UriCoding.decode(names[0]), key, query, headers, Set.copyOf(sent.keySet()));
+        method, path, bucket, key, query, headers, Set.copyOf(sent.keySet()), false);
+  }
+
+  static S3Exception invalidPath() {
+    return new S3Exception(400, "InvalidURI", "the path must be /BUCKET/KEY");
+  }
+
+  /** Returns this request in virtual-hosted style. */
+  S3Request inBucket(String name) {
+    String whole = UriCoding.decode(path.substring(1));
+    return new S3Request(method, path, name, whole, query, headers, sentHeaders, true);
+  }
+
+  /** Returns the host in lower case, without the port and without a final dot. */
+  String hostName() {
+    String host = header("host").toLowerCase(Locale.ROOT);
+    int colon = host.lastIndexOf(':');
+    String name = colon < 0 || host.endsWith("]") ? host : host.substring(0, colon);
+    return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
   }
 
   /** Tests if a parameter, in lower case, stands for a header. */
@@ -77,6 +97,11 @@ record S3Request(
   /** Returns a parameter; empty if it is absent. */
   String parameter(String name) {
     return query.getOrDefault(name, "");
+  }
+
+  /** Tests whether the client waits for {@code 100 Continue} before it sends the body. */
+  boolean expectsContinue() {
+    return header("expect").equalsIgnoreCase("100-continue");
   }
 
   boolean has(String parameter) {

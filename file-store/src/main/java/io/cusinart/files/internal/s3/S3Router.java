@@ -1,6 +1,7 @@
 package io.cusinart.files.internal.s3;
 
 import io.cusinart.files.internal.directory.ObjectNames;
+import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.objects.FileStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,9 @@ import java.util.function.Consumer;
 
 /**
  * Selects the operation of a request. Each operation lists the parameters that it understands, and
- * any other is answered with 501, so that an unknown subresource is never a plain put or delete.
+ * any other is answered with 501, so that an unknown subresource is never a plain put or delete. A
+ * write is also refused if it has a body or a header that it would ignore although its sender
+ * expects an effect on the data.
  */
 final class S3Router {
 
@@ -30,6 +33,18 @@ final class S3Router {
           "x-amz-write-offset-bytes",
           "content-range");
 
+  /** The errors that a virtual-hosted request causes if it is read as path style. */
+  private static final Set<String> ADDRESS_ERRORS =
+      Set.of(
+          "NoSuchBucket",
+          "InvalidBucketName",
+          "InvalidRequest",
+          "InvalidURI",
+          "MalformedXML",
+          "NotImplemented");
+
+  private static final List<String> BUCKET_LISTING =
+      List.of("prefix", "max-buckets", "continuation-token");
   private static final String LISTING = "prefix delimiter encoding-type max-keys ";
   private static final String READING =
       "versionId partNumber response-cache-control response-content-disposition"
@@ -56,14 +71,21 @@ final class S3Router {
       Consumer<S3Call> operation) {}
 
   private final List<Route> routes = new ArrayList<>();
+  private final VirtualHosts hosts;
 
   S3Router(FileStore store) {
+    this(store, List.of());
+  }
+
+  /** Creates the router of a store whose buckets have host names below these domains. */
+  S3Router(FileStore store, List<String> domains) {
     var buckets = new BucketOperations(store);
+    this.hosts = new VirtualHosts(domains, buckets::exists);
     var lists = new ListOperations(store);
     var reads = new ReadOperations(store);
     var writes = new WriteOperations(store);
     var uploads = new MultipartOperations(store);
-    add(Level.SERVICE, "GET", "", "prefix max-buckets continuation-token", buckets::list);
+    add(Level.SERVICE, "GET", "", String.join(" ", BUCKET_LISTING), buckets::list);
     add(Level.BUCKET, "GET", "location", "", buckets::location);
     add(Level.BUCKET, "GET", "versioning", "", buckets::versioning);
     add(Level.BUCKET, "GET", "tagging", "", buckets::tagging);
@@ -103,8 +125,43 @@ final class S3Router {
     routes.add(new Route(level, method, selector, names, operation));
   }
 
+  /** Tests whether a request, read as path style, is a valid request for the list of buckets. */
+  static boolean listsBuckets(S3Request request) {
+    return request.method().equals("GET")
+        && request.path().equals("/")
+        && request.query().keySet().stream().allMatch(each -> isKnown(each, BUCKET_LISTING));
+  }
+
+  private static boolean isKnown(String parameter, List<String> ofOperation) {
+    return ofOperation.contains(parameter)
+        || ALWAYS_ALLOWED.contains(parameter)
+        || S3Request.isHeaderInQuery(parameter.toLowerCase(Locale.ROOT));
+  }
+
   void route(S3Call call) {
+    if (SignatureV2.isUsedBy(call.request())) {
+      run(call); // The signature has decided the style.
+      return;
+    }
+    S3Request request = hosts.resolve(call.request());
+    try {
+      run(new S3Call(request, call.body(), call.reply()));
+    } catch (RefusedException refused) {
+      throw explain(request, S3Exception.of(refused));
+    } catch (S3Exception error) {
+      throw explain(request, error);
+    }
+  }
+
+  private S3Exception explain(S3Request request, S3Exception error) {
+    return ADDRESS_ERRORS.contains(error.code) ? hosts.explain(request, error) : error;
+  }
+
+  private void run(S3Call call) {
     S3Request request = call.request();
+    if (request.bucket().isEmpty() && !request.path().equals("/")) {
+      throw S3Request.invalidPath();
+    }
     Level level =
         request.bucket().isEmpty()
             ? Level.SERVICE
@@ -116,18 +173,44 @@ final class S3Router {
             .findFirst()
             .orElseThrow(() -> S3Exception.notImplemented("this request with " + request.method()));
     for (String name : request.query().keySet()) {
-      if (!route.parameters().contains(name)
-          && !ALWAYS_ALLOWED.contains(name)
-          && !S3Request.isHeaderInQuery(name.toLowerCase(Locale.ROOT))) {
+      if (!isKnown(name, route.parameters())) {
         throw S3Exception.notImplemented(request.method() + " with the parameter " + name);
       }
     }
     request.headers().forEach(S3Router::checkHeader);
+    if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
+      checkWrite(call, level);
+    }
     checkVersion(request.query().getOrDefault("versionId", "null"));
     if (level == Level.OBJECT) {
       ObjectNames.checkKey(request.key());
     }
     route.operation().accept(call);
+  }
+
+  private static void checkWrite(S3Call call, Level level) {
+    S3Request request = call.request();
+    boolean copies = request.headers().containsKey(CopySource.HEADER);
+    boolean putsObject = level == Level.OBJECT && request.method().equals("PUT");
+    boolean beginsUpload = request.has("uploads");
+    for (String name : request.headers().keySet()) {
+      boolean unused =
+          switch (name) {
+            case "range" -> true;
+            case CopySource.HEADER + "-range" -> !copies || !request.has("uploadId");
+            case "if-match", "if-unmodified-since" -> level == Level.BUCKET;
+            // Clients that copy in parts repeat the headers of the copy in the other requests.
+            case CopySource.HEADER -> !putsObject && !beginsUpload && !request.has("uploadId");
+            default -> false;
+          };
+      if (unused && !request.header(name).isEmpty()) {
+        throw S3Exception.notImplemented(
+            "the header %s in this request with %s".formatted(name, request.method()));
+      }
+    }
+    if (request.method().equals("DELETE") || beginsUpload || (putsObject && copies)) {
+      call.body().requireEmpty();
+    }
   }
 
   private static void checkHeader(String name, String value) {

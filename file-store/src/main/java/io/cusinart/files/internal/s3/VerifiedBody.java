@@ -60,6 +60,31 @@ final class VerifiedBody {
     return all;
   }
 
+  /** Tests whether the client has announced a body of more than this size. */
+  boolean isDeclaredLargerThan(long bytes) {
+    return declaredLength("content-length") > bytes;
+  }
+
+  /** Refuses content in a request that would drop it. */
+  void requireEmpty() {
+    var refusal =
+        new S3Exception(
+            400, "UnexpectedContent", "this request must have no body; nothing was changed");
+    if (STREAMED.contains(payloadHash) && declaredLength("content-length") != 0) {
+      transfer(
+          (_, _, _) -> {
+            throw refusal;
+          },
+          Long.MAX_VALUE,
+          false);
+    } else {
+      long declared = declaredLength("content-length");
+      if (declared > 0 || (declared < 0 && source.get().length > 0)) {
+        throw refusal;
+      }
+    }
+  }
+
   /** Passes the content of an object to a sink; the caller has its MD5 for {@link #checkMd5}. */
   void transfer(BodyDigest.Sink sink, long maxBytes) {
     transfer(sink, maxBytes, true);

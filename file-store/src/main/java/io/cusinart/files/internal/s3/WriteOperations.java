@@ -30,6 +30,9 @@ record WriteOperations(FileStore store) {
       return;
     }
     List<ObjectEntry.Header> headers = StoredHeaders.of(call.request());
+    if (call.request().expectsContinue()) {
+      new BucketOperations(store).requireBucket(call);
+    }
     receive(
         store,
         call,
@@ -107,6 +110,9 @@ record WriteOperations(FileStore store) {
   void deleteMany(S3Call call) {
     XmlRequest xml =
         XmlRequest.parse(call.body().readXml(true), "Delete", "Object", MAX_DELETED_KEYS);
+    if (!Set.of("Quiet").containsAll(xml.fields().keySet())) {
+      throw XmlRequest.malformed("Delete may have only the elements Object and Quiet");
+    }
     var keys = new ArrayList<String>();
     for (Map<String, String> each : xml.items()) {
       if (!Set.of("Key", "VersionId").containsAll(each.keySet())) {
