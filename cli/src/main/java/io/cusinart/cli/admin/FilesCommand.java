@@ -84,6 +84,14 @@ public final class FilesCommand implements Runnable {
               : "  keeps %s files of another store".formatted(each.foreignFiles());
       out.printf(ROW, each.name(), each.state(), each.chunks(), each.missing(), free, foreign);
     }
+    for (StoreStatus.NodeLine each : status.nodes()) {
+      String shortage = each.shortage();
+      if (shortage != null && !shortage.isEmpty()) {
+        out.printf(
+            "%s is full: %s; delete objects, or enlarge its disk%n",
+            each.name(), HealthIssue.oneLine(shortage, 200));
+      }
+    }
     status.lostKeys().forEach(each -> out.println("lost: " + HealthIssue.oneLine(each, 1_100)));
     boolean checking = status.nodes().stream().anyMatch(each -> each.state().equals("checking"));
     out.println(

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -44,22 +45,28 @@ public final class ChunkFiles implements ChunkStore {
   private static final Pattern FOLDER = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{2}");
   private static final Pattern FILE =
       Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})(|\\.upload|\\.repair)");
-  private static final long MAX_RESERVE_BYTES = 1L << 30;
-  private static final int RESERVE_PARTS = 20;
   private static final int PAGE_FILES = 1_000;
   private static final int MAX_DAMAGED = 10_000;
 
   private final Path root;
   private final Runnable onDamage;
+  private final LongSupplier logReserve;
   private final Set<ChunkId> damaged = ConcurrentHashMap.newKeySet();
   private final Set<Path> durableFolders = ConcurrentHashMap.newKeySet();
+
+  /** Creates a store on a node without a commit log. */
+  public ChunkFiles(Path root, Runnable onDamage) {
+    this(root, onDamage, () -> 0);
+  }
 
   /**
    * Creates a store in a directory, which is created if necessary.
    *
    * @param onDamage called when a read finds a new damaged copy
+   * @param logReserve returns the free bytes that the commit log needs on the same disk
    */
-  public ChunkFiles(Path root, Runnable onDamage) {
+  public ChunkFiles(Path root, Runnable onDamage, LongSupplier logReserve) {
+    this.logReserve = logReserve;
     this.root = root.toAbsolutePath();
     this.onDamage = onDamage;
     try {
@@ -122,6 +129,11 @@ public final class ChunkFiles implements ChunkStore {
   }
 
   private FileChannel openForWriting(Copy copy, int bytes) throws IOException {
+    Path path = pathOf(copy.id(), copy.stage());
+    ChunkSpace space = measureSpace();
+    if (space.bytes() < bytes || (space.lacksInodes() && !Files.exists(path, NOFOLLOW_LINKS))) {
+      throw full("its disk is full: " + space.describeShortage());
+    }
     Path folder = folderOf(copy.id());
     if (!Files.isDirectory(folder, NOFOLLOW_LINKS)) {
       durableFolders.remove(folder);
@@ -135,14 +147,8 @@ public final class ChunkFiles implements ChunkStore {
       force(requireNonNull(root.getParent()));
       durableFolders.add(folder);
     }
-    if (freeBytes() < bytes) {
-      throw full();
-    }
     return FileChannel.open(
-        pathOf(copy.id(), copy.stage()),
-        StandardOpenOption.CREATE,
-        StandardOpenOption.WRITE,
-        NOFOLLOW_LINKS);
+        path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, NOFOLLOW_LINKS);
   }
 
   private static void force(Path folder) throws IOException {
@@ -157,13 +163,13 @@ public final class ChunkFiles implements ChunkStore {
     }
     DiskFailure failure = DiskFailure.of(failed, root);
     return switch (failure.kind()) {
-      case FULL, NO_INODES, QUOTA -> full();
+      case FULL, NO_INODES, QUOTA -> full(failure.text());
       default -> new UncheckedIOException("a chunk cannot be written: " + failure.text(), failed);
     };
   }
 
-  private static RefusedException full() {
-    return new RefusedException(Reason.FULL, "its disk is full");
+  private static RefusedException full(String cause) {
+    return new RefusedException(Reason.FULL, cause);
   }
 
   @Override
@@ -270,13 +276,16 @@ public final class ChunkFiles implements ChunkStore {
     }
   }
 
-  /** Leaves 1 GiB or 5 % of the disk, whichever is less, so that the directory can log deletes. */
   @Override
   public long freeBytes() {
-    return DiskSpace.at(root)
-        .or(() -> DiskSpace.at(requireNonNull(root.getParent())))
-        .map(disk -> disk.usable() - Math.min(MAX_RESERVE_BYTES, disk.total() / RESERVE_PARTS))
-        .map(free -> Math.max(0, free))
-        .orElse(0L);
+    return measureSpace().freeBytes();
+  }
+
+  /** Returns the space that is left for chunks, and the cause if there is none. */
+  public ChunkSpace measureSpace() {
+    Path existing = Files.isDirectory(root) ? root : requireNonNull(root.getParent());
+    return DiskSpace.at(existing)
+        .map(disk -> ChunkSpace.of(disk, Inodes.at(existing), logReserve.getAsLong()))
+        .orElse(ChunkSpace.UNKNOWN);
   }
 }

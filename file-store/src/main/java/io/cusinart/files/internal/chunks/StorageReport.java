@@ -1,6 +1,8 @@
 package io.cusinart.files.internal.chunks;
 
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a node's store, which nodes exchange every few seconds. Immutable.
@@ -11,6 +13,8 @@ import java.util.List;
  * @param leaseMillis the configured lease, which clients follow
  * @param leaving whether the node hands over its chunks before it is removed
  * @param findings the result of its latest check of its copies
+ * @param shortage the reason why no space is left for chunks; empty if there is space, and null
+ *     from a node of a version that does not report it
  */
 public record StorageReport(
     long freeBytes,
@@ -18,7 +22,19 @@ public record StorageReport(
     long directoryLimit,
     long leaseMillis,
     boolean leaving,
-    Findings findings) {
+    Findings findings,
+    @Nullable String shortage) {
+
+  /** Creates a report without a reason for a lack of space. */
+  public StorageReport(
+      long freeBytes,
+      long directoryBytes,
+      long directoryLimit,
+      long leaseMillis,
+      boolean leaving,
+      Findings findings) {
+    this(freeBytes, directoryBytes, directoryLimit, leaseMillis, leaving, findings, null);
+  }
 
   /**
    * The result of a node's check.
@@ -38,5 +54,10 @@ public record StorageReport(
   /** Returns whether the directory has reached this node's limit. */
   public boolean isDirectoryFull() {
     return directoryBytes >= directoryLimit;
+  }
+
+  /** Returns the reason why no space is left for chunks; empty if none is reported. */
+  public String describeShortage() {
+    return Objects.requireNonNullElse(shortage, "");
   }
 }

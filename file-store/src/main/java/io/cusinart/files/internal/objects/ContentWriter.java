@@ -135,14 +135,23 @@ public final class ContentWriter extends OutputStream {
 
   private RuntimeException tooFewNodes(int found, int required) {
     List<String> full =
-        store.nodes().all().stream().filter(StorageNode::isFull).map(StorageNode::name).toList();
+        store.nodes().all().stream()
+            .filter(StorageNode::isFull)
+            .map(ContentWriter::describeFullDisk)
+            .toList();
     String reason = "a write needs %s of the nodes, and %s can store it".formatted(required, found);
     return full.isEmpty()
         ? new RuntimeFailure.Unavailable(reason + "; start the others", Duration.ofSeconds(1))
         : new RefusedException(
             Reason.FULL,
-            "%s, since the disk of %s is full; delete objects, or add a node"
-                .formatted(reason, String.join(", ", full)));
+            "%s, since %s; delete objects, or add a node"
+                .formatted(reason, String.join(", and ", full)));
+  }
+
+  private static String describeFullDisk(StorageNode node) {
+    String shortage = node.report().describeShortage();
+    return "the disk of %s is full%s"
+        .formatted(node.name(), shortage.isEmpty() ? "" : " (" + shortage + ")");
   }
 
   /** Makes all bytes durable, and returns their chunks with their MD5 as the ETag. */

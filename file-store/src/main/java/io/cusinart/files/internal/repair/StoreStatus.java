@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the whole store, as {@code cusinart files status} shows it. Immutable.
@@ -34,9 +35,17 @@ public record StoreStatus(
    * A node that runs the store or holds chunks.
    *
    * @param state up, checking, full, leaving, suspected or down
+   * @param shortage the reason why the node has no space for chunks, or empty; null in the reply of
+   *     a version that does not report it
    */
   public record NodeLine(
-      String name, String state, long chunks, long freeBytes, long missing, long foreignFiles) {}
+      String name,
+      String state,
+      long chunks,
+      long freeBytes,
+      long missing,
+      long foreignFiles,
+      @Nullable String shortage) {}
 
   /** Combines the totals of all shards with the reports of the nodes. */
   static StoreStatus of(List<Summary> shards, List<StorageNode> members) {
@@ -76,11 +85,18 @@ public record StoreStatus(
       if (each.name().equals(name)) {
         StorageReport.Findings found = each.report().findings();
         long free = each.report().freeBytes();
+        String shortage = each.report().describeShortage();
         return new NodeLine(
-            name, stateOf(each), chunks, free, found.missingCopies(), found.foreignFiles());
+            name,
+            stateOf(each),
+            chunks,
+            free,
+            found.missingCopies(),
+            found.foreignFiles(),
+            shortage);
       }
     }
-    return new NodeLine(name, "down", chunks, 0, chunks, 0);
+    return new NodeLine(name, "down", chunks, 0, chunks, 0, "");
   }
 
   private static String stateOf(StorageNode node) {

@@ -5,17 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.Fuzz;
 import io.cusinart.core.Golden;
 import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
+import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.files.internal.directory.ChunkId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -170,5 +174,45 @@ final class ChunkFilesTest {
     var findings = new StorageReport.Findings(true, 5, 6, List.of("b/k"));
     var report = new StorageReport(1, 2, 3, 4, true, findings);
     check("Exchange", StorageNodes.PROTOCOL.requests(), new StorageNodes.Exchange(List.of(report)));
+    var full = new StorageReport(0, 2, 3, 4, true, findings, "s");
+    check(
+        "Exchange.full",
+        StorageNodes.PROTOCOL.requests(),
+        new StorageNodes.Exchange(List.of(full)));
+  }
+
+  private Stream<byte[]> samples(String prefix) {
+    return golden.lines().stream()
+        .filter(each -> each.name().startsWith(prefix))
+        .map(Golden.Line::bytes);
+  }
+
+  private void fuzz(String prefix, Fuzz.Decoder decoder) throws InterruptedException {
+    Fuzz.of("files-chunks", ProtocolFailure.class, decoder).with(samples(prefix)).longer(1_000);
+  }
+
+  @Test
+  void fuzzedMessagesAreReadOrRefused() throws InterruptedException {
+    fuzz(
+        "Call",
+        input -> {
+          var call = ChunkProtocol.PROTOCOL.requests().read(new ProtobufReader(input));
+          assertThat(call == null || !call.isValid() || call.offset() >= 0).isTrue();
+        });
+    fuzz("Answer", input -> ChunkProtocol.PROTOCOL.replies().read(new ProtobufReader(input)));
+    fuzz("Exchange", input -> StorageNodes.PROTOCOL.requests().read(new ProtobufReader(input)));
+  }
+
+  @Test
+  void aFuzzedFileGivesTheRightBytesOrNone() throws InterruptedException {
+    Path path = root.resolve("fuzzed");
+    fuzz(
+        "chunk-file",
+        input -> {
+          try (var channel = FileChannel.open(Files.write(path, input))) {
+            ChunkFormat.read(channel, ID, 0, 5)
+                .ifPresent(bytes -> assertThat(bytes).asString(UTF_8).isEqualTo("hello"));
+          }
+        });
   }
 }
