@@ -7,6 +7,7 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectStores;
 import io.cusinart.files.Split;
+import io.cusinart.files.SplitOptions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Counts the words of all objects in the bucket "books", on the cluster of {@code cusinart up
+ * Counts the words of all files in the bucket "books", on the cluster of {@code cusinart up
  * --service files}. Run it with {@code cusinart submit examples/WordCount.java}.
  */
 public class WordCount {
@@ -35,7 +36,7 @@ public class WordCount {
     // tag::main
     try (var node = Cusinart.connect()) {
       ObjectStore store = ObjectStores.open(node);
-      List<Split> splits = store.splits("books", "");
+      List<Split> splits = store.splits("books", SplitOptions.ofPrefix(""));
 
       var total = new TreeMap<String, Long>();
       for (Map<String, Long> counts : node.engine().mapAll(WordCount::count, splits)) {

@@ -15,6 +15,7 @@
     <module.name>io.cusinart.files</module.name>
     <test.forks>2</test.forks>
     <aws-sdk.version>2.59.0</aws-sdk.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
   </properties>
 
   <dependencies>
@@ -33,6 +34,11 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+      <version>${fastcsv.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

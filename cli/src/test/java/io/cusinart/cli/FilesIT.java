@@ -142,10 +142,13 @@ final class FilesIT {
   }
 
   @Test
-  void theExampleOfTheGuideCountsTheWordsOfAFolder() throws IOException, InterruptedException {
+  void theExamplesOfTheGuideCountWordsAndAddUpTables() throws IOException, InterruptedException {
     Path books = Files.createDirectories(directory.resolve("books/en"));
     Files.writeString(books.resolve("one.txt"), "\uFEFFTo be,\r\nor not to be");
     Files.writeString(books.resolve("two.txt"), "Be quick\n");
+    Files.writeString(books.resolve(".hidden"), "ignored");
+    Files.writeString(
+        directory.resolve("sales.csv"), "city;note;amount\r\nOslo;\"a\nb\";1.5\r\nOslo;;2\r\n");
     try (var up =
             new UpProcess(directory, 1, "files.port = " + ports.getFirst(), "--service", "files");
         var programs = new SubmittedPrograms(directory)) {
@@ -158,7 +161,12 @@ final class FilesIT {
           .contains("5 different words in 2 splits");
       assertThat(shell(0, keys + "rclone -q cat store:results/words.txt").lines())
           .containsExactly("be 3", "not 1", "or 1", "quick 1", "to 2");
-      up.awaitOutput("files status", "objects: 3", "no copies are missing");
+      shell(0, keys + "rclone -q copy sales.csv store:sales");
+      assertThat(
+              programs.run(
+                  0, "submit", Path.of("../examples/CsvTotals.java").toAbsolutePath().toString()))
+          .contains("{Oslo=3.5}");
+      up.awaitOutput("files status", "objects: 5", "no copies are missing");
     }
   }
 
@@ -303,6 +311,38 @@ final class FilesIT {
           TEST_KEYS
               + "rclone cat store:bucket/2 | cmp - in/large; rclone deletefile store:bucket/1");
       Awaitility.await().atMost(TIMEOUT).untilAsserted(() -> shell(0, put + "3"));
+    } finally {
+      processes.close();
+      shell(0, "umount --lazy cusinart-files/s0");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void smallObjectsLeaveInodesForARestart() throws IOException, InterruptedException {
+    Files.createDirectories(directory.resolve("cusinart-files/s0"));
+    assumeTrue(
+        shell(0, "mount -t tmpfs -o size=600m,nr_inodes=200 tmpfs cusinart-files/s0 || true")
+            .isEmpty(),
+        "needs the right to mount");
+    try {
+      JavaProcess server = startWithKeys(0);
+      String fill =
+          """
+          mkdir in; for i in {1..120}; do echo $i > in/$i; done; echo x > first
+          rclone copy first store:bucket
+          rclone --retries 1 --low-level-retries 1 copy in store:bucket || true
+          """;
+
+      assertThat(shell(0, TEST_KEYS + fill)).contains("507", "inodes");
+      awaitStatus(0, "s0 is full: \\d+ inodes are free");
+      server.kill();
+      server.awaitExit(TIMEOUT);
+      startWithKeys(0);
+      shell(0, TEST_KEYS + "rclone delete store:bucket");
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> shell(0, TEST_KEYS + "rclone --retries 1 copy first store:bucket"));
     } finally {
       processes.close();
       shell(0, "umount --lazy cusinart-files/s0");

@@ -1,8 +1,11 @@
 package io.cusinart.files;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.files.internal.text.SplitSelection;
+import io.cusinart.files.internal.text.SplitText;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -66,15 +69,49 @@ public interface ObjectStore {
   ObjectInfo write(String bucket, String key, long offset, ByteBuffer source);
 
   /**
-   * Divides the objects whose keys begin with a prefix into splits of at most 16 MiB. An object
-   * whose key ends in {@code .gz} is one split, and an empty one has none.
+   * Divides all objects whose keys begin with a prefix into splits of at most 16 MiB. An object
+   * whose key ends in {@code .gz} is one split, and an empty one has none. Logs a warning if there
+   * is no split.
    */
   List<Split> splits(String bucket, String prefix);
 
+  /** Divides the objects that the options select, and otherwise works as with a prefix. */
+  default List<Split> splits(String bucket, SplitOptions options) {
+    var selection = new SplitSelection(options);
+    return selection.select(splits(bucket, selection.prefix()));
+  }
+
+  /** Returns the lines of a split as {@link #lines(Split, Charset)} does for UTF-8. */
+  Stream<String> lines(Split split);
+
   /**
    * Returns the lines that begin in a split, so that the splits of an object yield each line once.
-   * The text must be valid UTF-8, and gzip if the key ends in {@code .gz}. A line ends with LF,
-   * CRLF or the object, and has at most 16 MiB. A byte order mark is dropped.
+   * A line ends with LF, CRLF, CR or the object, and has at most 16 MiB. The stream throws {@code
+   * Invalid} for bytes that are not text in the charset.
+   *
+   * <p>An object that begins like gzip is decompressed. Such an object, and one in a multi-byte
+   * charset other than UTF-8, is read whole by its first split, and its other splits are empty.
+   *
+   * @param charset applies unless the text begins with a byte order mark, which is dropped
    */
-  Stream<String> lines(Split split);
+  default Stream<String> lines(Split split, Charset charset) {
+    return new SplitText(this::open, split).lines(charset);
+  }
+
+  /** Returns the records of a CSV table with {@link CsvOptions#DEFAULT}. */
+  default Stream<CsvRecord> records(Split split) {
+    return records(split, CsvOptions.DEFAULT);
+  }
+
+  /**
+   * Returns the records of a CSV table (RFC 4180), which is decoded like {@link #lines(Split,
+   * Charset) lines}. Empty lines are skipped. The stream throws {@code Invalid} for a malformed
+   * quote, and for a record with another number of fields than the first.
+   *
+   * <p>Whether a line break is quoted depends on all text before it. So the first split of an
+   * object yields all of its records, and the other splits none.
+   */
+  default Stream<CsvRecord> records(Split split, CsvOptions options) {
+    return new SplitText(this::open, split).records(options);
+  }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * A range of an object that lies on the same nodes, as the input of one task. Immutable.
  *
- * @param version the version of the object; reading fails if it has another by then
+ * @param version the version of the object; reading fails if it has other content by then
  * @param holders the nodes that had a copy when the split was listed
  */
 public record Split(

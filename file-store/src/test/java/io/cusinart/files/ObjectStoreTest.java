@@ -13,8 +13,10 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.LogRecorder;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.files.internal.directory.ChunkLocation;
+import io.cusinart.files.internal.text.SplitSelection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -28,6 +30,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Java API on a client and in tasks, with two nodes that hold the data. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -35,6 +38,8 @@ final class ObjectStoreTest {
 
   private static final String B = "bucket";
   private static final int CHUNK = ChunkLocation.MAX_BYTES;
+
+  @RegisterExtension final LogRecorder log = new LogRecorder(SplitSelection.class.getName());
 
   private final Path directory;
   private final FilesCluster cluster;
@@ -82,8 +87,44 @@ final class ObjectStoreTest {
     store.put(B, "text/z.gz", "not gzip".getBytes(UTF_8));
     assertThatThrownBy(() -> client.engine().mapAll(ObjectStoreTest::shortLines, splits))
         .hasMessageContaining("[bucket/text/z.gz] was replaced");
-    assertThatThrownBy(() -> store.lines(store.splits(B, "text/z").getFirst()).close())
-        .hasMessageContaining("is not valid gzip");
+    assertThat(store.lines(store.splits(B, "text/z").getFirst())).containsExactly("not gzip");
+  }
+
+  @Test
+  void tasksReadRecordsOfAnObjectThatIsUploadedAgainWithTheSameBytes() {
+    byte[] table = "id,note\n1,\"a\nb\"\n".getBytes(UTF_8);
+    store.put(B, "tables/a.csv", table);
+    List<Split> splits = store.splits(B, SplitOptions.ofGlob("tables/*.csv"));
+    CsvOptions options = CsvOptions.DEFAULT.withSeparator(',');
+    DistributedComputation<Split, List<CsvRecord>> read =
+        (split, task) -> {
+          try (var records = task.service(ObjectStore.class).records(split, options)) {
+            return records.toList();
+          }
+        };
+    store.put(B, "tables/a.csv", table);
+    store.put(B, "tables/a.csv", table);
+
+    assertThat(client.engine().mapAll(read, splits))
+        .containsExactly(List.of(new CsvRecord(List.of("id", "note"), List.of("1", "a\nb"), 2)));
+    store.put(B, "tables/a.csv", new byte[table.length]);
+    assertThatThrownBy(() -> store.records(splits.getFirst()).close())
+        .hasMessageContaining("was replaced");
+  }
+
+  @Test
+  void aSelectionWithoutSplitsIsLogged() {
+    store.put(B, "few/_SUCCESS", new byte[1]);
+    assertThat(store.splits(B, "few/*")).isEmpty();
+    assertThat(store.splits(B, SplitOptions.ofGlob("few/*"))).isEmpty();
+    assertThat(store.splits(B, SplitOptions.ofGlob("few/*.csv"))).isEmpty();
+    assertThat(store.splits(B, "few/")).hasSize(1);
+
+    assertThat(log.lines())
+        .satisfiesExactly(
+            line -> assertThat(line).contains("[few/*]", "use SplitOptions.ofGlob"),
+            line -> assertThat(line).contains("only hidden files match"),
+            line -> assertThat(line).contains("keys such as [few/_SUCCESS]"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.cusinart.files.internal.directory;
 
+import io.cusinart.files.internal.directory.DirectoryQuery.CheckSameContent;
 import io.cusinart.files.internal.directory.DirectoryQuery.FindUsers;
 import io.cusinart.files.internal.directory.DirectoryQuery.GetKeys;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListBuckets;
@@ -11,6 +12,7 @@ import io.cusinart.files.internal.directory.DirectoryQuery.Locate;
 import io.cusinart.files.internal.directory.DirectoryQuery.Lookup;
 import io.cusinart.files.internal.directory.DirectoryQuery.Summarize;
 import io.cusinart.files.internal.directory.DirectoryReply.Buckets;
+import io.cusinart.files.internal.directory.DirectoryReply.Done;
 import io.cusinart.files.internal.directory.DirectoryReply.Found;
 import io.cusinart.files.internal.directory.DirectoryReply.ObjectPage;
 import io.cusinart.files.internal.directory.DirectoryReply.PartPage;
@@ -19,6 +21,7 @@ import io.cusinart.files.internal.directory.DirectoryReply.Summary;
 import io.cusinart.files.internal.directory.DirectoryReply.UploadEntry;
 import io.cusinart.files.internal.directory.DirectoryReply.UploadPage;
 import io.cusinart.files.internal.directory.DirectoryReply.Users;
+import io.cusinart.files.internal.directory.RefusedException.Reason;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -57,7 +60,15 @@ final class DirectoryQueries {
       case FindUsers find -> findUsers(find);
       case Summarize _ -> summarize();
       case GetKeys _ -> directory.keys();
+      case CheckSameContent(long earlier, long later) -> checkSameContent(earlier, later);
     };
+  }
+
+  private Done checkSameContent(long earlier, long later) {
+    if (!directory.repeatedWrites.haveSameContent(earlier, later)) {
+      throw new RefusedException(Reason.CONDITION_FAILED, "the content may have changed");
+    }
+    return new Done();
   }
 
   private Found lookup(Lookup query) {
@@ -120,6 +131,7 @@ final class DirectoryQueries {
   }
 
   private UploadPage listUploads(ListUploads query) {
+    int limit = Math.max(0, query.limit());
     var after =
         ObjectNames.ORDER.compare(query.afterKey(), query.prefix()) < 0
             ? new BucketState.UploadKey(query.prefix(), 0)
@@ -128,10 +140,9 @@ final class DirectoryQueries {
         directory.bucket(query.bucket()).uploads.tailMap(after, false).values().stream()
             .map(each -> each.entry)
             .takeWhile(each -> each.key().startsWith(query.prefix()))
-            .limit(query.limit() + 1L)
+            .limit(limit + 1L)
             .toList();
-    return new UploadPage(
-        found.stream().limit(query.limit()).toList(), found.size() > query.limit());
+    return new UploadPage(found.stream().limit(limit).toList(), found.size() > limit);
   }
 
   private PartPage listParts(ListParts query) {
@@ -139,7 +150,7 @@ final class DirectoryQueries {
         directory.bucket(query.bucket()).upload(query.key(), query.upload());
     Collection<BucketState.Part> rest = upload.parts.tailMap(query.after(), false).values();
     return new PartPage(
-        rest.stream().limit(query.limit()).map(BucketState.Part::entry).toList(),
+        rest.stream().limit(Math.max(0, query.limit())).map(BucketState.Part::entry).toList(),
         rest.size() > query.limit());
   }
 
@@ -148,7 +159,7 @@ final class DirectoryQueries {
     return new Users(
         directory.buckets.values().stream()
             .flatMap(each -> usersIn(each, serials).map(key -> each.entry.name() + "/" + key))
-            .limit(query.limit())
+            .limit(Math.max(0, query.limit()))
             .toList());
   }
 

@@ -58,4 +58,8 @@ public sealed interface DirectoryQuery {
   /** Asks for the key pair of S3 clients. */
   @WireTag(10)
   record GetKeys() implements DirectoryQuery {}
+
+  /** Is refused unless two versions of an object are known to have the same content. */
+  @WireTag(11)
+  record CheckSameContent(long earlier, long later) implements DirectoryQuery {}
 }

@@ -63,6 +63,7 @@ final class ObjectDirectory {
 
   final ChunkTable chunks;
   final NavigableMap<String, BucketState> buckets = new TreeMap<>();
+  final RepeatedWrites repeatedWrites = new RepeatedWrites();
   private Keys keys;
   private long lastVersion;
   private long uploadsCheckedAt;
@@ -186,6 +187,7 @@ final class ObjectDirectory {
             command.wallMillis(),
             command.headers(),
             0);
+    repeatedWrites.record(bucket.entryOf(command.key()), entry);
     chunks.refer(bucket.put(new BucketState.Stored(entry, serials)), -1, now);
     return found(entry);
   }
@@ -251,6 +253,7 @@ final class ObjectDirectory {
             command.wallMillis(),
             upload.headers,
             command.upload());
+    repeatedWrites.record(existing, entry);
     chunks.refer(serials, 1, now);
     drop(bucket, upload, now);
     chunks.refer(bucket.put(new BucketState.Stored(entry, serials)), -1, now);

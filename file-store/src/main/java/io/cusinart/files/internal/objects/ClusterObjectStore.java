@@ -1,5 +1,7 @@
 package io.cusinart.files.internal.objects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.AttemptScoped;
@@ -12,16 +14,18 @@ import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.DirectoryCommand.Content;
 import io.cusinart.files.internal.directory.DirectoryCommand.Delete;
 import io.cusinart.files.internal.directory.DirectoryCommand.DeleteBucket;
+import io.cusinart.files.internal.directory.DirectoryQuery.CheckSameContent;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListObjects;
 import io.cusinart.files.internal.directory.DirectoryReply.BucketEntry;
+import io.cusinart.files.internal.directory.DirectoryReply.Done;
 import io.cusinart.files.internal.directory.DirectoryReply.ObjectPage;
 import io.cusinart.files.internal.directory.LocatedObject;
 import io.cusinart.files.internal.directory.ObjectEntry;
 import io.cusinart.files.internal.directory.ObjectNames;
 import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.directory.WriteCondition;
+import io.cusinart.files.internal.text.SplitSelection;
 import java.io.FilterInputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -34,14 +38,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import java.util.zip.GZIPInputStream;
 
 /** The Java API of a {@link FileStore}, which keeps track of its open streams. Thread-safe. */
 public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Registration {
 
   private static final int PAGE_OBJECTS = 1_000;
-  private static final int GZIP_BUFFER_BYTES = 64 << 10;
 
   private final FileStore store;
   private final Set<Registration> streams = ConcurrentHashMap.newKeySet();
@@ -130,17 +131,26 @@ public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Reg
 
   @Override
   public InputStream open(Split split) {
-    return open(split, split.offset(), split.offset() + split.length());
-  }
-
-  private Input open(Split split, long from, long to) {
+    long from = split.offset();
+    long to = from + split.length();
     LocatedObject object = call(() -> store.lookup(split.bucket(), split.key(), from, to));
-    if (object.entry().version() != split.version()) {
+    if (object.entry().version() != split.version() && !hasSameContent(split, object.entry())) {
       throw new RuntimeFailure.Invalid(
           "[%s] was replaced after its splits were listed; list them again"
               .formatted(nameOf(split)));
     }
     return track(new Input(store.read(object, from, to)));
+  }
+
+  /** Nodes of a version without this query refuse it, which also counts as a change. */
+  private boolean hasSameContent(Split split, ObjectEntry current) {
+    try {
+      var query = new CheckSameContent(split.version(), current.version());
+      var _ = store.query(split.bucket(), query, Done.class);
+      return true;
+    } catch (RefusedException _) {
+      return false;
+    }
   }
 
   private static String nameOf(Split split) {
@@ -203,6 +213,9 @@ public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Reg
   public List<Split> splits(String bucket, String prefix) {
     var all = new ArrayList<Split>();
     run(() -> forEach(bucket, prefix, true, each -> addSplits(bucket, each, all)));
+    if (all.isEmpty()) {
+      SplitSelection.warnOfEmptyPrefix(bucket, prefix);
+    }
     return List.copyOf(all);
   }
 
@@ -225,31 +238,7 @@ public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Reg
 
   @Override
   public Stream<String> lines(Split split) {
-    if (isGzip(split.key())) {
-      return gzipLines(split);
-    }
-    long end = split.offset() + split.length();
-    // One byte more than the longest line, so that a longer one is an error and not cut off.
-    long last = end + Math.min(SplitLines.MAX_LINE_BYTES + 1L, Long.MAX_VALUE - end);
-    Input input = open(split, Math.max(0, split.offset() - 1), last);
-    return StreamSupport.stream(new SplitLines(input, nameOf(split), split.offset(), end), false)
-        .onClose(input::close);
-  }
-
-  private Stream<String> gzipLines(Split split) {
-    Input input = open(split, 0, Long.MAX_VALUE);
-    try {
-      var text = new GZIPInputStream(input, GZIP_BUFFER_BYTES);
-      long end = split.offset() == 0 ? Long.MAX_VALUE : 0;
-      return StreamSupport.stream(new SplitLines(text, nameOf(split), 0, end), false)
-          .onClose(input::close);
-    } catch (IOException malformed) {
-      input.close();
-      throw SplitLines.unreadable(nameOf(split), malformed);
-    } catch (RuntimeException failed) {
-      input.close();
-      throw failed;
-    }
+    return lines(split, UTF_8);
   }
 
   private final class Input extends FilterInputStream implements Registration {

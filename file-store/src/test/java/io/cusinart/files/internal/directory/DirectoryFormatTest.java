@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.core.Fuzz;
 import io.cusinart.core.Golden;
 import io.cusinart.files.internal.directory.DirectoryCommand.Abort;
 import io.cusinart.files.internal.directory.DirectoryCommand.AddHolder;
@@ -22,6 +23,7 @@ import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.DirectoryCommand.RemoveHolder;
 import io.cusinart.files.internal.directory.DirectoryCommand.Renew;
 import io.cusinart.files.internal.directory.DirectoryCommand.SetKeys;
+import io.cusinart.files.internal.directory.DirectoryQuery.CheckSameContent;
 import io.cusinart.files.internal.directory.DirectoryQuery.FindUsers;
 import io.cusinart.files.internal.directory.DirectoryQuery.GetKeys;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListBuckets;
@@ -132,7 +134,8 @@ final class DirectoryFormatTest {
             new ListChunks(9),
             new FindUsers(List.of(ID), 10),
             new Summarize(),
-            new GetKeys()));
+            new GetKeys(),
+            new CheckSameContent(11, 12)));
   }
 
   @Test
@@ -202,5 +205,41 @@ final class DirectoryFormatTest {
       }
       assertThat(DirectoryMachine.REPLIES.decode(machine.apply(bytes, i))).isNotNull();
     }
+  }
+
+  private Fuzz fuzz(String prefix, Fuzz.Decoder decoder) {
+    return Fuzz.of("files-directory", IOException.class, decoder)
+        .with(
+            golden.lines().stream()
+                .filter(each -> each.name().startsWith(prefix))
+                .map(Golden.Line::bytes));
+  }
+
+  private DirectoryMachine restored() throws IOException {
+    var machine = new DirectoryMachine();
+    machine.restore(new ByteArrayInputStream(golden.first("snapshot")));
+    return machine;
+  }
+
+  @Test
+  void fuzzedCommandsAndQueriesAreAnswered() throws InterruptedException {
+    fuzz("DirectoryCommand", input -> assertThat(restored().apply(input, 200)).isNotEmpty())
+        .longer(5_000);
+    fuzz("DirectoryQuery", input -> assertThat(restored().query(input, 200)).isNotEmpty())
+        .with(
+            Stream.of(
+                    new Lookup("bkt", "ké", -1, 2),
+                    new ListObjects("bkt", "k", "/", "a", 3, true),
+                    new ListUploads("bkt", "u", "a", 4, 5),
+                    new ListParts("bkt", "u", 2, 0, 8))
+                .map(DirectoryMachine.QUERIES::encode))
+        .longer(5_000);
+  }
+
+  @Test
+  void fuzzedRepliesAndSnapshotsAreReadOrRefused() throws InterruptedException {
+    fuzz("DirectoryReply", DirectoryMachine.REPLIES::decode).longer(5_000);
+    fuzz("snapshot", input -> new DirectoryMachine().restore(new ByteArrayInputStream(input)))
+        .longer(5_000);
   }
 }

@@ -279,4 +279,18 @@ final class ObjectDirectoryTest {
       assertThat(listed).as("[%s] [%s]", prefix, delimiter).isEqualTo(List.copyOf(expected));
     }
   }
+
+  @Test
+  void writesOfTheSameContentAreRememberedUpToALimit() {
+    long other = put("k", chunk(1)).version();
+    long first = put("k").version();
+    long second = put("k").version();
+    long third = put("k").version();
+
+    assertThat(directory.repeatedWrites.haveSameContent(first, third)).isTrue();
+    assertThat(directory.repeatedWrites.haveSameContent(second, third)).isTrue();
+    assertThat(directory.repeatedWrites.haveSameContent(other, third)).isFalse();
+    IntStream.rangeClosed(0, RepeatedWrites.MAX_WRITES).forEach(_ -> put("another"));
+    assertThat(directory.repeatedWrites.haveSameContent(first, third)).isFalse();
+  }
 }

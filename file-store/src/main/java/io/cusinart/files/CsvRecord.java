@@ -1,0 +1,48 @@
+package io.cusinart.files;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.HealthIssue;
+import java.util.List;
+
+/**
+ * A record of a CSV table. Immutable.
+ *
+ * @param header the names of the columns, without surrounding spaces; empty if the table has none
+ * @param fields the values, without their quotes and otherwise unchanged
+ * @param line the line of the object in which the record begins, from 1
+ */
+public record CsvRecord(List<String> header, List<String> fields, long line) {
+
+  /** Copies the lists, and checks that a header has a name for each field. */
+  public CsvRecord {
+    header = List.copyOf(header);
+    fields = List.copyOf(fields);
+    if (!header.isEmpty() && header.size() != fields.size()) {
+      throw new IllegalArgumentException(
+          "the header has %s names for %s fields".formatted(header.size(), fields.size()));
+    }
+  }
+
+  /** Returns the field at a position, from 0. */
+  public String get(int index) {
+    return fields.get(index);
+  }
+
+  /**
+   * Returns the field of a column.
+   *
+   * @throws RuntimeFailure.Invalid unless exactly one column has this name
+   */
+  public String get(String column) {
+    int index = header.indexOf(column);
+    if (index < 0 || index != header.lastIndexOf(column)) {
+      throw new RuntimeFailure.Invalid(
+          "the header %s has %s column [%s]; check the name and the CsvOptions, or use a position"
+              .formatted(
+                  HealthIssue.oneLine(header.toString(), 300),
+                  index < 0 ? "no" : "more than one",
+                  HealthIssue.oneLine(column, 100)));
+    }
+    return fields.get(index);
+  }
+}

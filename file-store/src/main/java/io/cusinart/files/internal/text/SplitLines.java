@@ -1,0 +1,127 @@
+package io.cusinart.files.internal.text;
+
+import io.cusinart.api.RuntimeFailure;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Consumer;
+
+/**
+ * The lines that begin in a range of a text. Lines are cut at the bytes LF and CR before they are
+ * decoded, so the charset must not use these bytes within a character. Not thread-safe.
+ */
+final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line> {
+
+  static final int MAX_LINE_BYTES = 16 << 20;
+
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  /**
+   * A line.
+   *
+   * @param end LF, CRLF or CR; empty if the text ends without one
+   */
+  record Line(String text, String end) {}
+
+  private final InputStream source;
+  private final LineDecoder decoder;
+  private final long end;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private boolean aligned;
+  private long position;
+  private int next;
+  private int filled;
+
+  /**
+   * Creates the lines of a range.
+   *
+   * @param source the text from the byte before {@code offset}, or from its beginning for 0
+   */
+  SplitLines(InputStream source, LineDecoder decoder, long offset, long end) {
+    super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
+    this.source = source;
+    this.decoder = decoder;
+    this.end = end;
+    this.position = Math.max(0, offset - 1);
+    this.aligned = offset == 0;
+  }
+
+  @Override
+  public boolean tryAdvance(Consumer<? super Line> action) {
+    Optional<Line> line;
+    try {
+      // The rest of a line that begins earlier belongs to another split.
+      while (!aligned && position < end && fill()) {
+        advance(findLineEnd() - next);
+        aligned = !skipLineEnd().isEmpty();
+      }
+      line = position < end && fill() ? readLine() : Optional.empty();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    line.ifPresent(action);
+    return line.isPresent();
+  }
+
+  private Optional<Line> readLine() throws IOException {
+    long start = position;
+    var bytes = new ByteArrayOutputStream(findLineEnd() - next);
+    String ending = "";
+    while (ending.isEmpty() && fill()) {
+      int count = findLineEnd() - next;
+      if (bytes.size() + count > MAX_LINE_BYTES) {
+        throw new RuntimeFailure.Invalid(
+            "the line at byte %s of %s has more than 16 MiB; read the object with open"
+                .formatted(start, decoder.name()));
+      }
+      bytes.write(buffer, next, count);
+      advance(count);
+      ending = skipLineEnd();
+    }
+    String text = decoder.decode(bytes, start, !ending.isEmpty());
+    return text.isEmpty() && ending.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Line(text, ending));
+  }
+
+  private int findLineEnd() {
+    int at = next;
+    while (at < filled && buffer[at] != '\n' && buffer[at] != '\r') {
+      at++;
+    }
+    return at;
+  }
+
+  /** Skips the end of a line, and returns it; empty if the buffer has ended before it. */
+  private String skipLineEnd() throws IOException {
+    if (next == filled) {
+      return "";
+    }
+    boolean lineFeed = buffer[next] == '\n';
+    advance(1);
+    if (lineFeed) {
+      return "\n";
+    } else if (fill() && buffer[next] == '\n') {
+      advance(1);
+      return "\r\n";
+    }
+    return "\r";
+  }
+
+  private void advance(int count) {
+    next += count;
+    position += count;
+  }
+
+  private boolean fill() throws IOException {
+    if (next == filled) {
+      filled = Math.max(0, source.read(buffer));
+      next = 0;
+    }
+    return next < filled;
+  }
+}

@@ -1,0 +1,86 @@
+package io.cusinart.files.internal.text;
+
+import static io.cusinart.files.SplitOptions.ofGlob;
+import static io.cusinart.files.SplitOptions.ofPrefix;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.core.Fuzz;
+import io.cusinart.files.Split;
+import io.cusinart.files.SplitOptions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class SplitSelectionTest {
+
+  private static Split split(String key, long offset, long length) {
+    return new Split("b", key, 1, offset, length, List.of());
+  }
+
+  private static List<String> select(SplitOptions options, String... keys) {
+    var selection = new SplitSelection(options);
+    List<Split> listed =
+        Stream.of(keys)
+            .filter(each -> each.startsWith(selection.prefix()))
+            .map(each -> split(each, 0, 1))
+            .toList();
+    return selection.select(listed).stream().map(Split::key).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ' ',
+      textBlock =
+          """
+          *.csv a.csv d/a.csv
+          **.csv d/e/a.csv a.csv.gz
+          d/**/*.csv d/a.csv da.csv
+          **/a d//e/a d/ba
+          ?.txt 😀.txt /.txt
+          [a-c-]x -x dx
+          a[!0-9]b axb a/b
+          *.{csv,tsv,} a.tsv a.txt
+          a\\*(b) a*(b) ax(b)
+          """)
+  void aGlobMatchesWholeKeys(String glob, String matching, String other) {
+    assertThat(select(ofGlob(glob), matching, other)).containsExactly(matching);
+  }
+
+  @Test
+  void hiddenFilesAreLeftOutUnlessTheyAreNamed() {
+    String[] keys = {"d/.DS_Store", "d/_SUCCESS", "d/_day=1/a", "d/_temporary/a", "d/a_b.c"};
+
+    assertThat(select(ofPrefix("d"), keys)).containsExactly("d/_day=1/a", "d/a_b.c");
+    assertThat(select(ofPrefix("d/").withHiddenFiles(), keys)).containsExactly(keys);
+    assertThat(select(ofGlob("d/_t*/*"), keys)).containsExactly("d/_temporary/a");
+    assertThat(select(ofPrefix("[*]{\\"), "[*]{\\a/b", "*")).containsExactly("[*]{\\a/b");
+  }
+
+  @Test
+  void theSplitsOfAnObjectAreJoined() {
+    List<Split> all = List.of(split("a", 0, 5), split("a", 5, 2), split("b", 0, 1));
+
+    assertThat(new SplitSelection(ofPrefix("").withWholeObjects()).select(all))
+        .containsExactly(split("a", 0, 7), split("b", 0, 1));
+  }
+
+  @Test
+  void malformedGlobsAreRefused() throws InterruptedException {
+    for (String each : List.of("[a", "{a,b", "a\\", "[z-a]", "{a,{b}}")) {
+      assertThatThrownBy(() -> ofGlob(each)).hasMessageContaining("[" + each + "] is malformed");
+    }
+    Fuzz.of(
+            "files-glob",
+            IllegalArgumentException.class,
+            input -> {
+              var glob = new Glob(new String(input, UTF_8));
+              String key = "a/x/b*.é";
+              assertThat(!glob.matches(key) || key.startsWith(glob.prefix())).isTrue();
+            })
+        .longer(3_000);
+  }
+}
