@@ -120,7 +120,9 @@ public final class StoreMonitor implements Admin.Handler {
     if (self.filter(each -> each.report().isDirectoryFull()).isPresent()) {
       return self.map(StorageNode::describeFullDirectory);
     } else if (self.filter(StorageNode::isFull).isPresent()) {
-      return Optional.of("this node has no space for chunks; delete objects, or enlarge its disk");
+      return self.map(each ->
+          "this node has no space for chunks (%s); delete objects, or enlarge its disk"
+              .formatted(each.report().describeShortage()));
     }
     return latest
         .findProblem()
