@@ -35,7 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -53,17 +55,27 @@ final class SimulatedLogs {
       ShardSettings.DEFAULT.withSpace(new HashSpace(1, 3)).withSnapshotBytes(8 * 1_024);
 
   final SimulatedCluster cluster;
+
+  /** The version of the nodes that start from now on. */
+  int version;
+
   private final Map<SimulatedNode, RaftShards> shards = new HashMap<>();
   private final Map<SimulatedNode, LogClient> clients = new HashMap<>();
 
   /** Starts the nodes, and creates the log with segments of 2 KiB. */
   SimulatedLogs(int workers, long seed) {
+    this(workers, seed, LogStateMachine.VERSION);
+  }
+
+  SimulatedLogs(int workers, long seed, int version) {
+    this.version = version;
     this.cluster = new SimulatedCluster(workers, seed);
     cluster.nodes().forEach(this::open);
     configure(Configure.newBuilder().setSegmentBytes(2_048));
   }
 
   void open(SimulatedNode node) {
+    var common = new AtomicReference<IntSupplier>(() -> 0);
     KernelServices services = node.services();
     Scheduler scheduler = services.scheduler();
     RaftShards opened =
@@ -71,8 +83,10 @@ final class SimulatedLogs {
             services,
             "log",
             SETTINGS,
-            () -> new LogStateMachine(scheduler::currentTimeMillis, 1),
-            0);
+            () ->
+                new LogStateMachine(scheduler::currentTimeMillis, 1, () -> common.get().getAsInt()),
+            version);
+    common.set(opened::commonVersion);
     shards.put(node, opened);
     clients.put(node, new LogClient(opened, scheduler, Metrics.NONE));
   }

@@ -26,7 +26,11 @@ final class StoredShard implements FileSource {
 
   final MemoryDisk disk;
   final ReplicatedFiles files;
-  final LogStateMachine machine = new LogStateMachine(() -> WALL_MILLIS, 1_000_000);
+
+  /** The version that all replicas understand. */
+  int version;
+
+  final LogStateMachine machine = new LogStateMachine(() -> WALL_MILLIS, 1_000_000, () -> version);
 
   StoredShard(MemoryDisk disk) {
     this.disk = disk;

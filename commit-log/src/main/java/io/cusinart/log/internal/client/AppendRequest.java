@@ -39,6 +39,7 @@ public final class AppendRequest {
   public static Operation decode(byte[] message) {
     var request = new AppendRequest();
     ProduceRequest.Builder rest = ProduceRequest.newBuilder();
+    int unknownText = 0;
     try {
       CodedInputStream source = UnsafeByteOperations.unsafeWrap(message).newCodedInput();
       source.enableAliasing(true);
@@ -49,12 +50,24 @@ public final class AppendRequest {
             && (field == ProduceRequest.RECORD_FIELD_NUMBER
                 || field == ProduceRequest.RECORDS_FIELD_NUMBER)) {
           request.add(parse(source.readBytes()));
-        } else if (source.skipField(tag) && field <= ProduceRequest.SEQUENCE_FIELD_NUMBER) {
-          rest.mergeFrom(message, start, source.getTotalBytesRead() - start).clearRecord();
+        } else if (!source.skipField(tag)) {
+          throw new IOException("field " + field + " ends a group that has not begun");
+        } else if (field <= ProduceRequest.SEQUENCE_FIELD_NUMBER) {
+          rest.mergeFrom(message, start, source.getTotalBytesRead() - start);
+          if (rest.getUnknownFields().hasField(field)) {
+            throw new IOException("field " + field + " has another type than in log.proto");
+          }
+        } else if (delimited) {
+          unknownText = field;
         }
       }
     } catch (IOException malformed) {
       throw Code.INVALID_ARGUMENT.failure("the request is malformed: %s", malformed.getMessage());
+    }
+    if (unknownText != 0 && rest.getLog().isEmpty()) {
+      throw Code.INVALID_ARGUMENT.failure(
+          "field %d is not in log.proto, and may be meant to name a log; set the field log",
+          unknownText);
     }
     return request.build(rest.getLog(), rest.getProducer(), rest.getSequence());
   }

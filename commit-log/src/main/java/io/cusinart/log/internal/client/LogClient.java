@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -40,8 +39,6 @@ import java.util.stream.Stream;
  * stages.
  */
 public final class LogClient {
-
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
   /** Leaves room in a command of 8 MiB for a last call: a stream's requests, and one of 4 MiB. */
   private static final int FULL_COMMAND_BYTES = 3 << 19;
@@ -87,7 +84,7 @@ public final class LogClient {
 
   /** Returns the name of a log or a group if it is valid. */
   public static String checkName(String kind, String name) {
-    if (!NAME.matcher(name).matches()) {
+    if (!LogStateMachine.isName(name)) {
       throw Code.INVALID_ARGUMENT.failure(
           "the name of a %s must be 1 to 64 of A-Z a-z 0-9 . _ - and begin with a letter or digit, but is [%s]",
           kind, HealthIssue.oneLine(name, 80));
@@ -105,7 +102,21 @@ public final class LogClient {
 
   /** Carries out one operation after all earlier ones of this node for its shard. */
   public CompletionStage<Result> execute(Operation operation) {
-    return execute(List.of(operation)).thenApply(results -> LogFailure.check(results.getFirst()));
+    CompletionStage<List<Result>> results =
+        operation.hasNumber() && shards.commonVersion() < 1
+            ? checkNumber(operation).thenCompose(_ -> execute(List.of(operation)))
+            : execute(List.of(operation));
+    return results.thenApply(all -> LogFailure.check(all.getFirst()));
+  }
+
+  /** Replaces the check that replicas of version 0 do not make, although not atomically. */
+  private CompletionStage<?> checkNumber(Operation operation) {
+    return describe(operation.getLog())
+        .thenAccept(status -> {
+          if (status.getNumber() != operation.getNumber()) {
+            throw LogFailure.createdAgain(status.getName());
+          }
+        });
   }
 
   /** Carries out operations on one log in one command, and returns their results unchecked. */
@@ -116,7 +127,8 @@ public final class LogClient {
     }
     return queues
         .get(shards.shardOf(operations.getFirst().getLogBytes().toByteArray()))
-        .send(operations, bytes);
+        .send(operations, bytes)
+        .thenCompose(results -> RepeatedAppends.verify(this, operations, results));
   }
 
   private CompletionStage<List<List<Result>>> send(int shard, List<List<Operation>> calls) {
@@ -142,7 +154,8 @@ public final class LogClient {
 
   private void count(Operations command, List<Result> results) {
     for (int i = 0; i < results.size(); i++) {
-      if (results.get(i).getCode() == 0) {
+      if (results.get(i).getCode() == 0
+          && results.get(i).getRepetition() == Result.Repetition.NONE) {
         for (Chunk each : command.getOperations(i).getAppend().getChunksList()) {
           appendedRecords.add(each.getCount());
           appendedBytes.add(each.getRecords().size());
@@ -182,6 +195,21 @@ public final class LogClient {
 
   /** Creates a log if necessary, and changes the settings that are present. */
   public CompletionStage<LogStatus> configure(String log, Configure settings) {
+    return execute(on(log).setConfigure(check(settings)).build())
+        .thenApply(result -> result.getLogs(0));
+  }
+
+  /** Like {@link #configure}, but only if the log can begin at this offset, or already does. */
+  public CompletionStage<LogStatus> startAt(String log, long offset, Configure settings) {
+    return execute(
+            List.of(
+                on(log).setConfigure(Configure.getDefaultInstance()).build(),
+                on(log).setChained(true).setStartAt(offset).build(),
+                on(log).setChained(true).setConfigure(check(settings)).build()))
+        .thenApply(results -> LogFailure.check(results.getLast()).getLogs(0));
+  }
+
+  private static Configure check(Configure settings) {
     long segment = settings.getSegmentBytes();
     if (settings.hasSegmentBytes()
         && (segment < Log.MIN_SEGMENT_BYTES || segment > Log.MAX_SEGMENT_BYTES)) {
@@ -194,7 +222,7 @@ public final class LogClient {
           "retainBytes is %d and retainMillis is %d; each must be positive, or 0 for no limit",
           settings.getRetainBytes(), settings.getRetainMillis());
     }
-    return execute(on(log).setConfigure(settings).build()).thenApply(result -> result.getLogs(0));
+    return settings;
   }
 
   /** Deletes a log, and returns its last state. */
@@ -209,16 +237,37 @@ public final class LogClient {
 
   public CompletionStage<GroupStatus> changeGroup(
       String log, String group, GroupChange.Builder change) {
+    return changeGroup(log, OptionalLong.empty(), group, change);
+  }
+
+  /**
+   * Changes a group.
+   *
+   * @param number if present, the change is refused unless the log still has this number
+   */
+  public CompletionStage<GroupStatus> changeGroup(
+      String log, OptionalLong number, String group, GroupChange.Builder change) {
     if (change.getCommit() < 0) {
       throw Code.INVALID_ARGUMENT.failure("offset must be 0 or more but is %d", change.getCommit());
     }
-    return execute(on(log).setGroupChange(change.setGroup(checkName("group", group))).build())
-        .thenApply(Result::getGroup);
+    Operation.Builder operation =
+        on(log).setGroupChange(change.setGroup(checkName("group", group)));
+    number.ifPresent(operation::setNumber);
+    return execute(operation.build()).thenApply(Result::getGroup);
   }
 
   /** Returns a cursor at an offset, or at the oldest record if there is none. */
   public LogCursor cursor(String log, OptionalLong offset) {
-    return new LogCursor(this, on(log).getLog(), offset);
+    return cursor(log, OptionalLong.empty(), offset);
+  }
+
+  /**
+   * Returns a cursor that continues earlier reads.
+   *
+   * @param number if present, reads fail unless the log still has this number
+   */
+  public LogCursor cursor(String log, OptionalLong number, OptionalLong offset) {
+    return new LogCursor(this, on(log).getLog(), number, offset);
   }
 
   /** Reads from the nearest replica; the page is empty if that has nothing to say in time. */

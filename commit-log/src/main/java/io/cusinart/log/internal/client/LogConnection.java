@@ -24,7 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /**
@@ -63,9 +65,16 @@ public final class LogConnection implements AutoCloseable {
   private LogConnection(KernelServices node, ShardSettings settings, long minFreeBytes) {
     this.node = node;
     var clock = new ClusterWallClock(node);
+    // A replica may start before its shards have been returned.
+    var version = new AtomicReference<IntSupplier>(() -> 0);
     this.shards =
         RaftShards.openNamed(
-            node, NAME, settings, () -> new LogStateMachine(clock, minFreeBytes), 0);
+            node,
+            NAME,
+            settings,
+            () -> new LogStateMachine(clock, minFreeBytes, () -> version.get().getAsInt()),
+            LogStateMachine.VERSION);
+    version.set(shards::commonVersion);
     this.client = new LogClient(shards, node.scheduler(), node.metrics());
     this.own = new Description(settings.space().shards(), settings.space().replicas(), "");
     this.peers = node.peers().register(PROTOCOL, (_, _) -> CompletableFuture.completedStage(own));

@@ -38,11 +38,13 @@ public final class LogCursor {
   private final LogClient client;
   private final String log;
   private final boolean fromOldest;
+  private volatile OptionalLong number;
   private volatile long offset;
   private volatile @Nullable LogStatus known;
   private volatile boolean delivered;
 
-  LogCursor(LogClient client, String log, OptionalLong offset) {
+  LogCursor(LogClient client, String log, OptionalLong number, OptionalLong offset) {
+    this.number = number;
     this.client = client;
     this.log = log;
     this.fromOldest = offset.isEmpty();
@@ -52,6 +54,11 @@ public final class LogCursor {
   /** Returns the offset of the next record. */
   public long offset() {
     return offset;
+  }
+
+  /** Returns the number of the log that this cursor reads, which is known after a read. */
+  public OptionalLong number() {
+    return number;
   }
 
   /** Reads at least one record; the end of the log counts as out of range. */
@@ -98,10 +105,10 @@ public final class LogCursor {
   }
 
   private void onStatus(Request request, LogStatus status) {
-    LogStatus before = known;
-    if (before != null && before.getNumber() != status.getNumber()) {
-      throw Code.NOT_FOUND.failure("the log [%s] was deleted and created again", log);
+    if (number.orElse(status.getNumber()) != status.getNumber()) {
+      throw LogFailure.createdAgain(log);
     }
+    number = OptionalLong.of(status.getNumber());
     if (fromOldest && !delivered) {
       offset = status.getFirst();
     }

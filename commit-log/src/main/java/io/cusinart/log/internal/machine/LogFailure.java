@@ -1,7 +1,9 @@
 package io.cusinart.log.internal.machine;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.log.internal.proto.StateProto.Append;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
 import io.cusinart.log.internal.proto.StateProto.Result;
 import java.time.Duration;
@@ -66,6 +68,19 @@ public final class LogFailure extends RuntimeException {
         offset);
   }
 
+  /** Creates the failure of a request whose sequence belongs to the records at this offset. */
+  public static LogFailure reusedSequence(Append append, long offset) {
+    return Code.FAILED_PRECONDITION.failure(
+        "producer [%s] has already used sequence %d for other records, at offset %d; use a new producer name after each start, or continue with its next sequence",
+        HealthIssue.oneLine(append.getProducer(), 128), append.getSequence(), offset);
+  }
+
+  /** Creates the failure of a request for a log whose name now stands for another one. */
+  public static LogFailure createdAgain(String log) {
+    return Code.NOT_FOUND.failure(
+        "the log [%s] was deleted and created again; read the new one from its beginning", log);
+  }
+
   /** Returns the failure that a stage of the shards or of the log has ended with. */
   public static LogFailure of(Throwable thrown) {
     Throwable cause = PeerClient.causeOf(thrown);
@@ -97,7 +112,7 @@ public final class LogFailure extends RuntimeException {
     throw new LogFailure(code, result.getMessage(), 0);
   }
 
-  Result toResult() {
+  public Result toResult() {
     return Result.newBuilder().setCode(code.grpc).setMessage(getMessage()).build();
   }
 

@@ -22,8 +22,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,23 +33,29 @@ import org.jspecify.annotations.Nullable;
  * replies are {@link Results}, and a watch is a {@link Read}. Not thread-safe.
  *
  * <p>The leader adds its wall clock to each command, and decides on retention by it. So replicas
- * write the same bytes and delete the same segments.
+ * write the same bytes and delete the same segments. It also adds the version that all replicas
+ * understand, so that they apply the same rules during a rolling upgrade.
  */
 public final class LogStateMachine implements DiskStateMachine {
 
   /** The name of the log that always exists. */
   public static final String DEFAULT_LOG = "default";
 
+  /** The highest version of the commands; {@code state.proto} marks what each has added. */
+  public static final int VERSION = 1;
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   private static final long RETENTION_INTERVAL_MILLIS = 500;
 
   private final LongSupplier wallClock;
   private final long minFreeBytes;
+  private final IntSupplier commonVersion;
   private volatile @Nullable Opened opened;
   private long retentionDueMillis;
 
-  private record Opened(ShardFiles files, LogTable table, WaitingReads reads) {
+  private record Opened(ShardFiles files, LogTable table, WaitingReads reads, DueSplits splits) {
     Opened(ShardFiles files, LogTable table) {
-      this(files, table, new WaitingReads(table));
+      this(files, table, new WaitingReads(table), new DueSplits(table, files));
     }
   }
 
@@ -55,8 +63,10 @@ public final class LogStateMachine implements DiskStateMachine {
    * Creates an empty shard.
    *
    * @param minFreeBytes free disk space below which this node refuses appends as the leader
+   * @param commonVersion the highest version that all replicas are known to understand
    */
-  public LogStateMachine(LongSupplier wallClock, long minFreeBytes) {
+  public LogStateMachine(LongSupplier wallClock, long minFreeBytes, IntSupplier commonVersion) {
+    this.commonVersion = commonVersion;
     this.wallClock = wallClock;
     this.minFreeBytes = minFreeBytes;
   }
@@ -75,6 +85,11 @@ public final class LogStateMachine implements DiskStateMachine {
     return minFreeBytes;
   }
 
+  /** Returns true if a log or a group may have this name. */
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
   /** Decodes a message whose byte fields refer to the array. */
   public static <T> T parse(Parser<T> parser, byte[] bytes) {
     try {
@@ -86,10 +101,15 @@ public final class LogStateMachine implements DiskStateMachine {
     }
   }
 
-  /** Adds the clock. While the disk is nearly full, replaces each append by a short refusal. */
+  /**
+   * Adds clock and version. While the disk is nearly full, replaces each append by a short refusal.
+   */
   @Override
   public byte[] prepare(byte[] command) {
-    Operations.Builder added = Operations.newBuilder().setWallMillis(wallClock.getAsLong());
+    Operations.Builder added =
+        Operations.newBuilder()
+            .setWallMillis(wallClock.getAsLong())
+            .setVersion(commonVersion.getAsInt());
     if (state().files.hasSpace()) {
       // Concatenated messages are merged when they are parsed.
       return UnsafeByteOperations.unsafeWrap(command)
@@ -122,10 +142,13 @@ public final class LogStateMachine implements DiskStateMachine {
     Result last = Result.getDefaultInstance();
     for (Operation each : operations.getOperationsList()) {
       if (!each.getChained() || last.getCode() == 0) {
-        last = resultOf(() -> state().table.apply(each, timeMillis, operations.getWallMillis()));
+        last = resultOf(() -> state().table.apply(each, operations, timeMillis));
       }
       results.addResults(last);
       changed.add(each.getLog());
+      if (each.hasSplit()) {
+        retentionDueMillis = 0; // The next step need not wait.
+      }
     }
     changed.forEach(state().reads::onChanged);
     return results.build().toByteArray();
@@ -150,19 +173,30 @@ public final class LogStateMachine implements DiskStateMachine {
 
   @Override
   public CompletionStage<byte[]> watch(byte[] query) {
-    return state().reads.add(parse(Read.parser(), query));
+    Read read = parse(Read.parser(), query);
+    // A page that cannot take a record would make an intact file look damaged.
+    if (read.getMax() < 1 || read.getMaxBytes() < 0) {
+      throw Code.INVALID_ARGUMENT.failure("a read has no room for a record");
+    }
+    return state().reads.add(read);
   }
 
   @Override
   public Optional<byte[]> dueCommand(long timeMillis) {
-    if (timeMillis < retentionDueMillis) {
+    List<Operation> due = state().splits.take().stream().toList();
+    if (due.isEmpty() && timeMillis < retentionDueMillis) {
       return Optional.empty();
     }
     retentionDueMillis = timeMillis + RETENTION_INTERVAL_MILLIS;
-    List<Operation> trims = state().table.dueTrims(wallClock.getAsLong());
-    return trims.isEmpty()
+    if (due.isEmpty()) {
+      due = state().table.dueTrims(wallClock.getAsLong());
+      if (commonVersion.getAsInt() >= 1) {
+        state().splits.search(wallClock.getAsLong(), minFreeBytes);
+      }
+    }
+    return due.isEmpty()
         ? Optional.empty()
-        : Optional.of(Operations.newBuilder().addAllOperations(trims).build().toByteArray());
+        : Optional.of(Operations.newBuilder().addAllOperations(due).build().toByteArray());
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Configure;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
 import io.cusinart.log.internal.proto.StateProto.Operation;
+import io.cusinart.log.internal.proto.StateProto.Operations;
 import io.cusinart.log.internal.proto.StateProto.Result;
 import io.cusinart.log.internal.proto.StateProto.SavedLog;
 import io.cusinart.log.internal.proto.StateProto.SavedShard;
@@ -11,6 +12,7 @@ import io.cusinart.log.internal.proto.StateProto.Trim;
 import io.cusinart.sharding.ShardFiles;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +70,10 @@ final class LogTable {
         : Optional.ofNullable(known);
   }
 
+  Collection<NamedLog> logs() {
+    return logs.values();
+  }
+
   /** Returns true if this replica has not yet applied the creation of a log. */
   boolean isInFuture(long number) {
     return number >= nextNumber;
@@ -99,11 +105,26 @@ final class LogTable {
    *
    * @throws LogFailure if it is refused
    */
-  Result apply(Operation operation, long timeMillis, long wallMillis) {
+  Result apply(Operation operation, Operations command, long timeMillis) {
     String name = operation.getLog();
+    // A replica of version 0 ignores the fields of version 1, and refuses its operations.
+    boolean upgraded = command.getVersion() >= 1;
+    if (!upgraded && (operation.hasStartAt() || operation.hasSplit())) {
+      return query(operation, timeMillis);
+    }
+    if (upgraded && operation.hasNumber() && require(name).number() != operation.getNumber()) {
+      throw LogFailure.createdAgain(name);
+    }
     Result.Builder result = Result.newBuilder();
     switch (operation.getKindCase()) {
-      case APPEND -> result.setOffset(change(name).append(operation.getAppend(), wallMillis));
+      case APPEND -> {
+        return change(name).append(operation.getAppend(), command.getWallMillis(), upgraded);
+      }
+      case START_AT -> {
+        change(name).startAt(operation.getStartAt());
+        result.addLogs(require(name).describe());
+      }
+      case SPLIT -> require(name).log().split(operation.getSplit());
       case CONFIGURE -> result.addLogs(configure(name, operation.getConfigure()).describe());
       case DELETE -> result.addLogs(delete(name));
       case TRIM ->
@@ -144,6 +165,9 @@ final class LogTable {
 
   private NamedLog configure(String name, Configure settings) {
     if (find(name).isEmpty()) {
+      if (!LogStateMachine.isName(name)) {
+        throw Code.INVALID_ARGUMENT.failure("the name of the log is malformed");
+      }
       if (logs.size() >= MAX_LOGS) {
         throw Code.FAILED_PRECONDITION.failure(
             "the shard of [%s] has %d logs, the limit; delete one, or choose another name",

@@ -4,10 +4,11 @@ import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Append;
 import io.cusinart.log.internal.proto.StateProto.Chunk;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
+import io.cusinart.log.internal.proto.StateProto.Result;
 import io.cusinart.log.internal.proto.StateProto.SavedLog;
 import io.cusinart.log.internal.segment.Log;
 import io.cusinart.sharding.ShardFiles;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
  * A log with its producers and groups. Not thread-safe.
@@ -17,6 +18,9 @@ import java.util.OptionalLong;
 record NamedLog(String name, long number, Log log, Producers producers, Groups groups) {
 
   private static final int MAX_SEGMENTS = 20_000;
+
+  /** Leaves room in the 18 digits that the name of a segment may have. */
+  private static final long MAX_START = 100_000_000_000_000_000L;
 
   static NamedLog open(ShardFiles files, SavedLog saved) {
     var log = new Log(files, saved);
@@ -43,14 +47,17 @@ record NamedLog(String name, long number, Log log, Producers producers, Groups g
   }
 
   /** Appends all records of a request or none, and returns the offset of the first. */
-  long append(Append append, long wallMillis) {
+  Result append(Append append, long wallMillis, boolean withDigest) {
     int count = 0;
     for (Chunk each : append.getChunksList()) {
+      if (!Log.isBatch(each)) {
+        throw Code.INVALID_ARGUMENT.failure("a batch of the request is malformed");
+      }
       count += each.getCount();
     }
-    OptionalLong earlier = producers.findEarlier(append, count);
+    Optional<Result> earlier = producers.findEarlier(append, count);
     if (earlier.isPresent()) {
-      return earlier.getAsLong();
+      return earlier.get();
     }
     if (log.segmentCount() >= MAX_SEGMENTS) {
       throw Code.FAILED_PRECONDITION.failure(
@@ -61,7 +68,22 @@ record NamedLog(String name, long number, Log log, Producers producers, Groups g
     for (Chunk each : append.getChunksList()) {
       log.append(each.getCount(), each.getRecords().asReadOnlyByteBuffer(), wallMillis);
     }
-    producers.onAppended(append, count, offset);
-    return offset;
+    producers.onAppended(append, count, offset, withDigest);
+    return Result.newBuilder().setOffset(offset).build();
+  }
+
+  /** Sets the first offset of a log that has never had a record. May be repeated. */
+  void startAt(long offset) {
+    if (offset < 0 || offset > MAX_START) {
+      throw Code.INVALID_ARGUMENT.failure(
+          "startAt must be 0 to %d but is %s", MAX_START, Long.toUnsignedString(offset));
+    }
+    if (log.next() == 0) {
+      log.startAt(offset);
+    } else if (log.first() != offset) {
+      throw Code.FAILED_PRECONDITION.failure(
+          "[%s] has reached offset %d and cannot start at %d; use a new log",
+          name, log.next(), offset);
+    }
   }
 }

@@ -33,10 +33,21 @@ record Index(FileContent file, long entries) {
    * entry of all is tried first, since most readers are at the end of their log.
    */
   long search(long relativeOffset) throws IOException {
+    return findLast(entry -> entry.relativeOffset <= relativeOffset);
+  }
+
+  /** A test that holds for all entries up to some point, and for no later one. */
+  @FunctionalInterface
+  interface Condition {
+    boolean holds(Entry entry) throws IOException;
+  }
+
+  /** Returns the number of the last entry that meets a condition; 0 if none does. */
+  long findLast(Condition condition) throws IOException {
     long low = 1;
     long high = entries - 1;
     for (long probe = high; low <= high; probe = (low + high) >>> 1) {
-      if (get(probe).relativeOffset <= relativeOffset) {
+      if (condition.holds(get(probe))) {
         low = probe + 1;
       } else {
         high = probe - 1;

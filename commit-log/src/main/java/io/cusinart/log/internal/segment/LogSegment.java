@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param next the offset after its last record
  * @param oldestMillis the append time of its first batch
  * @param newestMillis the latest append time of its batches
+ * @param sizeBytes the size of its batches. After a split its files are longer, and continue with
+ *     batches that belong to later segments
  */
 public record LogSegment(
     ShardFiles files,
@@ -42,7 +44,7 @@ public record LogSegment(
         saved.getNext(),
         saved.getOldestMillis(),
         saved.getNewestMillis(),
-        files.length(name + STORE));
+        saved.getUsedBytes() > 0 ? saved.getUsedBytes() : files.length(name + STORE));
   }
 
   SavedSegment save() {
@@ -51,6 +53,7 @@ public record LogSegment(
         .setNext(next)
         .setOldestMillis(oldestMillis)
         .setNewestMillis(newestMillis)
+        .setUsedBytes(sizeBytes == files.length(storeName) ? 0 : sizeBytes)
         .build();
   }
 
@@ -67,6 +70,12 @@ public record LogSegment(
         oldestMillis,
         Math.max(newestMillis, batch.appendMillis()),
         sizeBytes + batch.sizeBytes());
+  }
+
+  /** Returns the part before a batch. It must get no further appends. */
+  LogSegment before(long offset, long position, long lastMillis) {
+    return new LogSegment(
+        files, storeName, indexName, base, offset, oldestMillis, lastMillis, position);
   }
 
   void delete() {
@@ -124,7 +133,7 @@ public record LogSegment(
     }
   }
 
-  private Index index(boolean sealed) {
+  Index index(boolean sealed) {
     return new Index(
         sealed
             ? (at, target) -> files.readMapped(indexName, at, target)

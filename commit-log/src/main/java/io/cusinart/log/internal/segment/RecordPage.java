@@ -25,6 +25,9 @@ public final class RecordPage {
 
   /** Wraps an answer of a shard. */
   public RecordPage(byte[] bytes) {
+    if (bytes.length < Integer.BYTES) {
+      throw new RuntimeFailure.Corrupt("a page of records is shorter than its header");
+    }
     this.bytes = bytes;
   }
 

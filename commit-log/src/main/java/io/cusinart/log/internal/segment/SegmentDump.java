@@ -38,6 +38,9 @@ public final class SegmentDump {
   private final Listener listener;
   private long next = -1;
 
+  /** The offset after the last record that was passed on. The files of a split segment overlap. */
+  private long delivered;
+
   private SegmentDump(Listener listener) {
     this.listener = listener;
   }
@@ -86,10 +89,10 @@ public final class SegmentDump {
   }
 
   private void read(Path file, Store store, long base, Path index) throws IOException {
-    if (next >= 0 && next != base) {
+    boolean plain = isPlain(store, base);
+    if (next >= 0 && (plain ? next != base : Math.max(next, delivered) < base)) {
       listener.onDamage("%s: the segment before it ends at offset %s".formatted(file, next));
     }
-    boolean plain = isPlain(store, base);
     next = base;
     for (long position = 0; position < store.length(); ) {
       try {
@@ -146,8 +149,11 @@ public final class SegmentDump {
     RecordBatch batch = store.batchAt(position, next);
     var page = new RecordPage.Builder(next, batch.count(), Integer.MAX_VALUE, batch.sizeBytes());
     page.add(batch);
-    page.build().records().forEach(listener::onRecord);
+    page.build().records().stream()
+        .filter(each -> each.getOffset() >= delivered)
+        .forEach(listener::onRecord);
     next = batch.next();
+    delivered = Math.max(delivered, next);
     return batch.sizeBytes();
   }
 

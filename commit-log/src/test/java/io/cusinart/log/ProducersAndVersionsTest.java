@@ -1,0 +1,126 @@
+package io.cusinart.log;
+
+import static io.cusinart.log.SimulatedLogs.LOG;
+import static io.cusinart.log.SimulatedLogs.assertFails;
+import static io.cusinart.log.SimulatedLogs.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.log.internal.client.AppendRequest;
+import io.cusinart.log.internal.client.LogClient;
+import io.cusinart.log.internal.machine.LogFailure.Code;
+import io.cusinart.log.internal.proto.StateProto.Configure;
+import io.cusinart.log.internal.proto.StateProto.GroupChange;
+import io.cusinart.log.internal.proto.StateProto.Operation;
+import io.cusinart.log.internal.proto.StateProto.Result;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of version 1 of the commands, and what replaces them during a rolling upgrade. */
+final class ProducersAndVersionsTest {
+
+  private static final Operation CREATE =
+      LogClient.on(LOG).setConfigure(Configure.getDefaultInstance()).build();
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void sequenceWithOtherRecordsIsAConflict(int version) {
+    var logs = new SimulatedLogs(3, 1, version);
+    String large = "x".repeat(70_000);
+    logs.append(1, request("p", 0, "a", large, "b"));
+    logs.append(1, request("p", 3, "c"));
+    var withHeader = RecordConversion.toMessage(CommitLogRecord.of("c").withHeader("h", ""));
+
+    for (Operation each :
+        List.of(
+            request("p", 0, "z", large, "b"),
+            request("p", 0, "a", large, "z"),
+            new AppendRequest().add(withHeader).build(LOG, "p", 3))) {
+      assertFails(Code.FAILED_PRECONDITION, "other records", () -> logs.append(2, each));
+    }
+    assertThat(logs.append(2, request("p", 0, "a", large, "b"))).isZero();
+    assertThat(logs.describe(1).getNext()).isEqualTo(4);
+  }
+
+  @Test
+  void digestSurvivesASnapshotAndStopsAChain() throws IOException {
+    var shard = new StoredShard(StoredShard.emptyDisk());
+    shard.version = 1;
+    shard.apply(CREATE, request("p", 0, "a"));
+
+    assertThat(new StoredShard(shard).apply(chain(request("p", 0, "z"), request("p", 1, "b"))))
+        .extracting(Result::getCode)
+        .containsOnly(Code.FAILED_PRECONDITION.grpc);
+  }
+
+  private static Operation[] chain(Operation... operations) {
+    return Stream.of(operations)
+        .map(each -> each.toBuilder().setChained(true).build())
+        .toArray(Operation[]::new);
+  }
+
+  @Test
+  void chainThatContinuesAfterAConflictWithoutDigestEndsWithUnknown() {
+    var logs = new SimulatedLogs(1, 2, 0);
+    logs.append(1, request("p", 0, "a"));
+
+    assertThat(
+            logs.cluster.await(
+                logs.on(1).execute(List.of(chain(request("p", 0, "z"), request("p", 1, "b"))))))
+        .extracting(Result::getCode)
+        .containsExactly(Code.UNKNOWN.grpc, 0);
+  }
+
+  @Test
+  void commandsOfVersionZeroIgnoreWhatItsReplicasDoNotKnow() {
+    var shard = new StoredShard(StoredShard.emptyDisk());
+    Operation numbered = request("", 0, "a").toBuilder().setNumber(9).build();
+    Operation start = LogClient.on(LOG).setStartAt(5).build();
+
+    assertThat(shard.apply(CREATE, start, numbered))
+        .extracting(Result::getCode)
+        .containsExactly(0, Code.UNIMPLEMENTED.grpc, 0);
+    shard.version = 1;
+    assertThat(shard.apply(start, numbered))
+        .extracting(Result::getCode)
+        .containsExactly(Code.FAILED_PRECONDITION.grpc, Code.NOT_FOUND.grpc);
+  }
+
+  @Test
+  void newRulesBeginWhenTheLastNodeIsUpgraded() {
+    var logs = new SimulatedLogs(3, 3, 0);
+    logs.fill(1, 100);
+    logs.append(1, request("p", 0, "a"));
+    logs.version = 1;
+    logs.restart(1);
+    logs.advanceSeconds(10);
+    logs.restart(2);
+    logs.advanceSeconds(10);
+    var commit = GroupChange.newBuilder().setCommit(1);
+
+    assertFails(
+        Code.UNIMPLEMENTED,
+        "upgrade all nodes",
+        () -> logs.cluster.await(logs.on(1).startAt("new", 7, Configure.getDefaultInstance())));
+    assertFails(
+        Code.NOT_FOUND,
+        "created again",
+        () -> logs.cluster.await(logs.on(1).changeGroup(LOG, OptionalLong.of(9), "g", commit)));
+
+    logs.restart(3);
+    logs.advanceSeconds(10);
+    assertThat(
+            logs.cluster
+                .await(logs.on(1).startAt("new", 7, Configure.getDefaultInstance()))
+                .getFirst())
+        .isEqualTo(7);
+    assertThat(logs.append(3, request("p", 0, "a"))).isEqualTo(100);
+    assertFails(
+        Code.FAILED_PRECONDITION, "other records", () -> logs.append(3, request("p", 0, "z")));
+    logs.awaitEqualFiles(1, 2, 3);
+  }
+}
