@@ -29,6 +29,10 @@ public final class CommitLog {
 
   private final CommitLogs logs;
   private final String name;
+  private volatile @Nullable LastPage lastPage;
+
+  /** The number of the log that this object has read last, and the offset after that page. */
+  private record LastPage(OptionalLong number, long next) {}
 
   CommitLog(CommitLogs logs, String name) {
     this.logs = logs;
@@ -57,7 +61,8 @@ public final class CommitLog {
 
   /**
    * Appends records idempotently: a repetition of one of the producer's last five requests appends
-   * nothing, and returns the earlier offset.
+   * nothing, and returns the earlier offset. Other records with a sequence that was used before
+   * fail with {@link RuntimeFailure.Invalid}.
    *
    * @param producer a name of at most 128 bytes that only this sender uses
    * @param sequence the number of records that the producer has appended to this log before
@@ -75,6 +80,9 @@ public final class CommitLog {
    * Reads consecutive records: at most {@code max} and about 1 MiB, and none only at the end of the
    * log. Fails with {@link RuntimeFailure.Invalid} if the offset is before the oldest record or
    * past the end, and with {@link RuntimeFailure.Corrupt} if no replica has an intact copy.
+   *
+   * <p>A read that continues this object's previous one also fails with {@link
+   * RuntimeFailure.Invalid} if the log was deleted and created again in between.
    */
   public CompletionStage<List<CommitLogRecord>> read(long from, int max) {
     return read(from, max, Duration.ZERO);
@@ -88,9 +96,23 @@ public final class CommitLog {
               .formatted(from, wait, max));
     }
     Duration limited = wait.compareTo(MAX_WAIT) < 0 ? wait : MAX_WAIT;
-    return logs.call(client ->
-            client.cursor(name, OptionalLong.of(from)).next(max, LogCursor.MAX_PAGE_BYTES, limited))
+    return logs.call(
+            client -> {
+              LogCursor cursor = client.cursor(name, numberBefore(from), OptionalLong.of(from));
+              return cursor
+                  .next(max, LogCursor.MAX_PAGE_BYTES, limited)
+                  .thenApply(page -> {
+                    lastPage = new LastPage(cursor.number(), cursor.offset());
+                    return page;
+                  });
+            })
         .thenApply(RecordConversion::recordsOf);
+  }
+
+  /** Returns the number of the log whose last page has ended at this offset, if one has. */
+  OptionalLong numberBefore(long offset) {
+    LastPage last = lastPage;
+    return last != null && offset > 0 && offset == last.next ? last.number : OptionalLong.empty();
   }
 
   /** Describes the log, including all appends that have completed. */

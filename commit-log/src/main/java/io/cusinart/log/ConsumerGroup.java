@@ -51,11 +51,18 @@ public final class ConsumerGroup {
         .thenApply(ConsumerGroup::positionOf);
   }
 
-  /** Sets the next record to consume. Fails while a processor holds the group's lease. */
+  /**
+   * Sets the next record to consume. Fails while a processor holds the group's lease, and if the
+   * last {@link CommitLog#read} has ended at this offset and the log has since been created again.
+   */
   public CompletionStage<Position> commit(long offset) {
     return log.logs()
         .call(client ->
-            client.changeGroup(log.name(), name, GroupChange.newBuilder().setCommit(offset)))
+            client.changeGroup(
+                log.name(),
+                log.numberBefore(offset),
+                name,
+                GroupChange.newBuilder().setCommit(offset)))
         .thenApply(ConsumerGroup::positionOf);
   }
 

@@ -54,7 +54,8 @@ public final class JsonReplies {
         .put("retainMillis", log.getSettings().getRetainMillis())
         .put("first", log.getFirst())
         .put("next", log.getNext())
-        .put("bytes", log.getSizeBytes());
+        .put("bytes", log.getSizeBytes())
+        .put("logId", log.getNumber());
   }
 
   static ObjectNode of(Stream<LogStatus> logs) {

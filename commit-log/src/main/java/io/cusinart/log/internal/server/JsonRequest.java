@@ -19,6 +19,7 @@ import io.cusinart.log.v1.LogProto;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -78,6 +79,14 @@ record JsonRequest(JsonNode fields) {
     if (!value.isObject()) {
       throw wrongType(name, "an object", value);
     }
+    var seen = new HashSet<String>();
+    for (Map.Entry<String, JsonNode> each : value.properties()) {
+      if (!seen.add(each.getKey().toLowerCase(Locale.ROOT))) {
+        throw Code.INVALID_ARGUMENT.failure(
+            "%s has the field [%s] twice, in different cases; leave out one",
+            name, HealthIssue.oneLine(each.getKey(), 60));
+      }
+    }
     return new JsonRequest(value);
   }
 
@@ -101,6 +110,10 @@ record JsonRequest(JsonNode fields) {
 
   private Optional<JsonNode> get(String name) {
     return find(name).filter(each -> !each.isNull());
+  }
+
+  boolean has(String name) {
+    return get(name).isPresent();
   }
 
   /** Refuses other fields, where ignoring a misspelt one would do harm. */
@@ -142,8 +155,18 @@ record JsonRequest(JsonNode fields) {
     return value.asText();
   }
 
+  /** Returns a text that is stored in UTF-8, which has no bytes for half a surrogate pair. */
+  private String storedText(String name) {
+    String text = text(name);
+    if (text.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)) {
+      throw Code.INVALID_ARGUMENT.failure(
+          "%s has an unpaired surrogate; send valid Unicode text", name);
+    }
+    return text;
+  }
+
   /** Decodes base64 in either alphabet, with or without padding and line breaks. */
-  private Optional<ByteString> bytes(String name) {
+  Optional<ByteString> bytes(String name) {
     return get(name)
         .map(_ -> {
           String text = text(name).replace("\n", "").replace("\r", "");
@@ -167,18 +190,23 @@ record JsonRequest(JsonNode fields) {
   }
 
   /** Reads a {@code ProduceRequest} for a log. */
-  Operation toAppend(String log) {
+  Operation toAppend(String log, UnusedInput unused) {
+    unused.addFields(this, "record", "records", "log", "producer", "sequence");
     var request = new AppendRequest();
-    get("record").ifPresent(each -> request.add(object("record", each).toRecord()));
-    objects("records").forEachOrdered(each -> request.add(each.toRecord()));
-    return request.build(log, text("producer"), number("sequence").orElse(0L));
+    get("record").ifPresent(each -> request.add(object("record", each).toRecord(unused)));
+    objects("records").forEachOrdered(each -> request.add(each.toRecord(unused)));
+    return request.build(log, storedText("producer"), number("sequence").orElse(0L));
   }
 
-  private LogProto.Record toRecord() {
+  LogProto.Record toRecord(UnusedInput unused) {
     LogProto.Record.Builder record = LogProto.Record.newBuilder();
     Optional<JsonNode> value = find("value");
     if (value.isEmpty()) {
       requireKnownFields();
+    }
+    if (fields.size() > 1) {
+      unused.addFields(
+          this, "value", "key", "headers", "timestamp", "offset", "null_value", "nullValue");
     }
     Optional<JsonNode> flag = get("null_value").or(() -> get("nullValue"));
     if (flag.isPresent() && !flag.get().isBoolean()) {
@@ -194,14 +222,15 @@ record JsonRequest(JsonNode fields) {
         .ifPresent(record::setTimestamp);
     objects("headers")
         .forEachOrdered(each -> {
-          LogProto.Header.Builder header = record.addHeadersBuilder().setName(each.text("name"));
+          LogProto.Header.Builder header =
+              record.addHeadersBuilder().setName(each.storedText("name"));
           each.only("name", "value").bytes("value").ifPresent(header::setValue);
         });
     return record.build();
   }
 
   /** Keeps a record whose value has a misspelt name from being stored empty. */
-  private void requireKnownFields() {
+  void requireKnownFields() {
     for (Map.Entry<String, JsonNode> each : fields.properties()) {
       if (!RECORD_FIELDS.contains(each.getKey().toLowerCase(Locale.ROOT))) {
         throw unknown(each.getKey(), List.of("value", "key", "headers", "timestamp"));

@@ -1,0 +1,156 @@
+package io.cusinart.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.settings.NodeSettings;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A success means that the request was carried out as it was meant, on a real node. */
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class JsonRoutesTest {
+
+  private final ServedLogs server = new ServedLogs(NodeSettings.defaults().withName("a"));
+
+  @BeforeAll
+  void createLog() {
+    server.call("PUT", "/logs/orders", "");
+    server.call("POST", "/logs/orders/records", "{\"records\":[{},{},{}]}");
+    server.call("PUT", "/logs/orders/groups/g", "{\"offset\":1}");
+    server.call("POST", "/records", "{\"record\":{}}");
+  }
+
+  @AfterAll
+  void stopNode() {
+    server.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          POST   | /records?log=orders               | {"record":{}}                           | [log]
+          POST   | /?Log_Name=none                   | {"record":{}}                           | [Log_Name]
+          POST   | /records?into=orders              | {"record":{}}                           | [into]
+          POST   | /logs/orders/records?log=other    | {"record":{}}                           | [log]
+          POST   | /records?producer=p&sequence=0    | {"record":{}}                           | [producer]
+          POST   | /records                          | {"record":{},"topic":"orders"}          | [topic]
+          POST   | /records                          | {"record":{},"destination":"orders"}    | [destination]
+          POST   | /records                          | {"record":{},"key":"aw=="}              | [key]
+          POST   | /records                          | {"record":{},"Record":{}}               | twice
+          POST   | /records                          | {"record":{"value":"","log":"orders"}}  | [log]
+          POST   | /records                          | {"record":{"value":"","header":[1]}}    | [header]
+          POST   | /records                          | {"record":{"headers":[{"name":"\\ud800"}]}} | surrogate
+          GET    | /records?log=orders               |                                         | [log]
+          GET    | /records/0?topic=orders           |                                         | [topic]
+          GET    | /logs/orders/records?offset=2     |                                         | use from
+          GET    | /logs/orders/records              | {"from":2}                              | [from]
+          GET    | /                                 | {"from":2}                              | [from]
+          PUT    | /groups/g?log=orders              | {"offset":1}                            | [log]
+          PUT    | /logs/orders/groups/g             | {"offset":2,"group":"h"}                | [group]
+          PUT    | /logs/orders?retainBytes=1        |                                         | [retainBytes]
+          DELETE | /logs/orders?before=0             |                                         | [before]
+          DELETE | /logs/orders?dryRun               |                                         | [dryRun]
+          DELETE | /logs/orders                      | {"offset":1}                            | [offset]
+          DELETE | /logs/orders                      | 1                                       | no body
+          DELETE | /groups/g?log=orders              |                                         | [log]
+          """)
+  void inputThatCouldMisleadIsRefusedAndChangesNothing(
+      String method, String path, @Nullable String body, String error) {
+    String before = server.call("GET", "/logs", "");
+
+    assertThat(server.call(method, path, Objects.requireNonNullElse(body, "")))
+        .startsWith("400 ")
+        .contains(error);
+    assertThat(server.call("GET", "/logs", "")).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          POST   | /?_=17                              | {"record":{}}                       | parameter _
+          POST   | /records?log=default                | {"record":{}}                       | parameter log
+          POST   | /records                            | {"record":{},"comment":"hello"}     | field comment
+          POST   | /records                            | {"record":{"value":"","term":3}}    | field term
+          POST   | /logs/orders/records                | {"record":{},"topic":"orders"}      | field topic
+          GET    | /records?pretty                     | {}                                  | parameter pretty
+          GET    | /logs/orders/records?from=2&offset=2 |                                    | parameter offset
+          GET    | /                                   | {"offset":0,"max":0}                | field max
+          GET    | /logs?a%0D%0A%22=1                  |                                     | parameter a??
+          PUT    | /logs/orders/groups/g               | {"name":"g","offset":1,"lag":2}     | field lag
+          PUT    | /logs/orders                        | {"retainBytes":0,"first":2}         | field first
+          DELETE | /groups/h?_=17                      | {}                                  | parameter _
+          """)
+  void harmlessInputIsNamedInAWarning(
+      String method, String path, @Nullable String body, String warning) {
+    assertThat(server.call(method, path, Objects.requireNonNullElse(body, "")))
+        .startsWith("200 ")
+        .contains("ignored: ", warning);
+  }
+
+  private String append(String log, String value, String more) {
+    return server.call(
+        "POST",
+        "/logs/" + log + "/records",
+        "{\"record\":{\"value\":\"%s\"}%s}".formatted(value, more));
+  }
+
+  @Test
+  void producerThatReusesOrForgetsItsSequenceIsRefused() {
+    server.call("PUT", "/logs/shop", "");
+    String unnumbered = ",\"producer\":\"p\"";
+    String first = unnumbered + ",\"sequence\":0";
+
+    assertThat(append("shop", "YQ==", unnumbered)).isEqualTo("200 {\"offset\":0}");
+    assertThat(append("shop", "YQ==", first)).isEqualTo("200 {\"offset\":0}");
+    assertThat(append("shop", "Yg==", first)).startsWith("409").contains("other records");
+    assertThat(append("shop", "YQ==", unnumbered)).startsWith("400").contains("no sequence");
+    assertThat(append("shop", "Yg==", unnumbered)).startsWith("400").contains("no sequence");
+    assertThat(server.call("GET", "/logs/shop", "")).contains("\"next\":1");
+  }
+
+  @Test
+  void followersNoticeThatTheirLogWasCreatedAgain() {
+    try (var logs = CommitLogs.open(server.node.services())) {
+      CommitLog follower = logs.create("feed");
+      Stages.join(follower.append("", "old"));
+      assertThat(Stages.join(follower.read(0, 10))).hasSize(1);
+      String id = server.call("GET", "/logs/feed", "").replaceAll(".*\"logId\":(\\d+).*", "$1");
+      assertThat(server.call("GET", "/logs/feed/records?logId=" + id, "")).startsWith("200");
+
+      logs.delete("feed");
+      Stages.join(
+          logs.create("feed").append(List.of(CommitLogRecord.of("a"), CommitLogRecord.of("b"))));
+
+      assertThat(
+              List.of(
+                  server.call("GET", "/logs/feed/records?from=1&logId=" + id, ""),
+                  server.call("GET", "/logs/feed/records/1?logId=" + id, ""),
+                  server.call("PUT", "/logs/feed/groups/g?logId=" + id, "{\"offset\":1}")))
+          .allSatisfy(each -> assertThat(each).startsWith("404").contains("created again"));
+      assertThatThrownBy(() -> Stages.join(follower.read(1, 10)))
+          .isInstanceOf(RuntimeFailure.Invalid.class)
+          .hasMessageContaining("created again");
+      assertThatThrownBy(() -> Stages.join(follower.group("g").commit(1)))
+          .hasMessageContaining("created again");
+      assertThat(Stages.join(follower.group("g").position()).offset()).isZero();
+      assertThat(Stages.join(follower.read(0, 10))).hasSize(2);
+    }
+  }
+}
