@@ -2,6 +2,7 @@ package io.cusinart.log;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.log.ReorderBuffer.Output;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.client.LogClient;
 import io.cusinart.log.internal.client.LogCursor;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a computation for each record of a log, at least once: it reads a page, runs its records on
- * the cluster, appends the results in order, and commits. Thread-safe.
+ * the cluster, and appends and commits the results in order as they arrive. Thread-safe.
  *
  * <p>Of several processors of one group, one works and the others stand by. It waits while the log
  * or the cluster is unavailable, and stops when it is closed or a record fails without a log for
@@ -110,8 +111,8 @@ public final class LogProcessor implements AutoCloseable {
         cursor = skipExpired(failed, current.offset());
         continue;
       }
-      if (page.count() > 0) {
-        process(RecordConversion.recordsOf(page));
+      if (page.count() > 0 && !pages.run(RecordConversion.recordsOf(page), this::store)) {
+        return;
       }
     }
   }
@@ -136,16 +137,18 @@ public final class LogProcessor implements AutoCloseable {
     return client.cursor(group.log.name(), OptionalLong.of(first));
   }
 
-  private void process(List<CommitLogRecord> page) throws InterruptedException {
-    PageRun.Output output = pages.run(page);
+  /** Appends outputs and commits their records. Returns false if the lease is lost. */
+  private boolean store(List<Output> outputs) throws InterruptedException {
+    Output last = outputs.getLast();
     if (lease.isHeld()) {
-      appendAll(group.results, output.results());
-      appendAll(group.failures, output.failures());
-      commit(output.next());
+      appendAll(group.results, outputs.stream().flatMap(each -> each.result().stream()).toList());
+      appendAll(group.failures, outputs.stream().flatMap(each -> each.failure().stream()).toList());
+      commit(last.offset() + (last.fatal().isPresent() ? 0 : 1));
     }
-    if (output.fatal().isPresent()) {
-      throw output.fatal().get();
+    if (last.fatal().isPresent()) {
+      throw last.fatal().get();
     }
+    return lease.isHeld();
   }
 
   /** Appends as an idempotent producer, so that a repeated request adds no duplicates. */
@@ -159,9 +162,10 @@ public final class LogProcessor implements AutoCloseable {
         bytes += records.get(to).getSerializedSize();
       }
       String name = target.orElseThrow().name();
+      LogClient cluster = target.orElseThrow().logs().client();
       long sequence = sequences.getOrDefault(name, 0L);
       Operation append = request.build(name, producer, sequence);
-      var _ = retry(() -> Stages.join(client.execute(append)));
+      var _ = retry(() -> Stages.join(cluster.execute(append)));
       sequences.put(name, sequence + to - from);
     }
   }

@@ -1,7 +1,6 @@
 package io.cusinart.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
@@ -9,89 +8,186 @@ import io.cusinart.api.InputOutcome;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.log.ReorderBuffer.Output;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.v1.LogProto;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the computation of a processor for the records of a page. Blocks. */
-record PageRun<O>(
-    ConsumerGroup group,
-    ExecutionEngine engine,
-    DistributedComputation<CommitLogRecord, O> computation) {
+/**
+ * Runs the computation of a processor for the records of its pages, and passes their outputs on in
+ * order as they arrive. A second thread collects the outcomes, so that those which arrive during
+ * one commit share the next. Used by the processor's thread only; blocks.
+ */
+final class PageRun<O> {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogProcessor.class);
   private static final String SOURCE_OFFSET = "source-offset";
   private static final int MAX_ERROR_CHARS = 1_000;
 
-  /**
-   * The output of the records before {@code next}, in their order.
-   *
-   * @param fatal the failure of the record at {@code next}, which stops the processor
-   */
-  record Output(
-      List<LogProto.Record> results,
-      List<LogProto.Record> failures,
-      long next,
-      Optional<RuntimeFailure> fatal) {}
+  /** The size of the outputs after which the group's offset is committed at the latest. */
+  private static final int COMMIT_BYTES = 2 << 20;
 
-  Output run(List<CommitLogRecord> page) throws InterruptedException {
-    Map<Long, Outcome<O>> outcomes = runUntilDecided(page);
-    var results = new ArrayList<LogProto.Record>();
-    var failures = new ArrayList<LogProto.Record>();
-    for (CommitLogRecord input : page) {
-      try {
-        O value = requireNonNull(outcomes.get(input.offset())).orThrow();
-        if (value != null && group.results.isPresent()) {
-          results.add(resultOf(input, value));
-        }
-      } catch (RuntimeFailure | CancellationException | LogFailure failed) {
-        String reason = HealthIssue.oneLine(String.valueOf(failed.getMessage()), MAX_ERROR_CHARS);
-        if (group.failures.isEmpty()) {
-          return new Output(results, failures, input.offset(), Optional.of(fatal(input, failed)));
-        }
-        failures.add(failureOf(input, reason));
-      }
-    }
-    return new Output(results, failures, page.getLast().offset() + 1, Optional.empty());
+  /** The receiver of outputs. */
+  @FunctionalInterface
+  interface Sink {
+
+    /** Stores the outputs of consecutive records. Returns false to give up the page. */
+    boolean store(List<Output> outputs) throws InterruptedException;
   }
 
-  /** Repeats the records that were rejected, or whose outcome is unknown. */
-  private Map<Long, Outcome<O>> runUntilDecided(List<CommitLogRecord> page)
-      throws InterruptedException {
-    var decided = new HashMap<Long, Outcome<O>>();
-    List<CommitLogRecord> open = page;
-    for (int round = 1; ; round++) {
-      Outcome<O> undecided = null;
-      try (var outcomes = engine.stream(computation, open, group.options)) {
-        for (InputOutcome<CommitLogRecord, O> each : outcomes.toList()) {
-          if (isDecided(each.outcome())) {
-            decided.put(each.input().offset(), each.outcome());
+  private final ConsumerGroup group;
+  private final ExecutionEngine engine;
+  private final DistributedComputation<CommitLogRecord, O> computation;
+  private final long maxBytes =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 16, 2 * COMMIT_BYTES, 256 << 20);
+
+  /** The largest output of the last round, by which the next one is sized to fit the buffer. */
+  private int largestBytes = AppendRequest.MAX_VALUE_BYTES;
+
+  PageRun(
+      ConsumerGroup group,
+      ExecutionEngine engine,
+      DistributedComputation<CommitLogRecord, O> computation) {
+    this.group = group;
+    this.engine = engine;
+    this.computation = computation;
+  }
+
+  /**
+   * Runs a page in rounds, which repeat the records that were rejected or whose outcome is unknown.
+   * Returns false if the sink has given it up.
+   */
+  boolean run(List<CommitLogRecord> page, Sink sink) throws InterruptedException {
+    var buffer = new ReorderBuffer(page.getFirst().offset(), maxBytes);
+    for (int repeated = 0; ; ) {
+      List<CommitLogRecord> open =
+          page.stream()
+              .filter(each -> buffer.lacks(each.offset()))
+              .limit(Math.max(1, maxBytes / Math.max(1, largestBytes)))
+              .toList();
+      if (open.isEmpty()) {
+        return true;
+      }
+      var round = new Round(buffer);
+      if (!round.run(open, sink)) {
+        return false;
+      }
+      largestBytes = round.largest;
+      if (round.undecided != null) {
+        if (++repeated == 5) {
+          LOG.warn(
+              "Group [{}] keeps repeating {} records of [{}]: {}",
+              group.name,
+              open.stream().filter(each -> buffer.lacks(each.offset())).count(),
+              group.log.name(),
+              round.undecided);
+        }
+        Thread.sleep(LogProcessor.PAUSE);
+      }
+    }
+  }
+
+  /** One job. Its monitor guards the buffer while the collecting thread runs. */
+  private final class Round {
+
+    private final ReorderBuffer buffer;
+    private boolean ended;
+
+    // Written by the collecting thread, and read after it has ended.
+    private int largest;
+    private @Nullable Outcome<O> undecided;
+
+    Round(ReorderBuffer buffer) {
+      this.buffer = buffer;
+    }
+
+    boolean run(List<CommitLogRecord> records, Sink sink) throws InterruptedException {
+      try (var outcomes = engine.stream(computation, records, group.options)) {
+        var collector = new FutureTask<>(() -> collect(outcomes.iterator()));
+        Thread.ofVirtual().name("log-outcomes-" + group.name).start(collector);
+        try {
+          for (List<Output> next = take(); !next.isEmpty(); next = take()) {
+            if (!sink.store(next)) {
+              return false;
+            }
+          }
+          return collector.get();
+        } finally {
+          collector.cancel(true);
+        }
+      } catch (ExecutionException failed) {
+        throw failed.getCause() instanceof RuntimeException known
+            ? known
+            : new IllegalStateException(failed.getCause());
+      }
+    }
+
+    private boolean collect(Iterator<InputOutcome<CommitLogRecord, O>> outcomes)
+        throws InterruptedException {
+      try {
+        while (outcomes.hasNext()) {
+          InputOutcome<CommitLogRecord, O> next = outcomes.next();
+          if (isDecided(next.outcome())) {
+            add(outputOf(next.input(), next.outcome()));
           } else {
-            undecided = each.outcome();
+            undecided = next.outcome();
           }
         }
+        return true;
+      } finally {
+        end();
       }
-      open = open.stream().filter(each -> !decided.containsKey(each.offset())).toList();
-      if (open.isEmpty()) {
-        return decided;
+    }
+
+    private synchronized void add(Output output) throws InterruptedException {
+      largest = Math.max(largest, output.bytes());
+      buffer.add(output);
+      if (buffer.hasNext()) {
+        notifyAll();
       }
-      if (round == 5) {
-        LOG.warn(
-            "Group [{}] keeps repeating {} records of [{}]: {}",
-            group.name,
-            open.size(),
-            group.log.name(),
-            undecided);
+      while (buffer.isFull()) {
+        wait();
       }
-      Thread.sleep(LogProcessor.PAUSE);
+    }
+
+    private synchronized void end() {
+      ended = true;
+      notifyAll();
+    }
+
+    /** Waits for the next outputs in order; empty if this job has no more. */
+    private synchronized List<Output> take() throws InterruptedException {
+      while (!ended && !buffer.hasNext()) {
+        wait();
+      }
+      notifyAll();
+      return buffer.take(COMMIT_BYTES);
+    }
+  }
+
+  private Output outputOf(CommitLogRecord input, Outcome<O> outcome) {
+    Optional<LogProto.Record> none = Optional.empty();
+    try {
+      Optional<LogProto.Record> result =
+          Optional.ofNullable(outcome.orThrow())
+              .filter(_ -> group.results.isPresent())
+              .map(value -> resultOf(input, value));
+      return new Output(input.offset(), result, none, Optional.empty());
+    } catch (RuntimeFailure | CancellationException | LogFailure failed) {
+      String reason = HealthIssue.oneLine(String.valueOf(failed.getMessage()), MAX_ERROR_CHARS);
+      return group.failures.isEmpty()
+          ? new Output(input.offset(), none, none, Optional.of(fatal(input, failed)))
+          : new Output(
+              input.offset(), none, Optional.of(failureOf(input, reason)), Optional.empty());
     }
   }
 

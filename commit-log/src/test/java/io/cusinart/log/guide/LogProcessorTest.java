@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.log.CommitLog;
@@ -150,6 +151,40 @@ final class LogProcessorTest {
           .hasMessageContaining("at offset 1");
       assertThat(Stages.join(group.position()).offset()).isOne();
       assertThat(readAll(logs.get("output"), 0)).hasSize(1);
+    }
+  }
+
+  @Test
+  void resultsAreCommittedWhileALaterRecordOfTheirPageRuns() {
+    try (var logs = CommitLogs.open(node.services())) {
+      CommitLog input = logs.create("uneven");
+      CommitLog output = logs.create("even");
+      CommitLog gate = logs.create("gate");
+      Stages.join(input.append(Stream.of("a", "b", "slow", "c").map(CommitLogRecord::of).toList()));
+      ConsumerGroup group = input.group("g").resultsTo(output);
+
+      LogProcessor processor = group.process(node.engine(), new AwaitGate());
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> Stages.join(group.position()).offset() == 2);
+      assertThat(readAll(output, 0)).hasSize(2);
+      gate.append("", "open");
+      processor.awaitEnd();
+
+      assertThat(readAll(output, 0))
+          .extracting(CommitLogRecord::text)
+          .containsExactly("a", "b", "slow", "c");
+    }
+  }
+
+  /** Returns the text of a record; for "slow" only when the log "gate" has a record. */
+  private record AwaitGate() implements DistributedComputation<CommitLogRecord, String> {
+    @Override
+    public String execute(CommitLogRecord record, TaskContext task) {
+      if (record.text().equals("slow")) {
+        Stages.join(task.service(CommitLogs.class).get("gate").read(0, 1, Duration.ofMinutes(2)));
+      }
+      return record.text();
     }
   }
 
