@@ -3,7 +3,9 @@ package io.cusinart.cli.log;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.cli.node.LogServeCommand;
+import io.cusinart.sharding.BackupFile;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** The commands of the commit log. */
@@ -98,6 +101,45 @@ public final class LogCommand implements Runnable {
     try (target) {
       JsonNode reply = target.get(List.of("servers"), Map.of("log", target.log()));
       print(target, reply, () -> reply.path("servers").forEach(this::printServer));
+    }
+  }
+
+  @Command(
+      name = "backup",
+      mixinStandardHelpOptions = true,
+      description =
+          "Copies all logs, or that of --log, with their settings and groups, while they are in use.")
+  void backup(
+      @Mixin LogTarget target,
+      @Parameters(paramLabel = "FILE", description = "The backup; - for stdout.") Path file) {
+    try (target) {
+      List<JsonNode> logs = LogBackup.write(target, file);
+      if (!BackupFile.isStandardOutput(file)) {
+        printCopied(target, "saved", logs);
+      }
+    }
+  }
+
+  @Command(
+      name = "restore",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Creates the logs of a backup with their offsets, settings and groups.",
+        "--log selects one of several logs, or gives the only one another name."
+      })
+  void restore(
+      @Mixin LogTarget target,
+      @Parameters(paramLabel = "FILE", description = "The backup; - for stdin.") Path file) {
+    try (target) {
+      printCopied(target, "restored", LogRestore.read(target, file));
+    }
+  }
+
+  private void printCopied(LogTarget target, String verb, List<JsonNode> logs) {
+    for (JsonNode log : logs) {
+      long records = log.path("next").asLong() - log.path("first").asLong();
+      String name = log.path("name").asText();
+      print(target, log, () -> out().printf("%s %s with %s records%n", verb, name, records));
     }
   }
 

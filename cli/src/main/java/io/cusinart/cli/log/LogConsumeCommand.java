@@ -3,7 +3,6 @@ package io.cusinart.cli.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.terminal.ExitStatus;
 import java.io.PrintWriter;
@@ -15,6 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Prints the records of a log. A group's offset is committed after its records are printed. */
@@ -24,14 +24,17 @@ import picocli.CommandLine.Spec;
     description = "Prints the value of each record as a line of text, or the record with --json.")
 final class LogConsumeCommand implements Callable<Integer> {
 
-  private static final int PAGE_RECORDS = 10_000;
-  private static final int WAIT_MILLIS = 5_000;
-
   @Option(
       names = "--from",
       paramLabel = "OFFSET",
       description = "The first record. Default: the group's next one, or the oldest.")
   private @Nullable Long from;
+
+  @Option(
+      names = "--max",
+      paramLabel = "N",
+      description = "Ends after this many records. Use it instead of `head` with a group.")
+  private long max = Long.MAX_VALUE;
 
   @Option(names = "--follow", description = "Waits for new records until Ctrl-C.")
   private boolean follow;
@@ -48,22 +51,24 @@ final class LogConsumeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (max < 1) {
+      throw new ParameterException(spec.commandLine(), "--max must be at least 1 but is " + max);
+    }
     try (var node = target) {
       JsonNode log = node.get(node.path(), Map.of());
-      long end = log.path("next").asLong();
+      var reader = LogReader.of(node, log);
+      long end = follow ? Long.MAX_VALUE : log.path("next").asLong();
       long offset = start(log);
       boolean first = from != null; // An offset of the user's is checked even at the end.
-      for (; first || follow || offset < end; first = false) {
-        JsonNode page =
-            read(offset, follow ? PAGE_RECORDS : Math.clamp(end - offset, 1, PAGE_RECORDS));
-        if (!print(page.path("records"))) {
-          return ExitStatus.FAILED; // The reader has closed its pipe.
-        }
+      for (long left = max; first || (offset < end && left > 0); first = false) {
+        JsonNode page = read(reader, offset, Math.min(left, end - offset));
+        print(page.path("records"), offset);
         long next = page.path("next").asLong();
         if (group != null && (first || next != offset)) {
-          commit(group, next);
+          reader.commit(group, next, follow);
         }
         offset = next;
+        left -= page.path("records").size();
       }
     }
     return ExitStatus.DONE;
@@ -77,16 +82,14 @@ final class LogConsumeCommand implements Callable<Integer> {
   }
 
   /** Reads a page. Continues at the oldest record if retention has passed this reader. */
-  private JsonNode read(long offset, int max) {
-    var parameters =
-        Map.of("from", "" + offset, "max", "" + max, "wait", "" + (follow ? WAIT_MILLIS : 0));
+  private JsonNode read(LogReader reader, long offset, long count) {
     try {
-      return target.retry(follow, () -> target.get(target.path("records"), parameters));
+      return reader.read(offset, count, follow);
     } catch (RuntimeFailure.Invalid refused) {
-      long oldest = target.get(target.path(), Map.of()).path("first").asLong();
-      if (oldest <= offset || Long.valueOf(offset).equals(from)) {
+      if (Long.valueOf(offset).equals(from)) {
         throw refused;
       }
+      long oldest = reader.oldestAfter(offset, refused);
       spec.commandLine()
           .getErr()
           .printf(
@@ -95,23 +98,21 @@ final class LogConsumeCommand implements Callable<Integer> {
     }
   }
 
-  /** Returns false if the output is closed. */
-  private boolean print(JsonNode records) {
+  private void print(JsonNode records, long offset) {
     var lines = new StringBuilder();
     for (JsonNode each : records) {
       lines.append(target.json() ? each.toString() : textOf(each.path("value"))).append('\n');
     }
     PrintWriter out = spec.commandLine().getOut();
     out.print(lines);
-    return !out.checkError();
+    if (out.checkError()) {
+      throw new RuntimeFailure.Invalid(
+          "the output is closed or full, so the records from offset %s on were not all printed%s; to read only some, use --max N"
+              .formatted(offset, group == null ? "" : " and are not committed"));
+    }
   }
 
   private static String textOf(JsonNode base64) {
     return new String(Base64.getDecoder().decode(base64.asText("")), UTF_8);
-  }
-
-  private void commit(String name, long offset) {
-    ObjectNode body = LogTarget.object().put("offset", offset);
-    var _ = target.retry(follow, () -> target.change("put", target.path("groups", name), body));
   }
 }

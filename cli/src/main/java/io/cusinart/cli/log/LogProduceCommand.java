@@ -5,13 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.log.internal.client.AppendRequest;
+import io.cusinart.log.internal.machine.LogFailure;
+import io.cusinart.log.internal.server.JsonRecords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Appends records as an idempotent producer, so that a repeated request adds no duplicates. */
+/** Appends the values of the command line, or the lines of stdin. */
 @Command(
     name = "produce",
     mixinStandardHelpOptions = true,
@@ -31,11 +34,14 @@ import picocli.CommandLine.Spec;
         "Appends a record for each VALUE, or for each line of stdin, and prints its offset.")
 final class LogProduceCommand implements Callable<Integer> {
 
-  /** The largest value whose base64 fits into a request to a node's port. */
-  private static final int MAX_VALUE_BYTES = 700_000;
+  private static final int MAX_VALUE_BYTES = AppendRequest.MAX_VALUE_BYTES;
 
-  private static final int BATCH_BYTES = 400_000;
-  private static final int RECORD_OVERHEAD_BYTES = 24;
+  /** Enough for the JSON of the largest record. */
+  private static final int MAX_RECORD_CHARS = 2 * MAX_VALUE_BYTES;
+
+  /** The beginning of a line of {@code consume --json}. */
+  private static final Pattern PRINTED_RECORD =
+      Pattern.compile("\\{\"value\":(\"[^\"]*\"|null,\"null_value\":true),\"offset\":");
 
   @Parameters(paramLabel = "VALUE", arity = "0..*", description = "Text of a record.")
   private List<String> values = new ArrayList<>();
@@ -46,82 +52,85 @@ final class LogProduceCommand implements Callable<Integer> {
   @Option(names = "--binary", description = "Appends all of stdin as one record, byte for byte.")
   private boolean binary;
 
+  @Option(
+      names = "--records",
+      description =
+          "Reads each line as a record in JSON, as `consume --json` prints it, and keeps its key,"
+              + " headers and timestamp.")
+  private boolean records;
+
   @Mixin private LogTarget target = new LogTarget();
 
   @Spec private CommandSpec spec;
-
-  private final String producer = UUID.randomUUID().toString();
-  private final List<byte[]> batch = new ArrayList<>();
-  private int batchBytes;
-  private long sequence;
 
   @Override
   public Integer call() throws IOException {
     if (binary && !values.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--binary reads stdin, and takes no VALUE");
     }
+    if (records && (binary || key != null || !values.isEmpty())) {
+      throw new ParameterException(
+          spec.commandLine(), "--records reads stdin, and takes no VALUE, --key or --binary");
+    }
     try (var node = target) {
       var _ = node.get(node.path(), Map.of());
+      var writer = new LogWriter(node, node.log(), this::printOffsets);
       try {
-        addAll();
+        addAll(writer);
       } catch (RuntimeFailure.Invalid badInput) {
-        flush();
+        writer.flush();
         throw badInput;
       }
-      flush();
+      writer.flush();
     }
     return ExitStatus.DONE;
   }
 
-  private void addAll() throws IOException {
-    values.forEach(each -> add(each.getBytes(UTF_8)));
+  private void addAll(LogWriter writer) throws IOException {
+    values.forEach(each -> writer.add(recordOf("a value", each.getBytes(UTF_8))));
     if (binary) {
-      add(System.in.readNBytes(MAX_VALUE_BYTES + 1));
+      writer.add(recordOf("stdin", System.in.readNBytes(MAX_VALUE_BYTES + 1)));
     } else if (values.isEmpty()) {
-      var lines = new InputLines(System.in, MAX_VALUE_BYTES);
+      var lines = new InputLines(System.in, records ? MAX_RECORD_CHARS : MAX_VALUE_BYTES);
       for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
-        add(line.get().getBytes(UTF_8));
+        addLine(writer, line.get(), lines.number());
         if (!lines.isReady()) {
-          flush();
+          writer.flush();
         }
       }
     }
   }
 
-  private void add(byte[] value) {
-    if (value.length > MAX_VALUE_BYTES) {
-      throw new RuntimeFailure.Invalid(
-          "a value has more than %s bytes, the limit of this command; send it by HTTP or gRPC"
-              .formatted(MAX_VALUE_BYTES));
+  private void addLine(LogWriter writer, String line, long number) {
+    if (!records) {
+      if (number == 1 && PRINTED_RECORD.matcher(line).lookingAt()) {
+        spec.commandLine()
+            .getErr()
+            .println(
+                "each line is appended as text; to restore the output of `log consume --json`, use --records");
+      }
+      writer.add(recordOf("line " + number, line.getBytes(UTF_8)));
+    } else if (!line.isBlank()) {
+      try {
+        writer.add(JsonRecords.parse(line));
+      } catch (LogFailure malformed) {
+        throw new RuntimeFailure.Invalid(
+            "line %s is not a record: %s".formatted(number, malformed.getMessage()));
+      }
     }
-    int bytes =
-        value.length + RECORD_OVERHEAD_BYTES + (key == null ? 0 : key.getBytes(UTF_8).length);
-    if (batchBytes + bytes > BATCH_BYTES) {
-      flush();
-    }
-    batch.add(value);
-    batchBytes += bytes;
   }
 
-  private void flush() {
-    int count = batch.size();
-    if (count == 0) {
-      return;
+  private ObjectNode recordOf(String source, byte[] value) {
+    if (value.length > MAX_VALUE_BYTES) {
+      throw new RuntimeFailure.Invalid(
+          "%s has more than %s bytes, the limit of a value; split it"
+              .formatted(source, MAX_VALUE_BYTES));
     }
-    ObjectNode request = LogTarget.object().put("producer", producer).put("sequence", sequence);
-    var records = request.putArray("records");
-    for (byte[] value : batch) {
-      ObjectNode record = records.addObject().put("value", value);
-      Optional.ofNullable(key).ifPresent(text -> record.put("key", text.getBytes(UTF_8)));
-    }
-    batch.clear();
-    batchBytes = 0;
-    long first =
-        target
-            .retry(false, () -> target.change("post", target.path("records"), request))
-            .path("offset")
-            .asLong();
-    sequence += count;
+    ObjectNode record = LogTarget.object().put("value", value);
+    return key == null ? record : record.put("key", key.getBytes(UTF_8));
+  }
+
+  private void printOffsets(long first, int count) {
     spec.commandLine()
         .getOut()
         .println(

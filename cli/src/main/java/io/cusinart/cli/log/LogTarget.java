@@ -1,5 +1,7 @@
 package io.cusinart.cli.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -14,9 +16,12 @@ import io.cusinart.log.internal.client.LogConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,6 +37,13 @@ final class LogTarget implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(25);
   private static final Duration RETRY_PERIOD = Duration.ofSeconds(30);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+  /** The largest body that is sent in one command, which has at most 1 MiB. */
+  private static final int MAX_BODY_BYTES = 1_000_000;
+
+  /** A part of a larger body, which fits into a command in base64. */
+  private static final int PART_BYTES = MAX_BODY_BYTES / 4 * 3;
+
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   @Option(
@@ -66,6 +78,11 @@ final class LogTarget implements AutoCloseable {
     return Objects.requireNonNullElse(log, "default");
   }
 
+  /** Returns the value of {@code --log}, if it was given. */
+  Optional<String> namedLog() {
+    return Optional.ofNullable(log);
+  }
+
   /** Returns the path of the log, for a command that must not act on the default by accident. */
   List<String> namedPath() {
     if (log == null) {
@@ -75,7 +92,11 @@ final class LogTarget implements AutoCloseable {
   }
 
   List<String> path(String... below) {
-    return Stream.concat(Stream.of("logs", log()), Stream.of(below)).toList();
+    return pathOf(log(), below);
+  }
+
+  static List<String> pathOf(String log, String... below) {
+    return Stream.concat(Stream.of("logs", log), Stream.of(below)).toList();
   }
 
   private String address() {
@@ -92,14 +113,33 @@ final class LogTarget implements AutoCloseable {
   }
 
   JsonNode get(List<String> path, Map<String, String> parameters) {
-    ObjectNode request = object();
-    parameters.forEach(request.putObject("parameters")::put);
-    return send("get", path, request);
+    return send("get", path, requestWith(parameters));
   }
 
   /** Sends a request with the HTTP method {@code post}, {@code put} or {@code delete}. */
   JsonNode change(String method, List<String> path, ObjectNode body) {
-    return send(method, path, object().set("body", body));
+    return change(method, path, Map.of(), body);
+  }
+
+  JsonNode change(
+      String method, List<String> path, Map<String, String> parameters, ObjectNode body) {
+    byte[] bytes = body.toString().getBytes(UTF_8);
+    if (bytes.length <= MAX_BODY_BYTES) {
+      return send(method, path, requestWith(parameters).set("body", body));
+    }
+    String id = UUID.randomUUID().toString();
+    for (int from = 0; from < bytes.length; from += PART_BYTES) {
+      byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + PART_BYTES));
+      var _ = send("stage", path, object().put("staged", id).put("part", part));
+    }
+    return send(
+        method, path, requestWith(parameters).put("staged", id).put("length", bytes.length));
+  }
+
+  private static ObjectNode requestWith(Map<String, String> parameters) {
+    ObjectNode request = object();
+    parameters.forEach(request.putObject("parameters")::put);
+    return request;
   }
 
   private JsonNode send(String method, List<String> path, ObjectNode request) {

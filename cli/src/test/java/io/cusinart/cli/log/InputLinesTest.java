@@ -28,11 +28,35 @@ final class InputLinesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
   void encodingAndLineEndsMakeNoDifference(String charset) throws IOException {
     for (String text : List.of("aé\n\n😀\n", "\uFEFFaé\r\n\r\n😀", "aé\r\r😀\r")) {
       assertThat(read(text.getBytes(Charset.forName(charset)))).containsExactly("aé", "", "😀");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5_001})
+  void malformedByteIsReportedInItsLineAfterAllEarlierLines(int number) throws IOException {
+    byte[] text = ("line\r\n".repeat(number - 1) + "café\n").getBytes(StandardCharsets.ISO_8859_1);
+    var lines = new InputLines(new ByteArrayInputStream(text), 10);
+    for (int i = 1; i < number; i++) {
+      assertThat(lines.next()).contains("line");
+    }
+
+    assertThatThrownBy(lines::next).hasMessageStartingWith("line " + number + " of stdin is not");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void wideTextThatCannotBeRecognizedIsRefusedInItsFirstLine(String charset) {
+    assertThatThrownBy(() -> read("да\nнет\n".getBytes(Charset.forName(charset))))
+        .hasMessageContainingAll("line 1 ", "byte order mark");
+  }
+
+  @Test
+  void byteOrderMarksOfJoinedFilesAreDropped() throws IOException {
+    assertThat(read("\uFEFFa\n\uFEFFb\n".getBytes(UTF_8))).containsExactly("a", "b");
   }
 
   @Test

@@ -1,0 +1,94 @@
+package io.cusinart.cli.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.log.internal.machine.LogFailure;
+import io.cusinart.sharding.BackupFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Copies running logs into a {@link BackupFile}. Its pieces are JSON: the names of the logs, and
+ * then for each log its description and its pages. Not thread-safe; blocks.
+ */
+final class LogBackup {
+
+  static final BackupFile FORMAT = new BackupFile("log");
+
+  private final LogTarget target;
+  private final List<JsonNode> copied = new ArrayList<>();
+
+  private LogBackup(LogTarget target) {
+    this.target = target;
+  }
+
+  /** Copies the log of {@code --log}, or all logs. Returns their descriptions. */
+  static List<JsonNode> write(LogTarget target, Path file) {
+    var backup = new LogBackup(target);
+    var _ = FORMAT.write(file, backup::copyAll);
+    return backup.copied;
+  }
+
+  private JsonNode get(List<String> path) {
+    return target.retry(false, () -> target.get(path, Map.of()));
+  }
+
+  private void copyAll(BackupFile.Pieces pieces) {
+    target.namedLog().ifPresent(name -> get(LogTarget.pathOf(name)));
+    List<JsonNode> logs =
+        get(List.of("logs"))
+            .path("logs")
+            .valueStream()
+            .filter(each -> target.namedLog().map(nameOf(each)::equals).orElse(true))
+            .toList();
+    ObjectNode contents = LogTarget.object();
+    logs.stream().map(LogBackup::nameOf).forEach(contents.putArray("logs")::add);
+    pieces.accept(bytesOf(contents));
+    logs.forEach(each -> copy(each, pieces));
+  }
+
+  private static String nameOf(JsonNode log) {
+    return log.path("name").asText();
+  }
+
+  private static byte[] bytesOf(JsonNode piece) {
+    return piece.toString().getBytes(UTF_8);
+  }
+
+  /**
+   * Copies one log up to its present end. That is later than the offsets of all groups, so the
+   * backup has the results of all records that a processor has committed in it.
+   */
+  private void copy(JsonNode listed, BackupFile.Pieces pieces) {
+    var reader = LogReader.of(target, listed);
+    ObjectNode log = LogTarget.object();
+    JsonNode now = get(LogTarget.pathOf(reader.name()));
+    if (!now.path("logId").equals(listed.path("logId"))) {
+      throw LogFailure.createdAgain(reader.name()).toRuntimeFailure();
+    }
+    now.forEachEntry(log::set);
+    log.set("groups", listed.path("groups"));
+    long end = log.path("next").asLong();
+    long offset = log.path("first").asLong();
+    pieces.mark();
+    pieces.accept(bytesOf(log));
+    while (offset < end) {
+      try {
+        JsonNode page = reader.read(offset, end - offset, false);
+        pieces.accept(bytesOf(page));
+        offset = page.path("next").asLong();
+      } catch (RuntimeFailure.Invalid refused) {
+        // Retention has passed the copy, and a log has no gaps.
+        offset = Math.min(end, reader.oldestAfter(offset, refused));
+        pieces.reset();
+        pieces.accept(bytesOf(log.put("first", offset)));
+      }
+    }
+    copied.add(log);
+  }
+}
