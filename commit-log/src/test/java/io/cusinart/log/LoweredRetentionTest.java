@@ -100,7 +100,7 @@ final class LoweredRetentionTest {
     var time = new AtomicLong();
     shard.apply(retain(5_000_000));
 
-    assertThat(step(shard, time) && step(shard, time)).isTrue();
+    assertThat(List.of(step(shard, time), step(shard, time))).containsOnly(true);
     shard.apply(request("", 0, "100x"));
 
     var restarted = new StoredShard(shard);
@@ -145,7 +145,7 @@ final class LoweredRetentionTest {
     shard.apply(retain(2_000_000));
     assertThat(step(shard, time)).isFalse();
     shard.apply(retain(150_000));
-    assertThat(step(shard, time) && step(shard, time)).isTrue();
+    assertThat(List.of(step(shard, time), step(shard, time))).containsOnly(true);
 
     assertThat(describe(shard).getFirst()).isEqualTo(98);
   }

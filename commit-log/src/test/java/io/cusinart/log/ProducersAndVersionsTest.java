@@ -5,13 +5,20 @@ import static io.cusinart.log.SimulatedLogs.assertFails;
 import static io.cusinart.log.SimulatedLogs.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.Golden;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.client.LogClient;
 import io.cusinart.log.internal.machine.LogFailure.Code;
+import io.cusinart.log.internal.machine.LogStateMachine;
 import io.cusinart.log.internal.proto.StateProto.Configure;
 import io.cusinart.log.internal.proto.StateProto.GroupChange;
 import io.cusinart.log.internal.proto.StateProto.Operation;
+import io.cusinart.log.internal.proto.StateProto.Operations;
 import io.cusinart.log.internal.proto.StateProto.Result;
+import io.cusinart.log.internal.proto.StateProto.SavedLog;
+import io.cusinart.log.internal.proto.StateProto.SavedShard;
+import io.cusinart.log.internal.proto.StateProto.Split;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -55,6 +62,48 @@ final class ProducersAndVersionsTest {
     assertThat(new StoredShard(shard).apply(chain(request("p", 0, "z"), request("p", 1, "b"))))
         .extracting(Result::getCode)
         .containsOnly(Code.FAILED_PRECONDITION.grpc);
+  }
+
+  @Test
+  void commandsAndSnapshotsOfVersionOneKeepTheirBytes() throws IOException {
+    var shard = new StoredShard(StoredShard.emptyDisk());
+    shard.version = 1;
+    Operation second = request("p", 1, "b");
+    Split.Builder split =
+        Split.newBuilder().setBase(5).setNext(7).setNewestMillis(StoredShard.WALL_MILLIS);
+    split.addBatches(
+        second.getAppend().getChunks(0).toBuilder().setAppendMillis(StoredShard.WALL_MILLIS));
+    Operations operations =
+        Operations.newBuilder()
+            .addOperations(CREATE)
+            .addOperations(LogClient.on(LOG).setStartAt(5))
+            .addOperations(request("p", 0, "a"))
+            .addOperations(second)
+            .addOperations(LogClient.on(LOG).setNumber(1).setSplit(split))
+            .build();
+    byte[] command = shard.machine.prepare(operations.toByteArray());
+    shard.machine.apply(command, 0);
+    var snapshot = new ByteArrayOutputStream();
+    shard.machine.snapshot().writeTo(snapshot);
+
+    Golden golden = Golden.of("commit-log-commands-1.txt");
+    golden.check(
+        "command",
+        command,
+        bytes -> {
+          var replayed = new StoredShard(StoredShard.emptyDisk());
+          replayed.machine.apply(bytes, 0);
+          assertThat(replayed.read(5)).extracting(CommitLogRecord::text).containsExactly("a");
+          assertThat(replayed.read(6)).extracting(CommitLogRecord::text).containsExactly("b");
+        });
+    golden.check(
+        "snapshot",
+        snapshot.toByteArray(),
+        bytes -> {
+          SavedLog log = LogStateMachine.parse(SavedShard.parser(), bytes).getLogs(0);
+          assertThat(log.getSegments(0).getUsedBytes()).isEqualTo(38);
+          assertThat(log.getProducers(0).getRequests(0).hasDigest()).isTrue();
+        });
   }
 
   private static Operation[] chain(Operation... operations) {

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Serves the JSON routes to {@code cusinart log} at the node's port, where roles apply instead of
  * the ACL. The verb is the HTTP method; the JSON has {@code path}, {@code parameters} and {@code
- * body}. A body that is too large for one command is sent before it, with the verb {@code stage}.
+ * body}. A body that is too large for one command is sent before it, with the verb "stage".
  * Thread-safe.
  */
 record LogAdmin(JsonRoutes routes, StagedBodies staged) implements Admin.Handler {
