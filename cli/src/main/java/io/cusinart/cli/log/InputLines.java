@@ -132,10 +132,14 @@ final class InputLines {
     return next == END && line.isEmpty() ? Optional.empty() : Optional.of(line.toString());
   }
 
-  /** Returns true if the line end that was just read has a zero before or after it. */
+  /**
+   * Returns true if the line end that was just read has a zero before or after it, and its line has
+   * the control characters that the upper bytes of most alphabets look like.
+   */
   private boolean hasWideLineEnd(StringBuilder line) throws IOException {
-    return (!line.isEmpty() && line.charAt(line.length() - 1) == 0)
-        || (hasArrived() && peek() == 0);
+    boolean zeroBefore = !line.isEmpty() && line.charAt(line.length() - 1) == 0;
+    return (zeroBefore || (hasArrived() && peek() == 0))
+        && line.chars().filter(each -> each < '\t').count() > (zeroBefore ? 1 : 0);
   }
 
   private RuntimeFailure notText(String reason) {

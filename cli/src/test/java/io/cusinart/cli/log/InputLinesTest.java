@@ -55,6 +55,11 @@ final class InputLinesTest {
   }
 
   @Test
+  void singleZeroInTextIsKept() throws IOException {
+    assertThat(read("ab\0\ncd\n\0e".getBytes(UTF_8))).containsExactly("ab\0", "cd", "\0e");
+  }
+
+  @Test
   void byteOrderMarksOfJoinedFilesAreDropped() throws IOException {
     assertThat(read("\uFEFFa\n\uFEFFb\n".getBytes(UTF_8))).containsExactly("a", "b");
   }
