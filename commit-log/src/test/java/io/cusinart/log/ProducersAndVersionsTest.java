@@ -54,6 +54,16 @@ final class ProducersAndVersionsTest {
   }
 
   @Test
+  void requestWithoutDigestIsAConflictOnceItsRecordsHaveExpired() {
+    var logs = new SimulatedLogs(1, 4, 0);
+    logs.append(1, request("p", 0, "a"));
+    logs.configure(Configure.newBuilder().setRetainMillis(1));
+    logs.advanceSeconds(3);
+
+    assertFails(Code.FAILED_PRECONDITION, "retention", () -> logs.append(1, request("p", 0, "z")));
+  }
+
+  @Test
   void digestSurvivesASnapshotAndStopsAChain() throws IOException {
     var shard = new StoredShard(StoredShard.emptyDisk());
     shard.version = 1;

@@ -51,10 +51,16 @@ final class RepeatedAppends {
             ? results
             : refuse(results, index, LogFailure.reusedSequence(append.getAppend(), offset));
       }
-      // Once retention has deleted the records, only the sequence is left to go by.
       LogFailure failure = LogFailure.of(failed);
-      return failure.code() == Code.OUT_OF_RANGE ? results : refuse(results, index, failure);
+      return refuse(
+          results, index, failure.code() == Code.OUT_OF_RANGE ? expired(offset) : failure);
     });
+  }
+
+  private static LogFailure expired(long offset) {
+    return Code.FAILED_PRECONDITION.failure(
+        "the producer has already used this sequence at offset %d, which retention has deleted; continue with its next sequence, or use a new producer name",
+        offset);
   }
 
   private static CompletionStage<Boolean> continuesWith(
