@@ -50,6 +50,13 @@ final class PageRun<O> {
   private final long maxBytes =
       Math.clamp(Runtime.getRuntime().maxMemory() / 16, 2 * COMMIT_BYTES, 256 << 20);
 
+  /**
+   * The most records of a round. The engine sends short tasks in batches and holds all their
+   * results, so these must fit into a quarter of the heap even if they suddenly become large.
+   */
+  private final long maxRecords =
+      Runtime.getRuntime().maxMemory() / 4 / AppendRequest.MAX_VALUE_BYTES;
+
   /** The largest output of the last round, by which the next one is sized to fit the buffer. */
   private int largestBytes = AppendRequest.MAX_VALUE_BYTES;
 
@@ -72,7 +79,7 @@ final class PageRun<O> {
       List<CommitLogRecord> open =
           page.stream()
               .filter(each -> buffer.lacks(each.offset()))
-              .limit(Math.max(1, maxBytes / Math.max(1, largestBytes)))
+              .limit(Math.max(1, Math.min(maxRecords, maxBytes / Math.max(1, largestBytes))))
               .toList();
       if (open.isEmpty()) {
         return true;
