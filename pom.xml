@@ -47,12 +47,12 @@
 
     <!-- Run-time libraries beside those of the BOM -->
     <micrometer.version>1.18.0</micrometer.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.5.38</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jline.version>3.30.6</jline.version>
+    <jline.version>4.6.0</jline.version>
     <uplot.version>1.6.30</uplot.version>
 
     <!-- Benchmarks -->
@@ -394,10 +394,12 @@
                     <exclude>log4j:*</exclude>
                     <exclude>org.lz4:*</exclude>
                     <exclude>at.yawk.lz4:lz4-java:[,1.11.4)</exclude>
+                    <exclude>ch.qos.logback:*:[,1.5.37)</exclude>
                     <exclude>com.esotericsoftware:kryo:[,5.6.2)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-core:[,2.22.4)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-databind:[,2.22.4)</exclude>
                     <exclude>com.fasterxml.jackson.dataformat:*:[,2.22.4)</exclude>
+                    <exclude>com.github.luben:zstd-jni:[,1.5.7-14)</exclude>
                     <exclude>com.google.protobuf:protobuf-java:[,4.36.2)</exclude>
                     <exclude>io.grpc:*:[,1.85.1)</exclude>
                     <!-- Has a Netty of its own, which no floor sees. -->

@@ -18,12 +18,12 @@
   <properties>
     <pekko.version>1.7.0</pekko.version>
     <scala.version>2.13.18</scala.version>
-    <config.version>1.4.9</config.version>
-    <jackson.version>2.22.4</jackson.version>
-    <netty.version>4.2.20.Final</netty.version>
-    <kryo.version>5.6.2</kryo.version>
-    <lz4.version>1.13.0</lz4.version>
-    <zstd.version>1.5.7-6</zstd.version>
+    <config.version>1.4.10</config.version>
+    <jackson.version>2.23.0</jackson.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <kryo.version>5.7.1</kryo.version>
+    <lz4.version>1.14.1</lz4.version>
+    <zstd.version>1.5.7-28</zstd.version>
     <vertx.version>5.2.3</vertx.version>
     <protobuf.version>4.36.2</protobuf.version>
     <!-- 2.2.0 takes many seconds for a syntax error that is followed by many empty lines. -->

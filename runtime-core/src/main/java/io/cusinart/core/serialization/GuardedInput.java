@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A Kryo input that checks every declared length before anything is allocated: it must fit into the
  * remaining bytes, and all declared lengths of a message together must fit into the length of the
- * message. Kryo 5.6.2 allocates before it reads, so five bytes could make it allocate gigabytes.
+ * message. Kryo 5 allocates before it reads, so five bytes could make it allocate gigabytes.
  *
  * <p>Each element of a container takes at least one byte that no other element shares. The sum of
  * all declared lengths therefore never exceeds the length of a valid message, and nested containers
