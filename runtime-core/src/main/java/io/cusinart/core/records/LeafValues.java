@@ -10,7 +10,6 @@ import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
-import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,8 +21,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,15 +52,14 @@ final class LeafValues {
     };
   }
 
-  /** Converts a node to its declared type, unless that would change a number. */
+  /** Converts a node to its declared type, unless {@link Conversions} finds it changed. */
   static Object read(Object node, JavaType type, ValuePath path) {
     Class<?> target = boxed(type.getRawClass());
     if (target.isInstance(node)) {
       return node;
     }
-    Object value;
     try {
-      value =
+      Object value =
           switch (node) {
             case String text when target == ZonedDateTime.class -> ZonedDateTime.parse(text);
             case String text when target == OffsetDateTime.class -> OffsetDateTime.parse(text);
@@ -71,13 +67,13 @@ final class LeafValues {
             default ->
                 CBOR.convertValue(node, type.isPrimitive() ? TYPES.constructType(target) : type);
           };
-    } catch (IllegalArgumentException | DateTimeException failed) {
+      if (value != null && Conversions.isLossless(node, value, type)) {
+        return value;
+      }
+    } catch (IllegalArgumentException | DateTimeException | IOException failed) {
       throw new RecordMappingException(path, mismatch(node, type), failed);
     }
-    if (value == null || (node instanceof Number number && !represents(value, number))) {
-      throw new RecordMappingException(path, mismatch(node, type));
-    }
-    return value;
+    throw new RecordMappingException(path, mismatch(node, type));
   }
 
   static String mismatch(@Nullable Object node, JavaType type) {
@@ -85,29 +81,10 @@ final class LeafValues {
         switch (node) {
           case Map<?, ?> _ -> "a record or map";
           case Collection<?> _ -> "a list";
+          case byte[] _ -> "a byte string";
           case null, default -> "the value " + node;
         };
     return found + " does not fit the type " + type.getRawClass().getSimpleName();
-  }
-
-  private static boolean represents(Object value, Number stored) {
-    return switch (value) {
-      case Boolean flag -> stored.equals(flag ? 1 : 0);
-      case OptionalInt number -> represents(number.orElse(0), stored);
-      case OptionalLong number -> represents(number.orElse(0), stored);
-      case Double number when stored instanceof Float -> number.equals(stored.doubleValue());
-      case Number number when isSpecial(number) || isSpecial(stored) ->
-          number.toString().equals(stored.toString());
-      case Number number when TypeNames.isJdk(number.getClass()) ->
-          new BigDecimal(number.toString()).compareTo(new BigDecimal(stored.toString())) == 0;
-      default -> true;
-    };
-  }
-
-  /** Returns true for NaN and the infinities. */
-  private static boolean isSpecial(Number number) {
-    return (number instanceof Double || number instanceof Float)
-        && !Double.isFinite(number.doubleValue());
   }
 
   /** Returns the tree that a reader gets for a value. */
@@ -130,6 +107,27 @@ final class LeafValues {
         CBOR.convertValue(
             map, TYPES.constructMapType(LinkedHashMap.class, keyType, TypeFactory.unknownType()));
     return new ArrayList<>(parsed.keySet());
+  }
+
+  /** Returns the text by which a map holds a key. */
+  static String nameOf(@Nullable Object key) {
+    return key instanceof Enum<?> constant ? constant.name() : String.valueOf(key);
+  }
+
+  /**
+   * Returns true unless parsing has changed a name, as from 01234 to 1234. Also accepts Jackson's
+   * own text of a key, which the first format has.
+   */
+  static boolean isNameOf(@Nullable Object key, @Nullable Object name) {
+    if (nameOf(key).equals(nameOf(name))) {
+      return true;
+    }
+    // The offset of a zoned time may differ in another JDK, or be normalized by the first format.
+    return key != null
+        && (!TypeNames.isJdk(key.getClass())
+            || key instanceof ZonedDateTime
+            || key instanceof OffsetDateTime
+            || CBOR.valueToTree(Map.of(key, true)).has(nameOf(name)));
   }
 
   static Class<?> boxed(Class<?> type) {

@@ -20,7 +20,9 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -184,6 +186,13 @@ record ObjectShape(Constructor<?> constructor, List<Component> components) {
       }
     }
     return object;
+  }
+
+  /** Returns the values of an object's components by name. */
+  Map<String, @Nullable Object> valuesOf(Object owner) {
+    var values = new HashMap<String, @Nullable Object>();
+    components.forEach(each -> values.put(each.name(), each.valueIn(owner)));
+    return values;
   }
 
   /** Returns true if these are the names of all components, and otherwise only of getters. */

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +22,17 @@ public final class RecordFormat<T> {
    * An encoded value.
    *
    * @param extended true if it has type tags or composite map keys, which the first format lacks
+   * @param types the types of its scalars by the names of their components, to be stored with a
+   *     state
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  public record Encoding(byte[] bytes, boolean extended) {}
+  public record Encoding(byte[] bytes, boolean extended, Map<String, Set<String>> types) {
+
+    /** Creates an encoding without types. */
+    public Encoding(byte[] bytes, boolean extended) {
+      this(bytes, extended, Map.of());
+    }
+  }
 
   private final Class<T> type;
   private final Class<?> defaultClass;
@@ -59,7 +69,8 @@ public final class RecordFormat<T> {
           difference.get(),
           "would not read back equal; use records, enums and the JDK's values, with constructors that leave valid arguments unchanged");
     }
-    return new Encoding(bytes, writer.isExtended());
+    unknown.addTypesTo(writer.types());
+    return new Encoding(bytes, writer.isExtended(), writer.types().asMap());
   }
 
   private byte[] serialize(@Nullable Object tree) {

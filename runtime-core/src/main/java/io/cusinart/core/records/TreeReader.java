@@ -8,6 +8,7 @@ import java.lang.reflect.Array;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,10 +144,11 @@ final class TreeReader {
 
   private Object readLeaf(Object node, JavaType type, ValuePath path) {
     Object value = LeafValues.read(node, type, path);
-    if (unknown != null
-        && !TypeNames.isJdk(value.getClass())
-        && (node instanceof Map || node instanceof List)) {
-      unknown.onReadByJackson(new TypedLeaf(value, type), node, path);
+    if (unknown != null) {
+      unknown.storedTypes().requireFits(value, path);
+      if (!TypeNames.isJdk(value.getClass()) && !value.getClass().isInstance(node)) {
+        unknown.onReadByJackson(new TypedLeaf(value, type), node, path);
+      }
     }
     return value;
   }
@@ -160,6 +162,9 @@ final class TreeReader {
       ObjectShape.Component each = shape.components().get(i);
       Optional<String> stored = each.names().stream().filter(rest::containsKey).findFirst();
       if (stored.isPresent()) {
+        if (unknown != null && !stored.get().equals(each.name())) {
+          unknown.storedTypes().include(each.name(), unknown.storedTypes(), stored.get());
+        }
         values[i] = read(rest.remove(stored.get()), each.typeIn(type), path.component(each.name()));
       } else {
         values[i] = defaultOf(each.typeIn(type));
@@ -203,6 +208,7 @@ final class TreeReader {
     if (node instanceof Map<?, ?> map) {
       keys.addAll(LeafValues.parseKeys(map.keySet(), keyType));
       values.addAll(map.values());
+      requireSameNames(map.keySet(), keys, keyType, path);
     } else {
       for (Object each : (List<?>) node) {
         if (!(each instanceof List<?> pair) || pair.size() != 2) {
@@ -218,6 +224,17 @@ final class TreeReader {
     }
     requireDistinct(values.size(), target.size(), path);
     return target;
+  }
+
+  /** Leaves names that were parsed as one key to {@link #requireDistinct}. */
+  private static void requireSameNames(
+      Set<?> names, List<?> keys, JavaType keyType, ValuePath path) {
+    Iterator<?> parsed = keys.iterator();
+    for (Object name : names.size() == keys.size() ? names : Set.of()) {
+      if (!LeafValues.isNameOf(parsed.next(), name)) {
+        throw new RecordMappingException(path.key(name), LeafValues.mismatch(name, keyType));
+      }
+    }
   }
 
   private void requireDistinct(int stored, int distinct, ValuePath path) {

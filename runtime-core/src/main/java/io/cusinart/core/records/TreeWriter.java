@@ -28,6 +28,7 @@ final class TreeWriter {
   private static final int MAX_DEPTH = 300;
 
   private final UnknownComponents unknown;
+  private final ComponentTypes types = new ComponentTypes(Map.of());
   private boolean extended;
 
   TreeWriter(UnknownComponents unknown) {
@@ -37,6 +38,11 @@ final class TreeWriter {
   /** Returns true if a type tag or a map with composite keys has been written. */
   boolean isExtended() {
     return extended;
+  }
+
+  /** Returns the types of the scalars that have been written from values. */
+  ComponentTypes types() {
+    return types;
   }
 
   @Nullable Object write(@Nullable Object value, JavaType declared, ValuePath path) {
@@ -86,9 +92,11 @@ final class TreeWriter {
           writeEntries(Collections.singletonMap(entry.getKey(), entry.getValue()), type, path);
       default -> {
         Optional<ObjectShape> shape = ObjectShape.of(value.getClass());
-        yield shape.isPresent()
-            ? writeObject(value, shape.get(), type, path)
-            : LeafValues.write(value, type);
+        if (shape.isPresent()) {
+          yield writeObject(value, shape.get(), type, path);
+        }
+        types.add(value, path);
+        yield LeafValues.write(value, type);
       }
     };
   }
@@ -147,7 +155,8 @@ final class TreeWriter {
     JavaType valueType = type.containedTypeOrUnknown(1);
     if (hasTextualKeys(map, keyType)) {
       var node = new LinkedHashMap<Object, @Nullable Object>();
-      map.forEach((key, value) -> node.put(nameOf(key), write(value, valueType, path.key(key))));
+      map.forEach(
+          (key, value) -> node.put(LeafValues.nameOf(key), write(value, valueType, path.key(key))));
       return node;
     }
     extended = true;
@@ -161,17 +170,13 @@ final class TreeWriter {
   }
 
   private static boolean hasTextualKeys(Map<?, ?> map, JavaType keyType) {
-    List<String> names = map.keySet().stream().map(TreeWriter::nameOf).toList();
+    List<String> names = map.keySet().stream().map(LeafValues::nameOf).toList();
     try {
       return !names.contains(TypeNames.TYPE)
           && LeafValues.parseKeys(names, keyType).equals(new ArrayList<>(map.keySet()));
     } catch (IllegalArgumentException _) {
       return false;
     }
-  }
-
-  private static String nameOf(@Nullable Object key) {
-    return key instanceof Enum<?> constant ? constant.name() : String.valueOf(key);
   }
 
   private Map<Object, @Nullable Object> tagged(String type, @Nullable Object node) {

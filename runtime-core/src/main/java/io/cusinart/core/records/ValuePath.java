@@ -35,6 +35,11 @@ record ValuePath(@Nullable ValuePath parent, Kind kind, @Nullable Object step, i
     return new ValuePath(this, childKind, childStep, depth + 1);
   }
 
+  /** Returns the name of the innermost component. */
+  String componentName() {
+    return kind == Kind.COMPONENT || parent == null ? String.valueOf(step) : parent.componentName();
+  }
+
   /** Returns true if the path has no index, so that inserting or removing cannot shift it. */
   boolean isStable() {
     return kind != Kind.INDEX && (parent == null || parent.isStable());
