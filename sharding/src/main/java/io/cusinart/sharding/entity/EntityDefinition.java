@@ -13,7 +13,9 @@ import io.cusinart.sharding.entity.StoreReply.State;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A type of entities as a program has declared it. Immutable.
@@ -71,20 +73,29 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
   }
 
   /**
-   * Returns a hash of the initial state and its class, by which nodes tell that they have declared
-   * the same.
+   * Returns a hash of the initial state, the code of its class and the migration, by which nodes
+   * tell that they have declared the same.
    */
   int fingerprint() {
     if (objects.isShipped()) {
       // Matches no leader's definition, which may be of another build, so the caller runs commands.
       return ThreadLocalRandom.current().nextInt();
     }
-    int ofClass = initial.getClass().getName().hashCode();
+    int ofClass = code().checksum() ^ Migrations.fingerprintOf(states.migration());
     try {
       return ofClass ^ Arrays.hashCode(states.encode(type, initial, new UnknownComponents(false)));
     } catch (IllegalArgumentException | RuntimeFailure.Invalid _) {
       return ofClass; // The initial state is never stored, so it need not be encodable.
     }
+  }
+
+  CodeFingerprint code() {
+    return CodeFingerprint.of(initial.getClass());
+  }
+
+  /** Returns the hash that a request adds to the fingerprint, since a command may have methods. */
+  int fingerprintOf(@Nullable Object command) {
+    return command == null || objects.isShipped() ? 0 : code().checksumOfOther(command.getClass());
   }
 
   /** Runs the entity's own code. */
@@ -109,10 +120,18 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
     return (C) Objects.requireNonNull(objects.decode(command), "command");
   }
 
-  /** Runs an encoded command on a stored state. */
-  Commit execute(Request request, State stored) {
-    Outcome<R> outcome = execute(request.key(), decodeCommand(request.command()), stored);
-    return outcome.toCommit(objects.encode(outcome.reply()));
+  /**
+   * Runs an encoded command on a stored state; empty if the caller has other code.
+   *
+   * @param fingerprint the {@link #fingerprint} of this definition
+   */
+  Optional<Commit> execute(Request request, int fingerprint, State stored) {
+    C command = decodeCommand(request.command());
+    if ((fingerprint ^ fingerprintOf(command)) != request.fingerprint()) {
+      return Optional.empty();
+    }
+    Outcome<R> outcome = execute(request.key(), command, stored);
+    return Optional.of(outcome.toCommit(objects.encode(outcome.reply())));
   }
 
   Outcome<R> execute(String key, C command, State stored) {

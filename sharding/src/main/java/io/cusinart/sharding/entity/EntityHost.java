@@ -34,8 +34,7 @@ final class EntityHost {
   Optional<Commit> execute(Request request, State state) {
     try {
       return Optional.ofNullable(definitions.get(EntityDefinition.typeOf(request.key())))
-          .filter(hosted -> hosted.fingerprint() == request.fingerprint())
-          .map(hosted -> hosted.definition().execute(request, state))
+          .flatMap(hosted -> hosted.definition().execute(request, hosted.fingerprint(), state))
           .filter(commit -> commit.reply().length <= MAX_MESSAGE_BYTES);
     } catch (RuntimeException | LinkageError | AssertionError | StackOverflowError thrown) {
       LOG.debug("A command to [{}] is left to its caller", request.key(), thrown);

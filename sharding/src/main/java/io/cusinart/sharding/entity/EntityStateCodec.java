@@ -9,9 +9,13 @@ import io.cusinart.core.records.RecordMappingException;
 import io.cusinart.core.records.UnknownComponents;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
+import io.cusinart.core.services.ProtocolFailure;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes, decodes and migrates the states of one type of entities. Immutable. */
@@ -22,6 +26,7 @@ final class EntityStateCodec<S> {
   private static final int FORMAT_FIELD = 1;
   private static final int BODY_FIELD = 2;
   private static final int COMPONENTS_ONLY_FIELD = 4;
+  private static final int TYPE_FIELD = 5;
 
   private static final int PLAIN = 1;
 
@@ -31,8 +36,19 @@ final class EntityStateCodec<S> {
   /** A decoded state, with the stored components that its classes lack. */
   record Loaded<S>(S state, UnknownComponents unknown) {}
 
-  /** A parsed state. */
-  record Tree(@Nullable Object root, boolean componentsOnly) {}
+  /**
+   * A parsed state.
+   *
+   * @param types see {@link RecordFormat.Encoding#types}; empty if an earlier release has saved it
+   */
+  record Tree(@Nullable Object root, boolean componentsOnly, Map<String, Set<String>> types) {
+
+    /** Returns the root of a state that is a record. */
+    @SuppressWarnings("unchecked") // The keys of a parsed map are strings.
+    Map<String, @Nullable Object> components() {
+      return (Map<String, @Nullable Object>) requireNonNull(root);
+    }
+  }
 
   private final RecordFormat<S> format;
   private final Migration migration;
@@ -52,6 +68,10 @@ final class EntityStateCodec<S> {
     this.migration = requireNonNull(migration, "migration");
   }
 
+  Migration migration() {
+    return migration;
+  }
+
   byte[] encode(String key, S state, UnknownComponents unknown) {
     RecordFormat.Encoding body;
     try {
@@ -69,17 +89,26 @@ final class EntityStateCodec<S> {
               .formatted(key, bytes.readableBytes(), MAX_STATE_BYTES));
     }
     fields.flag(COMPONENTS_ONLY_FIELD, true);
+    body.types()
+        .forEach(
+            (name, types) -> types.forEach(type -> fields.text(TYPE_FIELD, type + " " + name)));
     return ByteBufUtil.getBytes(bytes);
   }
 
   Loaded<S> decode(String key, byte[] stored) {
     try {
       Tree tree = parse(key, stored);
-      if (tree.root() instanceof Map<?, ?> components) {
-        migrate(key, components);
+      if (tree.root() instanceof Map && !migration.equals(Migration.NONE)) {
+        migrate(key, tree.components());
+        Migrations.updateTypes(
+            migration, parse(key, stored).components(), tree.components(), tree.types());
       }
-      var unknown = new UnknownComponents(!tree.componentsOnly());
+      var unknown = new UnknownComponents(!tree.componentsOnly(), tree.types());
       return new Loaded<>(format.read(tree.root(), unknown), unknown);
+    } catch (ProtocolFailure malformed) {
+      throw new RuntimeFailure.Invalid(
+          "the state of [%s] is malformed: %s; restore or delete the entity"
+              .formatted(key, malformed.getMessage()));
     } catch (RecordMappingException unreadable) {
       throw new RuntimeFailure.Invalid(
           "the state of [%s] cannot be read: %s; it is unchanged, declare the type with a Migration"
@@ -87,10 +116,9 @@ final class EntityStateCodec<S> {
     }
   }
 
-  @SuppressWarnings("unchecked") // The keys of a parsed map are strings.
-  private void migrate(String key, Map<?, ?> components) {
+  private void migrate(String key, Map<String, @Nullable Object> components) {
     try {
-      migration.migrate((Map<String, @Nullable Object>) components);
+      migration.migrate(components);
     } catch (RuntimeException thrown) {
       var failure =
           new RuntimeFailure.Invalid(
@@ -106,11 +134,13 @@ final class EntityStateCodec<S> {
     int version = 0;
     byte[] body = {};
     boolean componentsOnly = false;
+    var types = new HashMap<String, Set<String>>();
     for (int field; (field = fields.next()) != 0; ) {
       switch (field) {
         case FORMAT_FIELD -> version = fields.smallNumber();
         case BODY_FIELD -> body = fields.bytes();
         case COMPONENTS_ONLY_FIELD -> componentsOnly = fields.flag();
+        case TYPE_FIELD -> addType(fields.text(), types);
         default -> fields.skip();
       }
     }
@@ -118,6 +148,15 @@ final class EntityStateCodec<S> {
       throw new RuntimeFailure.Invalid(
           "the state of [%s] was written by a newer version".formatted(key));
     }
-    return new Tree(new RecordFormat<>(Object.class).parse(body), componentsOnly);
+    return new Tree(new RecordFormat<>(Object.class).parse(body), componentsOnly, types);
+  }
+
+  private static void addType(String entry, Map<String, Set<String>> types) {
+    int space = entry.indexOf(' ');
+    if (space > 0) {
+      types
+          .computeIfAbsent(entry.substring(space + 1), _ -> new HashSet<>())
+          .add(entry.substring(0, space));
+    }
   }
 }

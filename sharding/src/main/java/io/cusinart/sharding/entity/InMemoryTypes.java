@@ -1,5 +1,7 @@
 package io.cusinart.sharding.entity;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.node.ActorAccess;
@@ -15,26 +17,38 @@ import io.cusinart.sharding.replication.RaftShards;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The in-memory types of one node. Thread-safe.
  *
  * <p>Pekko runs the coordinator of a type on the oldest worker, and only if that worker has a
  * region for the type. Workers therefore announce their types, and one that lacks a type starts a
- * standby region, to which no shards are allocated until the type is declared there.
+ * standby region, to which no shards are allocated until the type is declared there. Clients ask
+ * for the announcements too, to warn of workers that have other code.
  */
 final class InMemoryTypes
     implements PeerHandler<InMemoryTypes.Declared, InMemoryTypes.Declared>, Registration {
 
-  /** The types that a worker has declared, with their idle times. */
-  record Declared(Map<String, Optional<Duration>> types) {}
+  /**
+   * The types that a worker has declared, with their idle times.
+   *
+   * @param code the {@link CodeFingerprint} of each type; null from earlier releases
+   */
+  record Declared(Map<String, Optional<Duration>> types, @Nullable Map<String, Integer> code) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(InMemoryTypes.class);
 
   private static final PeerProtocol<Declared, Declared> PROTOCOL =
       PeerProtocol.of(
@@ -48,6 +62,11 @@ final class InMemoryTypes
   private final Map<String, InMemoryEntities> regions = new HashMap<>();
   private final List<Registration> registrations = new ArrayList<>();
   private final Map<String, Optional<Duration>> own = new ConcurrentHashMap<>();
+  private final Map<String, Integer> ownCode = new ConcurrentHashMap<>();
+
+  /** The types and checksums that have been warned of. */
+  private final Set<Map.Entry<String, Integer>> otherCode = ConcurrentHashMap.newKeySet();
+
   private final Map<NodeId, Declared> announced = new ConcurrentHashMap<>();
   private final AtomicBoolean announcing = new AtomicBoolean();
   private final PeerClient<Declared, Declared> peers;
@@ -69,7 +88,8 @@ final class InMemoryTypes
           "[%s] is declared with another initial state or idle time; choose another name"
               .formatted(type));
     }
-    if (own.put(type, idle) == null && isWorker()) {
+    ownCode.putIfAbsent(type, definition.code().checksum());
+    if (own.put(type, idle) == null) {
       announce();
       startAnnouncing();
     }
@@ -96,6 +116,10 @@ final class InMemoryTypes
     return declared == null || declared.types().containsKey(type);
   }
 
+  private List<NodeId> otherWorkers() {
+    return node.membership().now().others().stream().map(PeerId::id).toList();
+  }
+
   private boolean isWorker() {
     MembershipView view = node.membership().now();
     return view.nodes().stream()
@@ -104,9 +128,35 @@ final class InMemoryTypes
 
   @Override
   public CompletionStage<Declared> onRequest(PeerId from, Declared declared) {
-    announced.put(from.id(), declared);
-    startAnnouncing();
-    return CompletableFuture.completedStage(new Declared(Map.copyOf(own)));
+    onAnnounced(from, declared);
+    if (!declared.types().isEmpty()) {
+      startAnnouncing();
+    }
+    return CompletableFuture.completedStage(announcement());
+  }
+
+  private Declared announcement() {
+    return isWorker()
+        ? new Declared(Map.copyOf(own), Map.copyOf(ownCode))
+        : new Declared(Map.of(), Map.of());
+  }
+
+  private void onAnnounced(PeerId worker, Declared declared) {
+    if (!declared.types().isEmpty() || otherWorkers().contains(worker.id())) {
+      announced.put(worker.id(), declared); // Clients are not kept.
+    }
+    Map<String, Integer> code = requireNonNullElse(declared.code(), Map.of());
+    ownCode.forEach((type, here) -> {
+      int there = code.getOrDefault(type, here);
+      if (there != here && otherCode.add(Map.entry(type, there))) {
+        LOG.warn(
+            "The in-memory entities [{}] run other code on worker [{}] (checksum {}) than this node has (checksum {}); restart the workers with this build, or use stored entities",
+            type,
+            worker.id(),
+            HexFormat.of().toHexDigits(there),
+            HexFormat.of().toHexDigits(here));
+      }
+    });
   }
 
   private void startAnnouncing() {
@@ -120,18 +170,18 @@ final class InMemoryTypes
       return;
     }
     var _ = node.scheduler().after(INTERVAL, this::tick);
-    announced
-        .keySet()
-        .retainAll(node.membership().now().others().stream().map(PeerId::id).toList());
+    announced.keySet().retainAll(otherWorkers());
     announce();
-    announced.values().forEach(each -> each.types().forEach(this::regionOf));
+    if (isWorker()) {
+      announced.values().forEach(each -> each.types().forEach(this::regionOf));
+    }
   }
 
   private void announce() {
     peers
-        .broadcast(new Declared(Map.copyOf(own)))
+        .broadcast(announcement())
         .forEach((peer, reply) -> {
-          var _ = reply.thenAccept(declared -> announced.put(peer.id(), declared));
+          var _ = reply.thenAccept(declared -> onAnnounced(peer, declared));
         });
   }
 

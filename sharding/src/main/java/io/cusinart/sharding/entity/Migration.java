@@ -18,25 +18,20 @@ public interface Migration {
    *
    * @param state the components by name. A nested record is a mutable map, a collection a mutable
    *     list, an enum constant its name, and an integer the smallest of {@code Integer} and {@code
-   *     Long} that holds it. The variant of a sealed type has its name under {@code "~type"}. New
-   *     values have these forms, or the type of their component.
+   *     Long} that holds it. The variant of a sealed type has its name under {@code "~type"}. A
+   *     {@code Date} is a number of milliseconds, and an {@code Instant} or {@code Duration} a
+   *     {@code BigDecimal} of seconds, or ISO 8601 text if it is negative. New values have these
+   *     forms, or the type of their component.
    */
   void migrate(Map<String, @Nullable Object> state);
 
   /** Returns a migration that renames a top-level component. */
   static Migration rename(String oldName, String newName) {
-    return state -> {
-      if (state.containsKey(oldName) && !state.containsKey(newName)) {
-        state.put(newName, state.remove(oldName));
-      }
-    };
+    return new Migrations.Rename(oldName, newName);
   }
 
   /** Returns a migration that runs this one and then another. */
   default Migration andThen(Migration next) {
-    return (Map<String, @Nullable Object> state) -> {
-      migrate(state);
-      next.migrate(state);
-    };
+    return new Migrations.Sequence(this, next);
   }
 }

@@ -121,25 +121,23 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
     CompletionStage<R> start() {
       checkDeadline();
       Optional<byte[]> encoded = encode(command);
+      int code = encoded.isEmpty() ? 0 : fingerprint ^ definition.fingerprintOf(command);
       if (!idempotencyKey.isEmpty()) {
         return catalog
-            .execute(
-                new KeyedRequest(key, idempotencyKey, fingerprint, encoded.orElse(new byte[0])))
+            .execute(new KeyedRequest(key, idempotencyKey, code, encoded.orElse(new byte[0])))
             .thenCompose(this::onLeaderReply);
       }
       if (encoded.isEmpty()) {
         return readAndExecute();
       }
-      var request = new Request(key, fingerprint, encoded.get());
+      var request = new Request(key, code, encoded.get());
       return (command instanceof Query ? catalog.query(request) : catalog.execute(request))
           .thenCompose(this::onLeaderReply);
     }
 
     private CompletionStage<R> onLeaderReply(StoreReply reply) {
       return switch (reply) {
-        case Replied(byte[] value) ->
-            CompletableFuture.completedStage(
-                EntityClient.<R>decodeReply(definition.objects(), value));
+        case Replied(byte[] value) -> CompletableFuture.completedStage(decodeReply(value));
         case Conflict _ -> start();
         case State _ -> readAndExecute();
         case Refused(Refusal refusal) -> throw refusal.toFailure();
@@ -148,6 +146,23 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
                 "[%s] was saved, but its new leader has an older version and lacks the reply"
                     .formatted(key));
       };
+    }
+
+    /** Callers repeat a keyed command after Indeterminate, and would get the same bytes again. */
+    private R decodeReply(byte[] reply) {
+      try {
+        return EntityClient.<R>decodeReply(definition.objects(), reply);
+      } catch (RuntimeFailure.Indeterminate unreadable) {
+        if (idempotencyKey.isEmpty()) {
+          throw unreadable;
+        }
+        var failure =
+            new RuntimeFailure.Invalid(
+                "the command to [%s] with the idempotency key [%s] was already applied, but this version of the application cannot read its stored reply; do not repeat it, and read the entity's state instead"
+                    .formatted(key, idempotencyKey));
+        failure.addSuppressed(unreadable);
+        throw failure;
+      }
     }
 
     private CompletionStage<R> readAndExecute() {

@@ -9,6 +9,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.LogRecorder;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.sharding.ShardSettings;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests in-memory entities on two real nodes. */
 @Timeout(120)
@@ -40,6 +42,8 @@ final class InMemoryEntitiesTest {
   private static LocalCluster cluster;
 
   private static List<Entities> entities = List.of();
+
+  @RegisterExtension final LogRecorder log = new LogRecorder(InMemoryTypes.class.getName());
 
   @BeforeAll
   static void startCluster() {
@@ -134,6 +138,15 @@ final class InMemoryEntitiesTest {
 
     assertThat(node.objects().decode(Stages.join(answers.get(1)).reply())).isEqualTo("1");
     assertThat(node.objects().decode(Stages.join(answers.get(4)).reply())).isEqualTo("123");
+  }
+
+  @Test
+  void nodeWithOtherCodeForATypeWarns() {
+    entities.getFirst().inMemory("edited", TextRegister.EMPTY);
+    entities.getLast().inMemory("edited", new EntityLifecycleTest.Note(""));
+
+    await().atMost(TIMEOUT).until(() -> !log.lines().isEmpty());
+    assertThat(log.lines()).allMatch(line -> line.contains("[edited] run other code on worker"));
   }
 
   @Test

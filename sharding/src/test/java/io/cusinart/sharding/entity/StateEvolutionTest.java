@@ -9,12 +9,16 @@ import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Tests stored states that several versions of an application read and write. */
+@SuppressWarnings("SameNameButDifferent") // A variant is stored by its simple name.
 final class StateEvolutionTest {
 
   enum Level {
@@ -66,6 +70,65 @@ final class StateEvolutionTest {
 
   record Open(Object by) implements Door {}
 
+  record Timed<T>(T at) {}
+
+  record Started(List<Timed<Instant>> steps, long retries) implements Holder<Started> {}
+
+  record Lasted(List<Timed<Duration>> steps, long retries) implements Holder<Lasted> {}
+
+  record Untimed(long retries) implements Holder<Untimed> {}
+
+  record Dated(Date cents) implements Holder<Dated> {}
+
+  record Opened(Date since) implements Holder<Opened> {}
+
+  interface Before {
+    record Address(String street) {}
+
+    sealed interface Payment {}
+
+    record Pending(int id) implements Payment {}
+
+    record Paid(int id) implements Payment {}
+
+    record Receipt(int id) {}
+
+    record Customer(
+        Address home,
+        Address work,
+        List<Address> former,
+        List<Payment> payments,
+        List<Payment> done,
+        List<Receipt> receipts)
+        implements Holder<Customer> {
+
+      Customer at(Address newHome, Address newWork, List<Address> newFormer) {
+        return new Customer(newHome, newWork, newFormer, payments, done, receipts);
+      }
+
+      Customer settled(List<Payment> newDone, List<Receipt> newReceipts) {
+        return new Customer(home, work, former, List.of(), newDone, newReceipts);
+      }
+    }
+  }
+
+  interface After {
+    record Address(String street, String zip) {}
+
+    sealed interface Payment {}
+
+    record Pending(int id, String voucher) implements Payment {}
+
+    record Customer(
+        Address home,
+        Address work,
+        List<Address> former,
+        List<Payment> payments,
+        List<Payment> done,
+        List<Object> receipts)
+        implements Holder<Customer> {}
+  }
+
   private static final Old OLD = new Old(200, 2.75, Level.GOLD);
   private static final CartV1 EMPTY = new CartV1(Map.of(), List.of());
   private static final CartV2 GIFTS =
@@ -112,6 +175,68 @@ final class StateEvolutionTest {
         "[tags], and the constructor failed: java.lang.NullPointer",
         state -> state.putIfAbsent("tags", List.of()));
     assertThat(ask(OLD, Holder.SHOW)).isEqualTo(OLD.toString());
+  }
+
+  @Test
+  @SuppressWarnings("JavaUtilDate") // States may contain dates.
+  void typesThatAreStoredAlikeNeedAMigration() {
+    ask(OLD, OLD);
+
+    assertNeedsMigration(
+        new Dated(new Date(200)),
+        "Dated.cents: a stored number does not fit the type Date",
+        state -> state.put("cents", new Date(200)));
+    var renamed = entities.stored("t", new Opened(new Date(0)), Migration.rename("cents", "since"));
+    assertThatThrownBy(() -> cluster.await(renamed.ask("ada", Holder.SHOW)))
+        .hasMessageContaining("Opened.since: a stored number");
+  }
+
+  @Test
+  void storedTypesSurviveAVersionThatLacksTheComponentAndAMigrationOfAnother() {
+    var started = new Started(List.of(new Timed<>(Instant.ofEpochSecond(5))), 0);
+    ask(started, started);
+    ask(new Untimed(0), new Untimed(1));
+    var lasted = entities.stored("t", new Lasted(List.of(), 0), state -> state.put("retries", 2));
+
+    assertThatThrownBy(() -> cluster.await(lasted.ask("ada", Holder.SHOW)))
+        .hasMessageContaining("Lasted.steps[0].at: a stored Instant does not fit");
+    assertThat(ask(started, Holder.SHOW)).isEqualTo(new Started(started.steps(), 1).toString());
+  }
+
+  @Test
+  void olderVersionNeitherErasesNorMisplacesTheComponentsOfAMovedRecord() {
+    var stored =
+        new After.Customer(
+            new After.Address("Home", "1"),
+            new After.Address("Work", "2"),
+            List.of(),
+            List.of(new After.Pending(7, "gift")),
+            List.of(),
+            List.of());
+    var none = new Before.Address("");
+    var older = new Before.Customer(none, none, List.of(), List.of(), List.of(), List.of());
+    ask(stored, stored);
+
+    for (UnaryOperator<Before.Customer> each :
+        List.<UnaryOperator<Before.Customer>>of(
+            c -> c.settled(List.of(new Before.Paid(8)), List.of()),
+            c -> c.settled(List.of(), List.of(new Before.Receipt(7))),
+            c -> c.at(new Before.Address("New"), c.work(), List.of(c.home())),
+            c -> c.at(new Before.Address("New"), c.work(), List.of(new Before.Address("Home"))),
+            c -> c.at(new Before.Address("Work"), new Before.Address("Home"), List.of()))) {
+      assertThatThrownBy(() -> change(older, each)).hasMessageContaining("does not know");
+    }
+    change(older, c -> c.at(c.work(), c.home(), List.of()).settled(c.payments(), List.of()));
+    assertThat(ask(stored, Holder.SHOW))
+        .isEqualTo(
+            new After.Customer(
+                    stored.work(),
+                    stored.home(),
+                    List.of(),
+                    List.of(),
+                    stored.payments(),
+                    List.of())
+                .toString());
   }
 
   @Test

@@ -13,8 +13,10 @@ import io.cusinart.sharding.entity.EntityContext;
 import io.cusinart.sharding.entity.EntityType;
 import io.cusinart.sharding.entity.Migration;
 import io.cusinart.testkit.services.SimulatedCluster;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Date;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -131,6 +133,44 @@ final class EntityGuideTest {
       var reply = accounts.ask("alice", new Account.Deposit(500), "payment-4711");
       // end::key
       assertThat(cluster.await(reply)).isEqualTo(new Account.Balance(507));
+    }
+  }
+
+  record Contract(Instant opened) implements Entity<Contract, Instant, Instant> {
+
+    @Override
+    public Next<Contract, Instant> on(Instant ignored) {
+      return save(this, opened);
+    }
+  }
+
+  record FormerContract(Date opened) implements Entity<FormerContract, Date, Date> {
+
+    @Override
+    public Next<FormerContract, Date> on(Date date) {
+      return save(new FormerContract(date), date);
+    }
+  }
+
+  @Test
+  void migratedDateKeepsItsTime() {
+    var cluster = new SimulatedCluster(1, 1);
+    var entities = Entities.open(cluster.node(1).services());
+    Instant opened = Instant.parse("2027-01-01T00:00:00Z");
+    var former = entities.stored("contract", new FormerContract(Date.from(Instant.EPOCH)));
+    cluster.await(former.ask("alice", Date.from(opened)));
+    // tag::retype
+    Migration dateToInstant =
+        state -> {
+          if (state.get("opened") instanceof Number millis && !(millis instanceof BigDecimal)) {
+            state.put("opened", Instant.ofEpochMilli(millis.longValue()));
+          }
+        };
+    // end::retype
+    var contracts = entities.stored("contract", new Contract(Instant.EPOCH), dateToInstant);
+
+    for (int i = 0; i < 2; i++) {
+      assertThat(cluster.await(contracts.ask("alice", Instant.EPOCH))).isEqualTo(opened);
     }
   }
 
