@@ -173,7 +173,11 @@ final class ShardCall {
       mayHaveRun = true;
       attemptNanos = Math.min(2 * attemptNanos, MAX_ATTEMPT_NANOS);
     }
-    lastProblem = String.valueOf(cause.getMessage());
+    // A query or the opening of a session changes no state, even if it was carried out.
+    lastProblem =
+        number() == 0 && cause instanceof RuntimeFailure.Indeterminate
+            ? "its leader is too slow or cannot be reached"
+            : String.valueOf(cause.getMessage());
     if (router.leaderOf(request.shard()) == target) {
       router.onLeader(request.shard(), RaftMember.NOBODY);
     }
