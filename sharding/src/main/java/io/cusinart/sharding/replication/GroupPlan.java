@@ -60,6 +60,13 @@ record GroupPlan(
         : transfer().or(this::addOwner); // Nobody waits for a node that leaves.
   }
 
+  /** Returns the voter that a step removes, if it removes one. */
+  Optional<Long> voterRemovedBy(Step step) {
+    return step instanceof ChangeMembers(GroupConfiguration next)
+        ? configuration.voters().stream().filter(each -> !next.isVoter(each)).findFirst()
+        : Optional.empty();
+  }
+
   private Optional<Step> removeLearner() {
     return configuration.learners().stream()
         .filter(each -> !owners.contains(each))
@@ -109,7 +116,7 @@ record GroupPlan(
   }
 
   /** Moves the leadership to the preferred leader, or anywhere if this node leaves. */
-  private Optional<Step> transfer() {
+  Optional<Step> transfer() {
     Stream<Long> candidates =
         reachable.contains(self)
             ? owners.stream().limit(owners.contains(self) ? 1 : replicas)

@@ -6,6 +6,7 @@ import io.cusinart.sharding.internal.directory.MemberCondition;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
 import io.cusinart.sharding.internal.directory.ShardTable;
 import io.cusinart.sharding.internal.directory.TableAgreement;
+import io.cusinart.sharding.raft.GroupConfiguration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,7 +16,8 @@ import java.util.stream.Stream;
 /**
  * Takes this node out of all groups before it is removed. A voter may stop only when the
  * configuration without it is committed (Ongaro's thesis, 4.1). The node reports its removal, and
- * the leaders follow their {@link GroupPlan}. Thread-safe.
+ * the leaders follow their {@link GroupPlan}. They also wait for the {@link RemovalCheck}, whose
+ * progress this node follows. Thread-safe.
  */
 final class ShardHandover implements Handover {
 
@@ -24,6 +26,7 @@ final class ShardHandover implements Handover {
   private final MemberDirectory directory;
   private final ShardAssignment assignment;
   private final ShardInspector inspector;
+  private final RemovalChecks checks;
   private final Runnable onChange;
   private volatile boolean removing;
 
@@ -33,12 +36,14 @@ final class ShardHandover implements Handover {
       MemberDirectory directory,
       ShardAssignment assignment,
       ShardInspector inspector,
+      RemovalChecks checks,
       Runnable onChange) {
     this.name = name;
     this.agreement = agreement;
     this.directory = directory;
     this.assignment = assignment;
     this.inspector = inspector;
+    this.checks = checks;
     this.onChange = onChange;
   }
 
@@ -98,8 +103,20 @@ final class ShardHandover implements Handover {
       return Optional.of(
           "cannot shrink with an earlier release on %s; upgrade that first, or add a node"
               .formatted(namesOf(outdated)));
+    } else if (pollCheck(shard) instanceof RemovalCheck.Failed(long member, String file)) {
+      return Optional.of(
+          "may have its only intact copy of the file %s on this node; %s cannot repair its own, so check that disk"
+              .formatted(file, namesOf(List.of(member))));
     }
     return Optional.empty();
+  }
+
+  /** Starts no check before the handover, so that a dry run reads no files. */
+  private RemovalCheck pollCheck(int shard) {
+    GroupConfiguration group = inspector.groupOf(shard).members();
+    return removing && group.isVoter(directory.self()) && checks.isNeededFor(shard)
+        ? checks.poll(shard, group, directory.self())
+        : new RemovalCheck.Passed();
   }
 
   private String namesOf(List<Long> members) {
@@ -141,11 +158,21 @@ final class ShardHandover implements Handover {
     int held = heldShards().size();
     if (held > 0) {
       return Optional.of(
-          "shards of %s left to hand over: %s%s".formatted(name, held, describeCopies()));
+          "shards of %s left to hand over: %s%s%s"
+              .formatted(name, held, describeChecks(), describeCopies()));
     }
     return announced
         ? Optional.empty()
         : Optional.of("the other members of %s have not confirmed the removal".formatted(name));
+  }
+
+  private String describeChecks() {
+    long unchecked =
+        heldShards().stream()
+            .mapToLong(
+                shard -> pollCheck(shard) instanceof RemovalCheck.Running(long files) ? files : 0)
+            .sum();
+    return unchecked == 0 ? "" : "; files left to check: " + unchecked;
   }
 
   /** Shows the progress of large files, whose copy may take longer than a handover may stall. */

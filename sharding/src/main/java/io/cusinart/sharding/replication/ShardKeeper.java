@@ -12,6 +12,7 @@ import io.cusinart.sharding.internal.replica.ReplicaStatus;
 import io.cusinart.sharding.internal.replica.ShardReplica;
 import io.cusinart.sharding.raft.RaftMember;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,11 +28,17 @@ final class ShardKeeper {
   private final MemberDirectory directory;
   private final ShardAssignment assignment;
   private final LocalReplicas replicas;
+  private final RemovalChecks checks;
 
-  ShardKeeper(MemberDirectory directory, ShardAssignment assignment, LocalReplicas replicas) {
+  ShardKeeper(
+      MemberDirectory directory,
+      ShardAssignment assignment,
+      LocalReplicas replicas,
+      RemovalChecks checks) {
     this.directory = directory;
     this.assignment = assignment;
     this.replicas = replicas;
+    this.checks = checks;
   }
 
   /** Takes at most one step in each group. */
@@ -54,21 +61,32 @@ final class ShardKeeper {
       replica.tell(new ReplicaMessage.Retire(row));
     }
     if (status.leads()) {
-      new GroupPlan(
+      var plan =
+          new GroupPlan(
               replica.member(),
               status.configuration(),
               status.lagsOfFollowing(),
               owners,
               assignment.serving(),
               space.replicas(),
-              assignment.departingFrom(shard))
-          .next()
+              assignment.departingFrom(shard));
+      plan.next()
+          .flatMap(step -> losesNoFile(shard, plan, step) ? Optional.of(step) : plan.transfer())
           .ifPresent(step -> carryOut(shard, step, replica, status));
     } else if (status.leader() == RaftMember.NOBODY
         && owners.indexOf(directory.self()) == 0
         && assignment.serving().containsAll(owners)) {
       replica.tell(ReplicaMessage.Signal.CAMPAIGN_ONCE);
     }
+  }
+
+  /** Returns false while a step would remove a running voter whose files may still be needed. */
+  private boolean losesNoFile(int shard, GroupPlan plan, GroupPlan.Step step) {
+    return plan.voterRemovedBy(step)
+        .filter(voter -> directory.peerOf(voter) != null && checks.isNeededFor(shard))
+        .map(voter -> checks.poll(shard, plan.configuration(), voter))
+        .map(RemovalCheck.Passed.class::isInstance)
+        .orElse(true);
   }
 
   /**

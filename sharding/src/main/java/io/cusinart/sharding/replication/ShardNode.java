@@ -129,13 +129,15 @@ final class ShardNode {
     this.directory = new MemberDirectory(node, name, agreement, registry, this::onChange);
     this.assignment = new ShardAssignment(directory, settings);
     this.replicas = new LocalReplicas(context, agreement, machines);
-    this.keeper = new ShardKeeper(directory, assignment, replicas);
     this.inspector = new ShardInspector(context, directory, assignment, replicas);
     this.recovery = new ShardRecovery(context, directory, inspector, replicas);
     this.router = new ShardRouter(context, agreement, registry, directory, replicas);
     this.reads = new ReplicaReads(name, router, directory, replicas);
+    var checks = new RemovalChecks(reads, replicas, assignment, node.scheduler(), this::onChange);
+    this.keeper = new ShardKeeper(directory, assignment, replicas, checks);
     this.handover =
-        new ShardHandover(name, agreement, directory, assignment, inspector, this::onChange);
+        new ShardHandover(
+            name, agreement, directory, assignment, inspector, checks, this::onChange);
     this.catchUp =
         new CatchUp(settings.space().shards(), directory, assignment, inspector, replicas, router);
     this.emptyStore = new EmptyStore(agreement, directory, router, node.scheduler().nanoTime());

@@ -8,6 +8,7 @@ import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.protocol.FileCheck;
 import io.cusinart.sharding.internal.protocol.ReadRequest;
 import io.cusinart.sharding.internal.protocol.ReadRequestCodec;
 import io.cusinart.sharding.internal.protocol.ShardReply;
@@ -25,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the requests that need no leader: watches, and the parts of files that replicas copy.
- * They have a protocol of their own, so that they never delay heartbeats. Thread-safe.
+ * Carries the requests that need no leader: watches, checks, and the parts of files that replicas
+ * copy. They have a protocol of their own, so that they never delay heartbeats. Thread-safe.
  */
 public final class ReplicaReads implements PeerHandler<ReadRequest, ShardReply> {
 
@@ -118,6 +119,15 @@ public final class ReplicaReads implements PeerHandler<ReadRequest, ShardReply> 
     });
   }
 
+  /** Asks a member for the progress of a check. An earlier release cannot check, and passes. */
+  public CompletionStage<FileCheck> check(long member, ReadRequest.Check check) {
+    return send(member, check, REPLY_MARGIN)
+        .thenApply(reply ->
+            reply instanceof ShardReply.Result(byte[] data)
+                ? FileCheck.decode(data)
+                : FileCheck.PASSED);
+  }
+
   /** Returns the size of all parts of files that this node has fetched. */
   public long fetchedBytes() {
     return fetchedBytes.get();
@@ -145,12 +155,17 @@ public final class ReplicaReads implements PeerHandler<ReadRequest, ShardReply> 
   private CompletionStage<ShardReply> serve(ReadRequest request) {
     ShardReplica replica = replicas.get(request.shard());
     if (replica == null || directory.isOutnumbered()) {
-      return CompletableFuture.completedStage(new ShardReply.NotLeader(RaftMember.NOBODY));
+      return request instanceof ReadRequest.Check
+          ? unavailable()
+          : CompletableFuture.completedStage(new ShardReply.NotLeader(RaftMember.NOBODY));
     }
     return switch (request) {
       case ReadRequest.Watch watch -> replica.watch(watch);
       case ReadRequest.Fetch(int _, String file, long position, int length) ->
           replica.files().serve(file, position, length).thenApply(ShardReply.Result::new);
+      case ReadRequest.Check(int _, long leaving) ->
+          CompletableFuture.completedStage(
+              new ShardReply.Result(replica.files().check(leaving).encode()));
     };
   }
 }

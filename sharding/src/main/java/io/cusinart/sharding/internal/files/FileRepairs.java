@@ -2,6 +2,7 @@ package io.cusinart.sharding.internal.files;
 
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.DiskStateMachine;
+import io.cusinart.sharding.internal.protocol.FileCheck;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds and repairs damaged files, one at a time: those that were reported, and all others in a
- * scrub that takes at most a day. Thread-safe; never blocks.
+ * Finds and repairs damaged files, one at a time: those that were reported, and all others before a
+ * member is removed and in a scrub that takes at most a day. Thread-safe; never blocks.
  */
 final class FileRepairs {
 
@@ -26,6 +27,9 @@ final class FileRepairs {
   private static final long MAX_SCRUB_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
   private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long MAX_PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
+
+  /** Time after a tick for which one check follows another without waiting for the next tick. */
+  private static final long BURST_NANOS = Duration.ofMillis(500).toNanos();
 
   /** The next check of a file, and the pause after it if the file stays damaged. */
   private record Attempt(long dueNanos, long pauseNanos) {}
@@ -37,7 +41,9 @@ final class FileRepairs {
   private final Scheduler scheduler;
   private final Map<String, Attempt> suspects = new ConcurrentSkipListMap<>();
   private final NavigableSet<String> damaged = new ConcurrentSkipListSet<>();
+  private final PendingChecks pending = new PendingChecks();
   private volatile boolean busy;
+  private volatile long tickedNanos;
 
   // Used by tick only.
   private long scrubDueNanos;
@@ -63,6 +69,12 @@ final class FileRepairs {
     return List.copyOf(damaged);
   }
 
+  /** Starts or continues a check of all files before a member is removed. */
+  FileCheck checkAll(long leaving) {
+    int unchecked = pending.renew(leaving, table::names, scheduler.nanoTime());
+    return new FileCheck(unchecked, damaged());
+  }
+
   /** Starts the next check that is due. Called by one thread at a time. */
   void tick(DiskStateMachine machine) {
     long now = scheduler.nanoTime();
@@ -74,26 +86,45 @@ final class FileRepairs {
         suspect(files.get(Math.floorMod(scrubbed++, files.size())));
       }
     }
-    if (!busy && !suspects.isEmpty()) {
-      suspects.entrySet().stream()
-          .filter(each -> now - each.getValue().dueNanos >= 0)
-          .findFirst()
-          .ifPresent(each -> check(each.getKey(), each.getValue(), machine));
+    tickedNanos = now;
+    if (!busy) {
+      checkNext(machine);
     }
   }
 
+  /** Starts no further check before the next tick. */
+  void pause() {
+    tickedNanos = scheduler.nanoTime() - BURST_NANOS;
+  }
+
+  private void checkNext(DiskStateMachine machine) {
+    long now = scheduler.nanoTime();
+    Optional<String> next =
+        suspects.entrySet().stream()
+            .filter(each -> now - each.getValue().dueNanos >= 0)
+            .map(Map.Entry::getKey)
+            .findFirst()
+            .or(() -> pending.nextFile(now))
+            .filter(_ -> now - tickedNanos < BURST_NANOS);
+    busy = next.isPresent();
+    next.ifPresent(name ->
+        check(name, suspects.getOrDefault(name, new Attempt(now, MIN_PAUSE_NANOS)), machine));
+  }
+
   private void check(String name, Attempt attempt, DiskStateMachine machine) {
-    busy = true;
     var _ =
         table
             .entryOf(name)
             .map(file -> repairIfDamaged(file, machine))
             .orElse(CompletableFuture.completedStage(true))
             .exceptionally(_ -> false)
-            .thenAccept(intact -> {
-              onChecked(name, attempt, intact);
-              busy = false;
-            });
+            .thenAcceptAsync(
+                intact -> {
+                  onChecked(name, attempt, intact);
+                  pending.onChecked(name);
+                  checkNext(machine);
+                },
+                scheduler::execute);
   }
 
   private CompletionStage<Boolean> repairIfDamaged(
@@ -133,6 +164,7 @@ final class FileRepairs {
 
   private void onChecked(String name, Attempt attempt, boolean intact) {
     if (!intact) {
+      damaged.add(name); // Also if the check itself has failed.
       long pause = attempt.pauseNanos;
       suspects.put(
           name, new Attempt(scheduler.nanoTime() + pause, Math.min(2 * pause, MAX_PAUSE_NANOS)));

@@ -8,6 +8,7 @@ import io.cusinart.core.storage.Disk;
 import io.cusinart.sharding.DiskStateMachine;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import io.cusinart.sharding.ShardFiles;
+import io.cusinart.sharding.internal.protocol.FileCheck;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -236,6 +237,7 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
   public void copy(long index, List<Long> members, Runnable then) {
     try {
       goalIndex = index;
+      repairs.pause();
       catchUp.start(
           FileManifest.read(new ByteArrayInputStream(incoming.toByteArray())), members, then);
     } catch (IOException malformed) {
@@ -256,6 +258,11 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
       servedNanos = host.scheduler.nanoTime();
       return part;
     });
+  }
+
+  @Override
+  public FileCheck check(long leaving) {
+    return repairs.checkAll(leaving);
   }
 
   // ---- flow control ----
@@ -323,6 +330,7 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
   @Override
   public void close() {
     catchUp.stop();
+    repairs.pause();
     io.close();
   }
 }

@@ -2,6 +2,7 @@ package io.cusinart.sharding.internal.files;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.sharding.ReplicatedStateMachine;
+import io.cusinart.sharding.internal.protocol.FileCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -87,6 +88,11 @@ public interface StateFiles {
   /** Reads a part of a file for another replica. Thread-safe. */
   default CompletionStage<byte[]> serve(String file, long position, int length) {
     return CompletableFuture.failedStage(new RuntimeFailure.Invalid("the shard has no files"));
+  }
+
+  /** Starts or continues a check of all files before another member is removed. Thread-safe. */
+  default FileCheck check(long leaving) {
+    return FileCheck.PASSED;
   }
 
   /** Returns false while the disk is nearly full. Thread-safe. */

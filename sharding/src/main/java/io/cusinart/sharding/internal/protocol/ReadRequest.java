@@ -12,4 +12,7 @@ public sealed interface ReadRequest {
 
   /** Asks for a part of a file. */
   record Fetch(int shard, String file, long position, int length) implements ReadRequest {}
+
+  /** Starts or continues a check of all files before a member is removed; see {@link FileCheck}. */
+  record Check(int shard, long leaving) implements ReadRequest {}
 }

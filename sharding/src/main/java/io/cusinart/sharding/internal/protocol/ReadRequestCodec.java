@@ -5,8 +5,14 @@ import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes reads: shard 1, then query 2 with wait 3, or file 4 with position 5 and length 6. */
+/**
+ * Encodes reads: shard 1, then query 2 with wait 3, or file 4 with position 5 and length 6. A check
+ * has its shard in 7 and the leaving member in 8.
+ */
 public final class ReadRequestCodec implements MessageCodec<ReadRequest> {
+
+  /** Earlier releases take a check for a fetch from this shard, and reply that they lack it. */
+  private static final int NO_SHARD = Integer.MAX_VALUE;
 
   @Override
   public int sizeOf(ReadRequest message) {
@@ -14,6 +20,7 @@ public final class ReadRequestCodec implements MessageCodec<ReadRequest> {
         + switch (message) {
           case ReadRequest.Watch watch -> watch.query().length;
           case ReadRequest.Fetch fetch -> fetch.file().length();
+          case ReadRequest.Check _ -> 0;
         };
   }
 
@@ -25,6 +32,8 @@ public final class ReadRequestCodec implements MessageCodec<ReadRequest> {
               target.number(1, shard).nested(2, part -> part.bytes(1, query)).number(3, waitMillis);
           case ReadRequest.Fetch(int shard, String file, long position, int length) ->
               target.number(1, shard).text(4, file).number(5, position).number(6, length);
+          case ReadRequest.Check(int shard, long leaving) ->
+              target.number(1, NO_SHARD).text(4, "-").number(7, shard).fixed(8, leaving);
         };
   }
 
@@ -36,6 +45,8 @@ public final class ReadRequestCodec implements MessageCodec<ReadRequest> {
     String file = "";
     long position = 0;
     int length = 0;
+    int checkedShard = 0;
+    long leaving = 0;
     for (int field; (field = source.next()) != 0; ) {
       switch (field) {
         case 1 -> shard = source.smallNumber();
@@ -44,8 +55,13 @@ public final class ReadRequestCodec implements MessageCodec<ReadRequest> {
         case 4 -> file = source.text();
         case 5 -> position = source.number();
         case 6 -> length = source.smallNumber();
+        case 7 -> checkedShard = source.smallNumber();
+        case 8 -> leaving = source.fixed();
         default -> source.skip();
       }
+    }
+    if (shard == NO_SHARD) {
+      return new ReadRequest.Check(checkedShard, leaving);
     }
     if (query != null) {
       return new ReadRequest.Watch(shard, query, waitMillis);
