@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>A corpus is the file {@code src/test/resources/corpus/NAME.txt} with lines {@code name hex};
  * inputs that once failed are added to it. The inputs of {@code gadgets.txt} are given to every
- * decoder. {@code -Dfuzz.seed} repeats a run.
+ * decoder. {@code -Dfuzz.seed} repeats a run, and {@code -Dfuzz.inputs} lengthens a repeatable one.
  */
 public final class Fuzz {
 
@@ -73,6 +73,12 @@ public final class Fuzz {
     return new Fuzz(name, declared, decoder, corpus(name).toList(), MOST_NANOS);
   }
 
+  /** Creates a test whose corpus is given, for example from a golden file. */
+  public static Fuzz of(
+      String name, Stream<byte[]> corpus, Class<? extends Throwable> declared, Decoder decoder) {
+    return new Fuzz(name, declared, decoder, corpus.toList(), MOST_NANOS);
+  }
+
   /**
    * Returns a copy with another limit of processor time for one input. For decoders that never read
    * input from other nodes.
@@ -102,6 +108,11 @@ public final class Fuzz {
     run(QUICK, Long.getLong("fuzz.seed") == null ? QUICK_NANOS : Long.MAX_VALUE);
   }
 
+  /** Runs the given number of inputs, which are the same in each run unless a seed is set. */
+  public void repeatably(int inputs) throws InterruptedException {
+    run(Integer.getInteger("fuzz.inputs", inputs), Long.MAX_VALUE, Long.getLong("fuzz.seed", 1));
+  }
+
   /** Runs a million inputs. */
   public void longer() throws InterruptedException {
     longer(MANY);
@@ -113,7 +124,10 @@ public final class Fuzz {
   }
 
   private void run(int inputs, long budgetNanos) throws InterruptedException {
-    long seed = Long.getLong("fuzz.seed", System.nanoTime());
+    run(inputs, budgetNanos, Long.getLong("fuzz.seed", System.nanoTime()));
+  }
+
+  private void run(int inputs, long budgetNanos, long seed) throws InterruptedException {
     var failure = new AtomicReference<Throwable>();
     long start = System.nanoTime();
     var small =

@@ -23,6 +23,7 @@ import io.cusinart.sharding.entity.StoreReply.Refused;
 import io.cusinart.sharding.entity.StoreReply.Replied;
 import io.cusinart.sharding.entity.StoreReply.Saved;
 import io.cusinart.sharding.entity.StoreReply.State;
+import io.cusinart.sharding.internal.storage.SnapshotBytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -297,6 +298,6 @@ final class EntityTable {
   }
 
   static byte[] readBytes(DataInputStream source) throws IOException {
-    return source.readNBytes(source.readInt());
+    return SnapshotBytes.read(source);
   }
 }

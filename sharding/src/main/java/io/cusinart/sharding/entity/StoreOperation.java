@@ -48,7 +48,15 @@ sealed interface StoreOperation extends StoreCommand {
    * @param command empty if only the caller can execute it
    */
   record KeyedRequest(String key, String idempotencyKey, int fingerprint, byte[] command)
-      implements StoreOperation {}
+      implements StoreOperation {
+
+    /** Rejects a message that lacks a component. */
+    public KeyedRequest {
+      requireNonNull(key, "key");
+      requireNonNull(idempotencyKey, "idempotencyKey");
+      requireNonNull(command, "command");
+    }
+  }
 
   /**
    * The result of a command.
@@ -67,6 +75,14 @@ sealed interface StoreOperation extends StoreCommand {
       long retentionMillis)
       implements StoreOperation {
 
+    /** Rejects a message that lacks a component. */
+    public Commit {
+      requireNonNull(key, "key");
+      requireNonNull(state, "state");
+      requireNonNull(reply, "reply");
+      requireNonNull(idempotencyKey, "idempotencyKey");
+    }
+
     Commit withKey(String newKey, Duration retention) {
       return new Commit(key, expectedVersion, state, deletes, reply, newKey, retention.toMillis());
     }
@@ -83,10 +99,22 @@ sealed interface StoreOperation extends StoreCommand {
   }
 
   /** Deletes an entity regardless of its state. The reply is one byte if it existed, or empty. */
-  record Delete(String key) implements StoreOperation {}
+  record Delete(String key) implements StoreOperation {
+
+    /** Rejects a message that lacks a component. */
+    public Delete {
+      requireNonNull(key, "key");
+    }
+  }
 
   /** Stores items of a backup. */
-  record Restore(List<Item> items) implements StoreOperation {}
+  record Restore(List<Item> items) implements StoreOperation {
+
+    /** Rejects a piece of a file that lacks an item. */
+    public Restore {
+      items = List.copyOf(items);
+    }
+  }
 
   /** The leader's refusal of a command. It is logged so that a late duplicate cannot succeed. */
   record Refusal(String reason, boolean temporary) implements StoreOperation {
@@ -95,6 +123,11 @@ sealed interface StoreOperation extends StoreCommand {
         new Refusal(
             "deletion, idempotency keys, listing and backups of entities need all workers upgraded; finish the upgrade",
             true);
+
+    /** Rejects a message that lacks a component. */
+    public Refusal {
+      requireNonNull(reason, "reason");
+    }
 
     RuntimeFailure toFailure() {
       return temporary ? EntityClient.unavailable(reason) : new RuntimeFailure.Invalid(reason);

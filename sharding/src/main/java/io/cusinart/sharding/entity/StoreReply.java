@@ -2,6 +2,7 @@ package io.cusinart.sharding.entity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cusinart.core.services.ProtocolFailure;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -58,6 +59,9 @@ sealed interface StoreReply {
   }
 
   static StoreReply decode(byte[] encoded) {
+    if (encoded.length < Long.BYTES) {
+      throw new ProtocolFailure("%d bytes are no reply of an entity".formatted(encoded.length));
+    }
     long version = ByteBuffer.wrap(encoded).getLong();
     byte[] data = Arrays.copyOfRange(encoded, Long.BYTES, encoded.length);
     if (version == INVALID || version == UNAVAILABLE) {

@@ -1,15 +1,14 @@
 package io.cusinart.sharding.entity;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.ReleasedData;
 import io.cusinart.sharding.ShardSettings;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,24 +73,10 @@ final class EntityCompatibilityTest {
         i % 2 == 0 ? new Cash() : new Card("値" + i));
   }
 
-  private static void unpack(Path directory) throws IOException {
-    try (var archive =
-        new ZipInputStream(
-            requireNonNull(
-                EntityCompatibilityTest.class.getResourceAsStream(
-                    "/compatibility/entities-ea3c4411.zip")))) {
-      for (ZipEntry entry; (entry = archive.getNextEntry()) != null; ) {
-        Path file = directory.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(archive, file);
-      }
-    }
-  }
-
   @Test
   void entitiesOfTheFirstFormatCanBeReadChangedAndDeleted(@TempDir Path directory)
       throws IOException {
-    unpack(directory);
+    ReleasedData.unpack("entities-ea3c4411", directory);
     var shards =
         ShardSettings.DEFAULT.withSpace(new HashSpace(2, 3)).withTimeout(Duration.ofMinutes(1));
     try (var node =

@@ -56,9 +56,22 @@ record FileManifest(List<Entry> entries) {
     }
     var entries = new ArrayList<Entry>();
     while (body.available() > 0) {
-      entries.add(new Entry(QueuedFile.checkName(body.readUTF()), body.readLong(), body.readInt()));
+      entries.add(readEntry(body));
     }
     return new FileManifest(entries);
+  }
+
+  private static Entry readEntry(DataInputStream source) throws IOException {
+    try {
+      var entry =
+          new Entry(QueuedFile.checkName(source.readUTF()), source.readLong(), source.readInt());
+      if (entry.length < 0) {
+        throw new IOException("a snapshot lists a file of %d bytes".formatted(entry.length));
+      }
+      return entry;
+    } catch (IllegalArgumentException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
+    }
   }
 
   /** Returns whether the first bytes of a snapshot contain its whole manifest. */

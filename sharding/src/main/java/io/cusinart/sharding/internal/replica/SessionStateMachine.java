@@ -6,6 +6,7 @@ import io.cusinart.sharding.internal.directory.Epochs;
 import io.cusinart.sharding.internal.protocol.ShardReply;
 import io.cusinart.sharding.internal.storage.CommandBatch;
 import io.cusinart.sharding.internal.storage.CommandBatch.Command;
+import io.cusinart.sharding.internal.storage.SnapshotBytes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -216,7 +217,7 @@ public final class SessionStateMachine {
     session.lowestOpen = source.readLong();
     for (int i = source.readInt(); i > 0; i--) {
       long number = source.readLong();
-      session.replies.put(number, source.readNBytes(source.readInt()));
+      session.replies.put(number, SnapshotBytes.read(source));
     }
     return session;
   }

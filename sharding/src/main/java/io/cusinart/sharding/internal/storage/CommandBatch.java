@@ -49,18 +49,35 @@ public record CommandBatch(long timeMillis, List<Command> commands) {
     return target.array();
   }
 
+  /**
+   * Decodes a batch.
+   *
+   * @throws IllegalArgumentException if the bytes are malformed
+   */
   public static CommandBatch decode(byte[] encoded) {
     ByteBuffer source = ByteBuffer.wrap(encoded);
+    requireRemaining(source, Long.BYTES);
     long timeMillis = source.getLong();
     var commands = new ArrayList<Command>();
     while (source.hasRemaining()) {
+      requireRemaining(source, OVERHEAD_BYTES);
       long session = source.getLong();
       long number = source.getLong();
       long lowestOpen = source.getLong();
-      byte[] data = new byte[source.getInt()];
+      int length = source.getInt();
+      requireRemaining(source, length);
+      byte[] data = new byte[length];
       source.get(data);
       commands.add(new Command(session, number, lowestOpen, data));
     }
     return new CommandBatch(timeMillis, commands);
+  }
+
+  private static void requireRemaining(ByteBuffer source, int bytes) {
+    if (bytes < 0 || bytes > source.remaining()) {
+      throw new IllegalArgumentException(
+          "a batch of commands is malformed: %d bytes are needed where %d remain"
+              .formatted(bytes, source.remaining()));
+    }
   }
 }

@@ -48,6 +48,11 @@ public final class RaftJournal {
     this.terms = storage.log("terms-" + shard);
     if (terms.next() > terms.first()) {
       ByteBuffer last = ByteBuffer.wrap(terms.read(terms.next() - 1, 1).getFirst());
+      if (last.remaining() % Long.BYTES != 0
+          || (last.remaining() != 2 * Long.BYTES && last.remaining() < 4 * Long.BYTES)) {
+        throw new IllegalArgumentException(
+            "%d bytes are no term of shard %d".formatted(last.remaining(), shard));
+      }
       term = last.getLong();
       votedFor = last.getLong();
       if (last.hasRemaining()) {
@@ -206,6 +211,9 @@ public final class RaftJournal {
   }
 
   public static LogEntry decode(byte[] encoded) {
+    if (encoded.length < HEADER_BYTES) {
+      throw new IllegalArgumentException("%d bytes are no log entry".formatted(encoded.length));
+    }
     ByteBuffer source = ByteBuffer.wrap(encoded);
     long term = source.getLong();
     LogEntry.Kind kind = LogEntry.Kind.ofCode(source.get());

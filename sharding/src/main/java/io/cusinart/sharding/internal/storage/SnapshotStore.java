@@ -81,8 +81,12 @@ public final class SnapshotStore {
       return null;
     }
     ByteBuffer last = ByteBuffer.wrap(log.read(log.next() - 1, 1).getFirst());
-    if (last.get() != END) {
+    if (!last.hasRemaining() || last.get() != END) {
       return null;
+    }
+    if (last.remaining() < 3 * Long.BYTES) {
+      throw new IllegalArgumentException(
+          "%d bytes are no end of a snapshot".formatted(last.limit()));
     }
     long index = last.getLong();
     long term = last.getLong();

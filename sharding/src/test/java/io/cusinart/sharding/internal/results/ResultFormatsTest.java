@@ -1,0 +1,81 @@
+package io.cusinart.sharding.internal.results;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cusinart.api.ResultStore;
+import io.cusinart.api.Stages;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.Fuzz;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.sharding.ReleasedData;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Reads the results of an earlier version, and malformed ones. */
+@Timeout(120)
+final class ResultFormatsTest {
+
+  private static final Duration DAY = Duration.ofDays(1);
+
+  /** Repeats the lookup while the shard has no leader yet. */
+  private static Optional<byte[]> find(ResultStore store, String key) {
+    return await()
+        .atMost(Duration.ofMinutes(1))
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptions()
+        .until(() -> Stages.join(store.find(key)), _ -> true);
+  }
+
+  /** The archive has two jobs of three inputs, whose results are texts and records. */
+  @Test
+  void resultsOfVersion10ada3e4AreFoundAndKept(@TempDir Path directory) throws IOException {
+    ReleasedData.unpack("results-10ada3e4", directory);
+    try (var node =
+        Cusinart.start(
+            NodeSettings.defaults().withName("solo").withPort(0).withData(directory.toString()))) {
+      ResultStore store =
+          ShardedResultStore.open(node.services(), () -> new ResultSettings(DAY, 1_000, 80_000));
+      for (int i = 1; i <= 3; i++) {
+        byte[] text = find(store, "v1/text/" + i).orElseThrow();
+        byte[] record = find(store, "v1/record/" + i).orElseThrow();
+
+        assertThat(node.services().objects().decode(text)).isEqualTo("written " + i);
+        assertThat(new String(record, ISO_8859_1)).contains("Keyed$Tota");
+        assertThat(Stages.join(store.putIfAbsent("v1/text/" + i, record, DAY))).isEqualTo(text);
+      }
+      assertThat(find(store, "v1/text/4")).isEmpty();
+    }
+  }
+
+  @Test
+  void commandsAndSnapshotsAreDecodedOrRefused() throws IOException, InterruptedException {
+    byte[] command = new ResultTable.Put("key", new byte[] {1, 2}, 100, 1_000).encode();
+    var table = new ResultTable();
+    var _ = table.apply(command, 0);
+    var snapshot = new ByteArrayOutputStream();
+    table.snapshot().writeTo(snapshot);
+
+    Fuzz.of(
+            "result commands",
+            Stream.of(command),
+            IllegalArgumentException.class,
+            input -> new ResultTable().apply(input, 0))
+        .repeatably(3_000);
+    Fuzz.of(
+            "result snapshots",
+            Stream.of(snapshot.toByteArray()),
+            IOException.class,
+            input -> new ResultTable().restore(new ByteArrayInputStream(input)))
+        .repeatably(3_000);
+  }
+}
