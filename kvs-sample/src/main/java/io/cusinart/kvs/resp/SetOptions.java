@@ -61,7 +61,7 @@ final class SetOptions {
   }
 
   private void setCondition(Condition next) {
-    if (condition.kind() != Condition.Kind.NONE && condition.kind() != next.kind()) {
+    if (condition.kind() != Condition.Kind.NONE && !condition.equals(next)) {
       throw CommandException.syntax();
     }
     condition = next;

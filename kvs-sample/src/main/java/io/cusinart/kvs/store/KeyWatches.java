@@ -1,5 +1,6 @@
 package io.cusinart.kvs.store;
 
+import io.cusinart.core.services.ProtocolFailure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +39,9 @@ final class KeyWatches {
   }
 
   CompletionStage<byte[]> add(byte[] watch, Keyspace keys) {
+    if (watch.length < Long.BYTES) {
+      throw new ProtocolFailure("%d bytes are no watch of a key".formatted(watch.length));
+    }
     long revision = ByteBuffer.wrap(watch).getLong();
     Bytes key = Bytes.of(Arrays.copyOfRange(watch, Long.BYTES, watch.length));
     var changed = new CompletableFuture<byte[]>();
