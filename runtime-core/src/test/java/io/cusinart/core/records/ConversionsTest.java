@@ -25,6 +25,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Currency;
 import java.util.Date;
@@ -184,23 +185,29 @@ final class ConversionsTest {
   }
 
   @Test
-  void withoutStoredTypesEveryConversionIsListedOrCanBeReversed() throws IOException {
-    for (Storage storage : List.of(Storage.STATE_WITHOUT_TYPES, Storage.MESSAGE)) {
-      // These are stored as 0.0, which is right in every unit.
-      for (Object value :
-          VALUES.stream()
-              .filter(each -> !each.equals(Duration.ZERO) && !each.equals(Instant.EPOCH))
-              .toList()) {
-        for (Class<?> type : TYPES) {
-          Optional<Object> read = convert(value, type, storage);
-          if (read.isPresent() && !isListed(value, read.get()) && !isTimeInUtc(value, read.get())) {
-            assertThat(convert(read.get(), TypeNames.classOf(value), storage))
-                .as("seed %s, %s: %s as %s %s", SEED, storage, value, type, read)
-                .hasValueSatisfying(back -> assertThat(back).isEqualTo(value));
-          }
+  void withoutStoredTypesOnlyWhatIsStoredAlikeIsReadAsAnotherType() throws IOException {
+    for (Object value : VALUES) {
+      Object stored = storedFormOf(value);
+      for (Class<?> type : TYPES) {
+        Optional<Object> read = convert(value, type, Storage.STATE_WITHOUT_TYPES);
+        if (read.isPresent()) {
+          assertThat(
+                  isListed(value, read.get())
+                      || isListed(stored, read.get())
+                      || Objects.deepEquals(stored, storedFormOf(read.get()))
+                      || (read.get() instanceof byte[] bytes
+                          && Arrays.toString(bytes).equals(stored.toString()))
+                      || isTimeInUtc(value, read.get()))
+              .as("seed %s: %s %s as %s %s", SEED, value.getClass(), value, type, read)
+              .isTrue();
         }
       }
     }
+  }
+
+  private static Object storedFormOf(Object value) throws IOException {
+    JavaType type = LeafValues.TYPES.constructType(TypeNames.classOf(value));
+    return requireNonNull(LeafValues.toTree(LeafValues.write(value, type)));
   }
 
   /** The first format has zoned times as seconds, so they cannot be told from instants. */

@@ -6,6 +6,7 @@ import io.cusinart.sharding.internal.directory.MemberCondition;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
 import io.cusinart.sharding.internal.directory.ShardTable;
 import io.cusinart.sharding.internal.directory.TableAgreement;
+import io.cusinart.sharding.internal.replica.ReplicaContext;
 import io.cusinart.sharding.raft.GroupConfiguration;
 import java.util.List;
 import java.util.Map;
@@ -31,20 +32,19 @@ final class ShardHandover implements Handover {
   private volatile boolean removing;
 
   ShardHandover(
-      String name,
+      ReplicaContext context,
       TableAgreement agreement,
       MemberDirectory directory,
       ShardAssignment assignment,
       ShardInspector inspector,
-      RemovalChecks checks,
-      Runnable onChange) {
-    this.name = name;
+      RemovalChecks checks) {
+    this.name = context.name();
     this.agreement = agreement;
     this.directory = directory;
     this.assignment = assignment;
     this.inspector = inspector;
     this.checks = checks;
-    this.onChange = onChange;
+    this.onChange = context.onLeaderChange();
   }
 
   boolean isRemoving() {

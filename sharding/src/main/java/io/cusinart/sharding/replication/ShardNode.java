@@ -135,9 +135,7 @@ final class ShardNode {
     this.reads = new ReplicaReads(name, router, directory, replicas);
     var checks = new RemovalChecks(reads, replicas, assignment, node.scheduler(), this::onChange);
     this.keeper = new ShardKeeper(directory, assignment, replicas, checks);
-    this.handover =
-        new ShardHandover(
-            name, agreement, directory, assignment, inspector, checks, this::onChange);
+    this.handover = new ShardHandover(context, agreement, directory, assignment, inspector, checks);
     this.catchUp =
         new CatchUp(settings.space().shards(), directory, assignment, inspector, replicas, router);
     this.emptyStore = new EmptyStore(agreement, directory, router, node.scheduler().nanoTime());

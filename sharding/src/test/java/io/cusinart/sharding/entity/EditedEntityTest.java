@@ -35,7 +35,7 @@ final class EditedEntityTest {
           return save(new Account(cents + Rules.deposit()), cents + Rules.deposit());
         }
       }
-      class Rules { static long deposit() { return %s; } }
+      class Rules { static long deposit() { return DEPOSIT; } }
       """;
 
   private final SimulatedCluster cluster = new SimulatedCluster(1, 1);
@@ -45,7 +45,8 @@ final class EditedEntityTest {
 
   private static URLClassLoader compile(Path parent, int deposit) throws Exception {
     Path folder = Files.createTempDirectory(parent, "build");
-    Path source = Files.writeString(folder.resolve("Account.java"), SOURCE.formatted(deposit));
+    Path source =
+        Files.writeString(folder.resolve("Account.java"), SOURCE.replace("DEPOSIT", "" + deposit));
     String classPath =
         Path.of(Entity.class.getProtectionDomain().getCodeSource().getLocation().toURI())
             .toString();
