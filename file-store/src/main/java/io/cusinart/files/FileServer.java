@@ -8,6 +8,7 @@ import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
 import io.cusinart.files.internal.chunks.ChunkFiles;
+import io.cusinart.files.internal.chunks.LogReserve;
 import io.cusinart.files.internal.chunks.StorageReport;
 import io.cusinart.files.internal.directory.DirectoryClient;
 import io.cusinart.files.internal.objects.ClusterObjectStore;
@@ -52,7 +53,9 @@ final class FileServer implements AutoCloseable {
     Optional<Path> data = node.storage(NAME).map(each -> each.directory().toAbsolutePath());
     Path root = data.orElseGet(this::temporaryDirectory);
     var state = new RepairState();
-    var chunks = new ChunkFiles(root.resolve("chunks"), state::requestPass);
+    var chunks =
+        new ChunkFiles(
+            root.resolve("chunks"), state::requestPass, new LogReserve(node.config(), data));
     long limit =
         settings.maxDirectoryBytes() > 0
             ? settings.maxDirectoryBytes()
@@ -68,7 +71,8 @@ final class FileServer implements AutoCloseable {
                 Math.min(limit, allowedBytes(memory, state.directoryBytes())),
                 lease,
                 state.isLeaving(),
-                state.findings());
+                state.findings(),
+                chunks.measureSpace().describeShortage());
     FileStore store = FileStore.serve(node, settings.timing(), chunks, report);
     parts.push(store::close);
     var keys = new AccessKeys(store.directory(), settings, data.map(FileServer::credentialsFileOf));

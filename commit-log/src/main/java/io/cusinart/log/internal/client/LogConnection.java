@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
@@ -67,12 +68,18 @@ public final class LogConnection implements AutoCloseable {
     var clock = new ClusterWallClock(node);
     // A replica may start before its shards have been returned.
     var version = new AtomicReference<IntSupplier>(() -> 0);
+    NodeMemory memory = NodeMemory.of(node);
     this.shards =
         RaftShards.openNamed(
             node,
             NAME,
             settings,
-            () -> new LogStateMachine(clock, minFreeBytes, () -> version.get().getAsInt()),
+            () ->
+                new LogStateMachine(
+                    clock,
+                    minFreeBytes,
+                    () -> version.get().getAsInt(),
+                    () -> memory.allowanceOf(NAME)),
             LogStateMachine.VERSION);
     version.set(shards::commonVersion);
     this.client = new LogClient(shards, node.scheduler(), node.metrics());

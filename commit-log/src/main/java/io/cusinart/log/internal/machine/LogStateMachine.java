@@ -6,6 +6,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StateProto.Operation;
 import io.cusinart.log.internal.proto.StateProto.Operations;
@@ -50,6 +51,7 @@ public final class LogStateMachine implements DiskStateMachine {
   private final LongSupplier wallClock;
   private final long minFreeBytes;
   private final IntSupplier commonVersion;
+  private final Supplier<Allowance> allowance;
   private volatile @Nullable Opened opened;
   private long retentionDueMillis;
 
@@ -66,6 +68,16 @@ public final class LogStateMachine implements DiskStateMachine {
    * @param commonVersion the highest version that all replicas are known to understand
    */
   public LogStateMachine(LongSupplier wallClock, long minFreeBytes, IntSupplier commonVersion) {
+    this(wallClock, minFreeBytes, commonVersion, () -> Allowance.UNLIMITED);
+  }
+
+  /** Creates an empty shard that also refuses appends while a replica's node has no memory. */
+  public LogStateMachine(
+      LongSupplier wallClock,
+      long minFreeBytes,
+      IntSupplier commonVersion,
+      Supplier<Allowance> allowance) {
+    this.allowance = allowance;
     this.commonVersion = commonVersion;
     this.wallClock = wallClock;
     this.minFreeBytes = minFreeBytes;
@@ -102,7 +114,7 @@ public final class LogStateMachine implements DiskStateMachine {
   }
 
   /**
-   * Adds clock and version. While the disk is nearly full, replaces each append by a short refusal.
+   * Adds clock and version. While disk or memory is short, replaces each append by a short refusal.
    */
   @Override
   public byte[] prepare(byte[] command) {
@@ -110,15 +122,18 @@ public final class LogStateMachine implements DiskStateMachine {
         Operations.newBuilder()
             .setWallMillis(wallClock.getAsLong())
             .setVersion(commonVersion.getAsInt());
-    if (state().files.hasSpace()) {
+    Allowance memory = allowance.get();
+    if (state().files.hasSpace() && !memory.isExhausted()) {
       // Concatenated messages are merged when they are parsed.
       return UnsafeByteOperations.unsafeWrap(command)
           .concat(added.build().toByteString())
           .toByteArray();
     }
     String refusal =
-        "the disk of the log's leader has less than %s MiB free; delete a log, lower its retention or add space"
-            .formatted(minFreeBytes >> 20);
+        memory.isExhausted()
+            ? "the logs have too many segments and producers: " + memory.describe()
+            : "the disk of the log's leader has less than %s MiB free; delete a log, lower its retention or add space"
+                .formatted(minFreeBytes >> 20);
     for (Operation each : operationsOf(command).getOperationsList()) {
       added.addOperations(each.hasAppend() ? each.toBuilder().setRefusal(refusal).build() : each);
     }

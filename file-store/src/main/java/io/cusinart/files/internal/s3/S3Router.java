@@ -73,10 +73,6 @@ final class S3Router {
   private final List<Route> routes = new ArrayList<>();
   private final VirtualHosts hosts;
 
-  S3Router(FileStore store) {
-    this(store, List.of());
-  }
-
   /** Creates the router of a store whose buckets have host names below these domains. */
   S3Router(FileStore store, List<String> domains) {
     var buckets = new BucketOperations(store);

@@ -55,7 +55,7 @@ public final class S3Server implements AutoCloseable {
   private S3Server(KernelServices node, FilesSettings settings, FileStore store, AccessKeys keys) {
     this.store = store;
     this.keys = keys;
-    this.router = new S3Router(store);
+    this.router = new S3Router(store, settings.domains());
     this.metrics = node.metrics();
     ClientPort port = ClientPort.of(node, "files");
     this.threads = new RequestThreads(port);
@@ -125,7 +125,7 @@ public final class S3Server implements AutoCloseable {
 
   private void serve(S3Exchange exchange, long arrivedNanos) {
     try {
-      S3Request request = exchange.parse();
+      S3Request request = SignatureV2.addressAsSigned(exchange.parse(), keys::secretOf);
       var body = new VerifiedBody(request, authenticate(request), exchange::read);
       router.route(new S3Call(request, body, exchange));
     } catch (S3Exception error) {
