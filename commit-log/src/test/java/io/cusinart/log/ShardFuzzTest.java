@@ -80,7 +80,7 @@ final class ShardFuzzTest {
               shard.machine.snapshot().writeTo(OutputStream.nullOutputStream());
             })
         .with(Stream.of(seed.toByteArray()))
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @Test
@@ -96,7 +96,7 @@ final class ShardFuzzTest {
                 assertThat(page.records()).hasSize(page.count());
               }
             })
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @Test
@@ -110,7 +110,7 @@ final class ShardFuzzTest {
               shard.apply(LogClient.on(LOG).setList(true).build());
               shard.machine.snapshot().writeTo(OutputStream.nullOutputStream());
             })
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @Test
@@ -119,7 +119,7 @@ final class ShardFuzzTest {
             "log-page",
             RuntimeFailure.Corrupt.class,
             answer -> RecordConversion.recordsOf(new RecordPage(answer)))
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @Test
@@ -132,7 +132,7 @@ final class ShardFuzzTest {
               shard.disk.write(FOLDER + "0.index", 0, ByteBuffer.wrap(index));
               assertThat(shard.read(2)).extracting(CommitLogRecord::text).containsExactly("world");
             })
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @Test
@@ -158,6 +158,6 @@ final class ShardFuzzTest {
               Files.delete(first);
               Files.delete(second);
             })
-        .longer(INPUTS / 3);
+        .repeatably(INPUTS / 3);
   }
 }

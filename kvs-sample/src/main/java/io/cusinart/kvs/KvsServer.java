@@ -1,5 +1,6 @@
 package io.cusinart.kvs;
 
+import io.cusinart.http.internal.ClientPort;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeId;
@@ -73,7 +74,7 @@ public final class KvsServer implements AutoCloseable {
                     Integer.toString(shards.count()),
                     ServerFigures.DURABLE,
                     Boolean.toString(durable))),
-            node.metrics());
+            node.metrics(), ClientPort.of(node, NAME));
     var store =
         new StoreClient(
             shards,

@@ -51,6 +51,11 @@ final class SizesTest {
           "io.cusinart.core.settings.TransportSettings.<init>",
           new Exemption(7, "the record's own constructor until it got an eighth component"));
 
+  private static final Map<String, Exemption> LARGE_PACKAGES =
+      Map.of(
+          "io.cusinart.core.services.",
+          new Exemption(26, "the parts of KernelServices, whose released types cannot move"));
+
   private static SourceMeasure main;
   private static SourceMeasure tests;
 
@@ -135,7 +140,7 @@ final class SizesTest {
 
   @Test
   void packagesHaveAtMost25PublicTypes() {
-    assertThat(violations(main.publicTypes, MAX_PUBLIC_TYPES, Map.of())).isEmpty();
+    assertThat(violations(main.publicTypes, MAX_PUBLIC_TYPES, LARGE_PACKAGES)).isEmpty();
   }
 
   @Test

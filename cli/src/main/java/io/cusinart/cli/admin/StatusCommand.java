@@ -27,8 +27,6 @@ import picocli.CommandLine.Spec;
     description = "Shows the nodes of the cluster with their health and load.")
 public final class StatusCommand implements Callable<Integer> {
 
-  private static final String ROW = "%-16s %-22s %-10s %5s %11s %7s %8s %10s  %s%n";
-
   @Mixin private Endpoint endpoint = new Endpoint();
 
   @Option(names = "--json", description = "Prints JSON.")
@@ -67,45 +65,14 @@ public final class StatusCommand implements Callable<Integer> {
 
   public static void print(Status status, PrintWriter out) {
     out.printf("cluster %s, seen from %s: %s%n", status.cluster(), status.self(), workers(status));
-    out.printf(ROW, "NODE", "ADDRESS", "STATE", "CPU", "HEAP", "QUEUED", "RUNNING", "DONE", "");
-    status.nodes().forEach(line -> print(line, status.leader(), out));
+    var table = new NodeTable(status);
+ table.rows().forEach(out::println);
     if (status.nodes().isEmpty()) {
       out.printf(
           "%s is still starting and not a member yet; try again in a few seconds%n", status.self());
     }
-    status.nodes().forEach(line -> line.reasons().forEach(each -> print(line, each, out)));
+    table.issues().forEach(out::println);
     out.flush();
-  }
-
-  private static void print(NodeLine line, HealthIssue reason, PrintWriter out) {
-    out.printf(
-        "%s %s: %s: %s%n",
-        line.node().id(),
-        reason.blocking() ? "is not ready" : "warns",
-        reason.check(),
-        reason.text());
-  }
-
-  private static void print(NodeLine line, String leader, PrintWriter out) {
-    @Nullable LoadReport load = line.load();
-    String notes =
-        (line.node().worker() ? "" : "client ")
-            + (line.node().address().equals(leader) ? "leads membership " : "")
-            + (load == null || load.stuck() == 0
-                ? ""
-                : String.format(Locale.ROOT, "stuck bodies: %d ", load.stuck()))
-            + String.join(" ", line.node().labels().stream().sorted().toList());
-    out.printf(
-        ROW,
-        line.node().id(),
-        line.node().address(),
-        line.node().state().toString().toLowerCase(Locale.ROOT),
-        load == null || load.cpuLoad() < 0 ? "-" : Math.round(load.cpuLoad() * 100) + "%",
-        load == null ? "-" : heap(load),
-        load == null ? "-" : load.queued(),
-        load == null ? "-" : load.running(),
-        load == null ? "-" : load.completed(),
-        notes.strip());
   }
 
   /** Returns the number of workers that are up, of those that are known or configured. */
@@ -117,8 +84,4 @@ public final class StatusCommand implements Callable<Integer> {
     return up + " of " + Math.max(known, status.expectedWorkers()) + " workers";
   }
 
-  private static String heap(LoadReport load) {
-    return String.format(
-        Locale.ROOT, "%d/%d MB", load.heapUsedBytes() >> 20, load.heapMaxBytes() >> 20);
-  }
 }

@@ -1,5 +1,7 @@
 package io.cusinart.kvs.resp;
 
+import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ClientPort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +44,7 @@ final class RespFuzzTest {
       Map<String, String> details)
       implements ServerFigures {}
 
-  private final RequestMemory memory = new RequestMemory(Long.MAX_VALUE);
+  private final RequestMemory memory = new RequestMemory(ClientPort.standalone().admit(new EmbeddedChannel(), 1, ClientState.BUSY).orElseThrow());
   private final InProcessShards shards = new InProcessShards(1, () -> NOW_MILLIS);
   private final CommandContext context =
       new CommandContext(

@@ -63,7 +63,7 @@ final class ConsumeStream {
 
   private CompletionStage<RecordPage> readPage() {
     if (cursor.offset() != offset) {
-      cursor = client.cursor(request.getLog(), OptionalLong.of(offset));
+      cursor = client.cursor(request.getLog(), cursor.number(), OptionalLong.of(offset));
     }
     int max = request.getMax() == 0 ? SINGLE_RECORDS_PER_PAGE : maxOf(request);
     return cursor.next(max, budget.pageBytes(), WAIT).thenApply(budget::count);

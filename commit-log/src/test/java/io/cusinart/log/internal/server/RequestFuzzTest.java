@@ -48,14 +48,14 @@ final class RequestFuzzTest {
               checkStorable(JsonRequest.parse(body).toAppend("a", unused));
               assertThat(unused.warning().orElse("")).matches("[\\w.,:? -]*");
             })
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @Test
   void unexpectedBodyIsIgnoredOrRefused() throws InterruptedException {
     Fuzz.of("log-json", LogFailure.class, body -> new UnusedInput(Effect.POSITION).addBody(body))
         .with(Stream.of("{\"a\":[1,{}],\"offset\":0}".getBytes(UTF_8)))
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @Test
@@ -72,7 +72,7 @@ final class RequestFuzzTest {
               assertThat(append.getLog())
                   .isEqualTo(expected.getLog().isEmpty() ? "default" : expected.getLog());
             })
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 
   @ParameterizedTest
@@ -88,6 +88,6 @@ final class RequestFuzzTest {
             "log-acl",
             RuntimeFailure.Invalid.class,
             file -> AccessList.parse("acl.csv", TextDecoder.decode(file, UTF_8)))
-        .longer(INPUTS);
+        .repeatably(INPUTS);
   }
 }

@@ -188,7 +188,7 @@ final class ChunkFilesTest {
   }
 
   private void fuzz(String prefix, Fuzz.Decoder decoder) throws InterruptedException {
-    Fuzz.of("files-chunks", ProtocolFailure.class, decoder).with(samples(prefix)).longer(1_000);
+    Fuzz.of("files-chunks", ProtocolFailure.class, decoder).with(samples(prefix)).repeatably(1_000);
   }
 
   @Test

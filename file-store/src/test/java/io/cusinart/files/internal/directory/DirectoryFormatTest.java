@@ -224,7 +224,7 @@ final class DirectoryFormatTest {
   @Test
   void fuzzedCommandsAndQueriesAreAnswered() throws InterruptedException {
     fuzz("DirectoryCommand", input -> assertThat(restored().apply(input, 200)).isNotEmpty())
-        .longer(5_000);
+        .repeatably(5_000);
     fuzz("DirectoryQuery", input -> assertThat(restored().query(input, 200)).isNotEmpty())
         .with(
             Stream.of(
@@ -233,13 +233,13 @@ final class DirectoryFormatTest {
                     new ListUploads("bkt", "u", "a", 4, 5),
                     new ListParts("bkt", "u", 2, 0, 8))
                 .map(DirectoryMachine.QUERIES::encode))
-        .longer(5_000);
+        .repeatably(5_000);
   }
 
   @Test
   void fuzzedRepliesAndSnapshotsAreReadOrRefused() throws InterruptedException {
-    fuzz("DirectoryReply", DirectoryMachine.REPLIES::decode).longer(5_000);
+    fuzz("DirectoryReply", DirectoryMachine.REPLIES::decode).repeatably(5_000);
     fuzz("snapshot", input -> new DirectoryMachine().restore(new ByteArrayInputStream(input)))
-        .longer(5_000);
+        .repeatably(5_000);
   }
 }

@@ -20,7 +20,7 @@ final class S3DecodersFuzzTest {
 
   @Test
   void malformedHeadsAreRefusedBeforeTheSenderIsKnown() throws InterruptedException {
-    Fuzz.of("s3-heads", S3Exception.class, S3DecodersFuzzTest::authenticate).longer(INPUTS);
+    Fuzz.of("s3-heads", S3Exception.class, S3DecodersFuzzTest::authenticate).repeatably(INPUTS);
   }
 
   private static void authenticate(byte[] input) {
@@ -40,7 +40,7 @@ final class S3DecodersFuzzTest {
 
   @Test
   void malformedChunkedBodiesAreRefused() throws InterruptedException {
-    Fuzz.of("s3-chunked", S3Exception.class, S3DecodersFuzzTest::decodeChunks).longer(INPUTS);
+    Fuzz.of("s3-chunked", S3Exception.class, S3DecodersFuzzTest::decodeChunks).repeatably(INPUTS);
   }
 
   private static void decodeChunks(byte[] input) {
@@ -57,7 +57,7 @@ final class S3DecodersFuzzTest {
 
   @Test
   void malformedDocumentsAreRefused() throws InterruptedException {
-    Fuzz.of("s3-xml", S3Exception.class, S3DecodersFuzzTest::parseDocument).longer(INPUTS);
+    Fuzz.of("s3-xml", S3Exception.class, S3DecodersFuzzTest::parseDocument).repeatably(INPUTS);
   }
 
   private static void parseDocument(byte[] input) {

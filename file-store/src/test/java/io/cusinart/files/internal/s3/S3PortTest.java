@@ -248,7 +248,7 @@ final class S3PortTest {
               String reply = send(new String(input, ISO_8859_1));
               assertThat(reply).containsPattern("^HTTP/1.1 (?!500)");
             })
-        .longer(2_000);
+        .repeatably(2_000);
     // Mutants may have created buckets with names that other tests use.
     for (String bucket : store.buckets()) {
       keysOf(bucket).forEach(each -> store.delete(bucket, each));

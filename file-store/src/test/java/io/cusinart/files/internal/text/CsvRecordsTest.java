@@ -106,6 +106,6 @@ final class CsvRecordsTest {
   @Test
   void fuzzedTablesGiveRecordsOrAnError() throws InterruptedException {
     Fuzz.of("files-text", RuntimeFailure.Invalid.class, input -> recordsOf(input, DEFAULT))
-        .longer(3_000);
+        .repeatably(3_000);
   }
 }

@@ -185,6 +185,6 @@ final class SplitLinesTest {
               List<String> whole = linesOf(input, Integer.MAX_VALUE);
               assertThat(linesOf(input, input.length / 2 + 1)).isEqualTo(whole);
             })
-        .longer(3_000);
+        .repeatably(3_000);
   }
 }

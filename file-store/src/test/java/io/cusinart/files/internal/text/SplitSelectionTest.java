@@ -81,6 +81,6 @@ final class SplitSelectionTest {
               String key = "a/x/b*.é";
               assertThat(!glob.matches(key) || key.startsWith(glob.prefix())).isTrue();
             })
-        .longer(3_000);
+        .repeatably(3_000);
   }
 }
