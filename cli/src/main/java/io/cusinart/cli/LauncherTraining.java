@@ -10,13 +10,12 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * A training run for the AOT caches of the JDK (JEP 483, 514 and 515), which the launcher starts
- * once per build. The run starts a node in its own JVM until it is a member, and in this JVM runs
- * the most common commands against it. {@code main} exits with 0 if all succeeded.
+ * once per build. The run starts a node in its own JVM until it has joined another one, and in this
+ * JVM runs the most common commands against it. {@code main} exits with 0 if all succeeded.
  *
  * <p>There are two caches, because a JVM loads all classes of its cache at each start and a command
  * needs only a third of the classes that a node needs. Without the caches, everything works but
@@ -36,22 +35,35 @@ final class LauncherTraining {
    */
   public static void main(String[] args) {
     try (ProcessGroup group = ProcessGroup.open()) {
-      JavaProcess node = startNode(group, Path.of(args[0]), args[1]);
-      Matcher up = UP.matcher(node.awaitLine(line -> UP.matcher(line).matches(), "up", TIMEOUT));
+      JavaProcess seed = startSeed(group, Path.of(args[0], "seed"));
+      JavaProcess node = startNode(group, Path.of(args[0], "node"), args[1], awaitAddress(seed));
       boolean done =
-          up.matches()
-              && typicalCommands(up.group(1)).stream().allMatch(LauncherTraining::succeeds);
+          typicalCommands(awaitAddress(node)).stream().allMatch(LauncherTraining::succeeds);
       // Also runs commands that fail, because the cache contains only classes that were loaded, and
       // exceptions are needed too.
       boolean refused = run(List.of("status", "--none")) != 0 && run(List.of("none")) != 0;
       node.terminate();
       int _ = node.awaitExit(TIMEOUT);
+      seed.kill();
       System.exit(done && refused ? 0 : 1);
     }
   }
 
-  private static JavaProcess startNode(ProcessGroup group, Path directory, String cache) {
-    var training = new NodeSpec("training", 0, List.of(), directory);
+  private static String awaitAddress(JavaProcess node) {
+    return UP.matcher(node.awaitLine(line -> UP.matcher(line).matches(), "up", TIMEOUT))
+        .replaceFirst("$1");
+  }
+
+  /** A node that is alone never loads the classes that connect it to others. */
+  private static JavaProcess startSeed(ProcessGroup group, Path directory) {
+    return group.start(
+        new NodeProcessCommands(List.of("-XX:TieredStopAtLevel=1"))
+            .command(new NodeSpec("seed", 0, List.of(), directory)));
+  }
+
+  private static JavaProcess startNode(
+      ProcessGroup group, Path directory, String cache, String seed) {
+    var training = new NodeSpec("training", 0, List.of(seed), directory);
     return group.start(
         new NodeProcessCommands(List.of("-XX:AOTCacheOutput=" + cache))
             .plusArgs(List.of("--http-port", "0"))

@@ -1,6 +1,5 @@
 package io.cusinart.kvs;
 
-import io.cusinart.http.internal.ClientPort;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeId;
@@ -9,6 +8,7 @@ import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
+import io.cusinart.http.internal.ClientPort;
 import io.cusinart.kvs.resp.RespServer;
 import io.cusinart.kvs.resp.RespSettings;
 import io.cusinart.kvs.resp.ServerFigures;
@@ -74,7 +74,8 @@ public final class KvsServer implements AutoCloseable {
                     Integer.toString(shards.count()),
                     ServerFigures.DURABLE,
                     Boolean.toString(durable))),
-            node.metrics(), ClientPort.of(node, NAME));
+            node.metrics(),
+            ClientPort.of(node, NAME));
     var store =
         new StoreClient(
             shards,

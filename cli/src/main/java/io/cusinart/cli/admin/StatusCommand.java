@@ -4,16 +4,12 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
-import io.cusinart.core.services.HealthIssue;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -66,7 +62,7 @@ public final class StatusCommand implements Callable<Integer> {
   public static void print(Status status, PrintWriter out) {
     out.printf("cluster %s, seen from %s: %s%n", status.cluster(), status.self(), workers(status));
     var table = new NodeTable(status);
- table.rows().forEach(out::println);
+    table.rows().forEach(out::println);
     if (status.nodes().isEmpty()) {
       out.printf(
           "%s is still starting and not a member yet; try again in a few seconds%n", status.self());
@@ -83,5 +79,4 @@ public final class StatusCommand implements Callable<Integer> {
     long known = workers.stream().map(NodeInfo::id).distinct().count();
     return up + " of " + Math.max(known, status.expectedWorkers()) + " workers";
   }
-
 }

@@ -120,7 +120,8 @@ public final class UpCommand implements Callable<Integer> {
         new NodeProcessCommands(
                 List.of(
                     "-Dcusinart.cluster.size=" + size,
-                    "-D" + CodeSettings.SHIPPING + "=" + shipsCode())).forNodes(count)
+                    "-D" + CodeSettings.SHIPPING + "=" + shipsCode()))
+            .forNodes(count)
             .plusArgs(lib.arguments())
             .plusArgs(
                 services.enabled(config).stream()

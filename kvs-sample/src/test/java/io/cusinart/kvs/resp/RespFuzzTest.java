@@ -1,13 +1,13 @@
 package io.cusinart.kvs.resp;
 
-import io.cusinart.http.internal.ClientState;
-import io.cusinart.http.internal.ClientPort;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.Fuzz;
+import io.cusinart.http.internal.ClientPort;
+import io.cusinart.http.internal.ClientState;
 import io.cusinart.kvs.store.BatchCodec;
 import io.cusinart.kvs.store.BatchReply;
 import io.cusinart.kvs.store.InProcessShards;
@@ -44,7 +44,9 @@ final class RespFuzzTest {
       Map<String, String> details)
       implements ServerFigures {}
 
-  private final RequestMemory memory = new RequestMemory(ClientPort.standalone().admit(new EmbeddedChannel(), 1, ClientState.BUSY).orElseThrow());
+  private final RequestMemory memory =
+      new RequestMemory(
+          ClientPort.standalone().admit(new EmbeddedChannel(), 1, ClientState.BUSY).orElseThrow());
   private final InProcessShards shards = new InProcessShards(1, () -> NOW_MILLIS);
   private final CommandContext context =
       new CommandContext(

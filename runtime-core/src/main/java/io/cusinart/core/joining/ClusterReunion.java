@@ -1,11 +1,8 @@
 package io.cusinart.core.joining;
 
-import java.util.Collections;
-import java.util.ArrayList;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.monitoring.MonitoringRing;
-import io.cusinart.core.internal.monitoring.Peer;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorReply.Introduction;
@@ -15,7 +12,9 @@ import io.cusinart.core.operator.OperatorService;
 import io.cusinart.core.settings.HostPort;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +43,9 @@ import org.slf4j.LoggerFactory;
  * invitation. It accepts if it is alone: it leaves its cluster and joins that of the inviting node.
  *
  * <p>A process can restart before the failure detector notices its crash, so a member's address is
- * also probed as soon as the connection to it has closed. Only the member's predecessors on the
- * {@link MonitoringRing} keep that connection. In a large cluster each worker searches less often,
- * so that a missing node is probed at the same rate at any size.
+ * also probed as soon as the connection to it has closed. In a large cluster these connections
+ * would cost too much, so a member is probed once it is suspected. Each worker also searches less
+ * often there, so that a missing node is probed at the same rate at any size.
  */
 final class ClusterReunion implements AutoCloseable {
 
@@ -213,10 +212,11 @@ final class ClusterReunion implements AutoCloseable {
     Set<HostPort> addresses = new HashSet<>(localNode.known().get());
     addresses.addAll(knownWorkers.addresses());
     addresses.remove(localNode.address());
-    addresses.removeAll(membersOfOthers(self));
+    addresses.removeAll(skippedMembers());
     sightings.keySet().retainAll(addresses);
     emptySearches.incrementAndGet();
-    var missing = new ArrayList<>(addresses.stream().filter(each -> !isConnectedMember(each)).toList());
+    var missing =
+        new ArrayList<>(addresses.stream().filter(each -> !isConnectedMember(each)).toList());
     Collections.shuffle(missing, ThreadLocalRandom.current());
     Set<HostPort> workers = Set.copyOf(knownWorkers.addresses());
     int strangers = 0;
@@ -229,21 +229,13 @@ final class ClusterReunion implements AutoCloseable {
     }
   }
 
-  /** Returns the addresses of the members that are joining, or up and monitored by others. */
-  private Set<HostPort> membersOfOthers(Introduction self) {
+  /** Returns the addresses of the members that are joining, or up in a large cluster. */
+  private Set<HostPort> skippedMembers() {
     List<NodeInfo> nodes = localNode.nodes().get();
-    List<Peer> peers =
-        nodes.stream()
-            .filter(each -> each.state() == NodeState.UP)
-            .map(each -> new Peer(each.incarnation(), each.worker(), Peer.Phase.UP))
-            .toList();
-    Set<Long> neighbors =
-        new MonitoringRing(self.incarnation(), peers)
-            .neighbors(_ -> true).stream().map(Peer::incarnation).collect(Collectors.toSet());
+    boolean large = ownSide().workers() > MonitoringRing.MONITORS + 1;
     return nodes.stream()
-        .filter(each ->
-            each.state() == NodeState.JOINING
-                || (each.state() == NodeState.UP && !neighbors.contains(each.incarnation())))
+        .filter(
+            each -> each.state() == NodeState.JOINING || (each.state() == NodeState.UP && large))
         .flatMap(each -> HostPort.parse(each.address()).stream())
         .collect(Collectors.toSet());
   }

@@ -1,15 +1,14 @@
 package io.cusinart.core.node;
 
-import java.util.HashSet;
-import org.apache.pekko.cluster.ClusterEvent;
-import org.apache.pekko.actor.Address;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.serialization.LocalMessage;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
@@ -17,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.InternalClusterAction;
@@ -47,9 +47,9 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
 
   enum Command implements LocalMessage {
     CHANGED,
- PROGRESSED,
- TICK
- }
+    PROGRESSED,
+    TICK
+  }
 
   private final TimerScheduler<Command> timers;
   private final NodeManager nodes;
@@ -58,7 +58,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   private final ActorSelection replicator;
   private final Object replicatorTick;
   private final GossipSchedule schedule = new GossipSchedule();
- private final GossipTargets<Address> targets = new GossipTargets<>();
+  private final GossipTargets<Address> targets = new GossipTargets<>();
 
   /**
    * Creates the actor. It restarts immediately and without limit, and ticks after each start.
@@ -93,7 +93,12 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
         .subscriptions()
         .tell(
             Subscribe.create(
-                context.messageAdapter(ClusterDomainEvent.class, event -> event instanceof ClusterEvent.MemberEvent ? Command.PROGRESSED : Command.CHANGED),
+                context.messageAdapter(
+                    ClusterDomainEvent.class,
+                    event ->
+                        event instanceof ClusterEvent.MemberEvent
+                            ? Command.PROGRESSED
+                            : Command.CHANGED),
                 ClusterDomainEvent.class));
     context.getSelf().tell(Command.CHANGED);
   }
@@ -102,10 +107,10 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
       case CHANGED -> onChanged();
- case PROGRESSED -> {
- schedule.onProgress();
- onChanged();
- }
+      case PROGRESSED -> {
+        schedule.onProgress();
+        onChanged();
+      }
       case TICK -> onTick();
     }
     return this;
@@ -128,7 +133,9 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
       timers.cancel(Command.TICK);
     } else if (schedule.usesLeader()) {
       tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
-      targets.onTick(uninformed).forEach(each -> tellCluster(new InternalClusterAction.SendGossipTo(each)));
+      targets
+          .onTick(uninformed)
+          .forEach(each -> tellCluster(new InternalClusterAction.SendGossipTo(each)));
     } else if (step == GossipSchedule.Step.ROUND) {
       tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
       tellCluster(InternalClusterAction.GossipTick$.MODULE$);

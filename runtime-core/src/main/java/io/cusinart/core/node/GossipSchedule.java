@@ -46,8 +46,8 @@ final class GossipSchedule {
   private boolean ticking;
   private int phase;
   private int stableTicks;
- private int stalledTicks;
- private boolean large;
+  private int stalledTicks;
+  private boolean large;
 
   /** The interval of the ticks, as a multiple of {@link #TICK}. */
   private int pace = 1;
@@ -59,7 +59,7 @@ final class GossipSchedule {
    */
   boolean adapt(int members, int slowdown) {
     int before = pace;
- large = members > MEMBERS_PER_STEP;
+    large = members > MEMBERS_PER_STEP;
     pace = Math.clamp(Math.ceilDiv(members, MEMBERS_PER_STEP), 1, MAX_STEPS) * slowdown;
     return pace != before;
   }
@@ -97,7 +97,7 @@ final class GossipSchedule {
    */
   Step onTick(boolean stable) {
     stableTicks = stable ? stableTicks + pace : 0;
- stalledTicks = stable ? 0 : Math.min(stalledTicks + 1, STALLED_TICKS);
+    stalledTicks = stable ? 0 : Math.min(stalledTicks + 1, STALLED_TICKS);
     if (stableTicks > STABLE_TICKS) {
       ticking = false;
       return Step.STOP;

@@ -23,7 +23,9 @@ final class GossipTargets<A> {
   /** Counts a tick, and returns those of the uninformed members that are due. */
   List<A> onTick(Collection<A> uninformed) {
     ticksLeft.replaceAll((_, left) -> left - 1);
-    ticksLeft.entrySet().removeIf(each -> each.getValue() <= 0 || !uninformed.contains(each.getKey()));
+    ticksLeft
+        .entrySet()
+        .removeIf(each -> each.getValue() <= 0 || !uninformed.contains(each.getKey()));
     var due = new ArrayList<A>();
     for (A each : uninformed) {
       if (due.size() < MAX_PER_TICK && ticksLeft.putIfAbsent(each, RESEND_TICKS) == null) {

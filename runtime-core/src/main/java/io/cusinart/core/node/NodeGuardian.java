@@ -338,7 +338,9 @@ final class NodeGuardian {
     server.ifPresent(each -> cleanups.add(each::close));
     // A task that needs a service would wait here until all services have started.
     long deadlineNanos = System.nanoTime() + MAX_SERVICE_START.toNanos();
-    server.ifPresent(each -> each.refuseUntil(() -> diagnostics.haveServicesStarted() || System.nanoTime() - deadlineNanos >= 0));
+    server.ifPresent(each ->
+        each.refuseUntil(
+            () -> diagnostics.haveServicesStarted() || System.nanoTime() - deadlineNanos >= 0));
     submitterActor.tell(
         new SubmitterActor.ExecutorStarted(
             context.spawn(

@@ -306,7 +306,8 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     long incarnation = offer.incarnation();
     if (!target.started) {
       if (kindOf(failure) == NegotiationFailure.Kind.STREAM_REFUSED) {
-        onStarting(incarnation, target); return;
+        onStarting(incarnation, target);
+        return;
       }
       askExecutor(target);
     }

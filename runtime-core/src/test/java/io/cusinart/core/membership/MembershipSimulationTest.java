@@ -35,21 +35,23 @@ final class MembershipSimulationTest {
 
   @Test
   void idleWorkOfAMemberDoesNotGrowWithTheCluster() {
-    assertThat(idleMessagesPerSecond(MEMBERS)).isLessThan(1.05 * idleMessagesPerSecond(5));
+    assertThat(idleMessagesPerSecond(MEMBERS))
+        .isLessThan(1.1 * idleMessagesPerSecond(6))
+        .isLessThan(idleMessagesPerSecond(3));
   }
 
   @Test
-  void silentWorkerIsReportedWithinFourSecondsAndRemovedAfterAboutTwenty() {
+  void silentWorkerIsReportedWithinFiveSecondsAndRemovedAfterAboutTwenty() {
     var cluster = new SimulatedDetectors(2, WORKERS, CLIENTS);
     double start = cluster.seconds();
 
     cluster.pause(7, 1_000);
-    cluster.run(4);
+    cluster.run(5);
     assertThat(cluster.everReported()).containsExactly(7);
     cluster.run(26);
 
     assertThat(cluster.removedAt()).containsOnlyKeys(7);
-    assertThat(cluster.removedAt().get(7)).isBetween(start + 19, start + 24);
+    assertThat(cluster.removedAt().get(7)).isBetween(start + 19, start + 25);
   }
 
   @Test

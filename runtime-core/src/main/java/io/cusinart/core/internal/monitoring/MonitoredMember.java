@@ -82,10 +82,17 @@ final class MonitoredMember {
     return everAnswered || urgent ? nanos : nanos * UNCONNECTED_FACTOR;
   }
 
-  /** Records that the member has answered a heartbeat of this node. */
-  void onAnswer(long nowNanos) {
-    heardNanos = nowNanos;
-    vouchedNanos = nowNanos;
+  /**
+   * Records that the member has answered a heartbeat of this node.
+   *
+   * @param restNanos the time by which the next heartbeat is postponed, and its deadline with it
+   */
+  void onAnswer(long nowNanos, long restNanos) {
+    heardNanos = nowNanos + restNanos;
+    vouchedNanos = heardNanos;
+    if (restNanos > 0) {
+      nextPingNanos = heardNanos + deadlines.interval().toNanos();
+    }
     everAnswered = true;
     helperFailed = false;
     refused = false;
@@ -176,6 +183,10 @@ final class MonitoredMember {
   /** A link to or from a client is not silent while a helper reaches its other end. */
   private long silenceNanos(long nowNanos) {
     return nowNanos - (betweenWorkers ? heardNanos : vouchedNanos);
+  }
+
+  boolean hasEverAnswered() {
+    return everAnswered;
   }
 
   boolean isUnreachable() {

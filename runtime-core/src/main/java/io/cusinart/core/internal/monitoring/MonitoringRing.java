@@ -16,6 +16,7 @@ public final class MonitoringRing {
   public static final int MONITORS = 4;
 
   private final List<Peer> successors;
+  private final boolean sparse;
 
   /** Creates the ring of the member {@code self}, which need not be among the members. */
   public MonitoringRing(long self, Collection<Peer> members) {
@@ -26,6 +27,12 @@ public final class MonitoringRing {
                 Comparator.comparing((Peer each) -> each.incarnation() < self)
                     .thenComparingLong(Peer::incarnation))
             .toList();
+    this.sparse = members.stream().filter(Peer::isUpWorker).count() > MONITORS + 1;
+  }
+
+  /** Returns whether there are too many workers for each to monitor all others. */
+  public boolean isSparse() {
+    return sparse;
   }
 
   /** Returns all other members, the nearest successor first. */

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
  * asks other workers, the <i>helpers</i>, to send a heartbeat too, and finds the neighbor
  * unreachable only if they fail as well (Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent
  * Infection-style Process Group Membership Protocol", DSN 2002). As in Rapid (Suresh et al., ATC
- * 2018), each member has a few fixed monitors, so the time to detect a failure is bounded.
+ * 2018), each member has a few fixed monitors, so the time to detect a failure is bounded. In a
+ * cluster that is too large for all workers to monitor each other, a member's monitors take turns.
  *
  * <p>A removal needs more evidence, which is collected only if a silence lasts. Every worker then
  * monitors the reported members, and their neighbors monitor all workers, to learn whether they are
@@ -32,6 +33,9 @@ public final class SwimDetector {
   public static final Duration TICK = Duration.ofMillis(250);
 
   private static final int HELPERS = 2;
+
+  /** The intervals that a monitor skips between its heartbeats if the monitors take turns. */
+  private static final int SKIPPED_INTERVALS = 2;
 
   /** The time after its join in which a member that has never answered counts as starting. */
   private static final long RECENT_NANOS = Duration.ofMinutes(1).toNanos();
@@ -73,6 +77,7 @@ public final class SwimDetector {
   private final Map<Long, Long> knownSince = new HashMap<>();
 
   private long nowNanos;
+  private boolean takesTurns;
 
   /** Creates the detector of a worker or a client. */
   public SwimDetector(long self, boolean worker, Deadlines deadlines, Effects effects) {
@@ -89,6 +94,7 @@ public final class SwimDetector {
     reportedSince.keySet().retainAll(view.reported());
     view.reported().forEach(each -> reportedSince.putIfAbsent(each, nowNanos));
 
+    takesTurns = !view.fullMesh() && view.ring().isSparse();
     Set<Long> escalated = selectMembers(view);
     for (MonitoredMember member : monitored.values()) {
       judge(member, view, escalated.contains(member.peer().incarnation()));
@@ -222,7 +228,11 @@ public final class SwimDetector {
   public void onAnswer(long member) {
     MonitoredMember known = monitored.get(member);
     if (known != null) {
-      known.onAnswer(nowNanos);
+      long restNanos = takesTurns ? SKIPPED_INTERVALS * deadlines.interval().toNanos() : 0;
+      // A shorter first rest, which differs among the monitors, spreads their heartbeats.
+      known.onAnswer(
+          nowNanos,
+          known.hasEverAnswered() ? restNanos : Math.floorMod(self ^ member, restNanos + 1));
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The detector of worker 0, among workers 1 to 9. Helpers reply that they miss the member too. */
+/** The detector of worker 0, among workers 1 to 4. Helpers reply that they miss the member too. */
 final class SwimDetectorTest implements SwimDetector.Effects {
   private static final Deadlines DEADLINES =
       new Deadlines(Duration.ofSeconds(1), Duration.ofMillis(2_800), Duration.ofSeconds(17));
@@ -18,7 +18,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   private final SwimDetector detector = new SwimDetector(0, true, DEADLINES, this);
   private final List<Peer> members =
       new ArrayList<>(
-          LongStream.range(0, 10).mapToObj(each -> new Peer(each, true, Peer.Phase.UP)).toList());
+          LongStream.range(0, 5).mapToObj(each -> new Peer(each, true, Peer.Phase.UP)).toList());
   private final List<Runnable> replies = new ArrayList<>();
   private final Set<Long> pinged = new HashSet<>();
   private final Set<Long> silent = new HashSet<>();
@@ -60,8 +60,13 @@ final class SwimDetectorTest implements SwimDetector.Effects {
     return tick(SwimDetector.TICK);
   }
 
+  private void grow() {
+    LongStream.range(5, 10).forEach(each -> members.add(new Peer(each, true, Peer.Phase.UP)));
+  }
+
   @Test
   void workerMonitorsFourWorkersAndTheClientsBetweenThem() {
+    grow();
     members.set(2, new Peer(2, false, Peer.Phase.UP));
 
     run(5);
@@ -71,6 +76,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
 
   @Test
   void besideAnEarlierReleaseAllMembersAreMonitoredAndReportedWithoutHelpers() {
+    grow();
     fullMesh = true;
     silent.addAll(LongStream.range(1, 10).boxed().toList());
 
@@ -80,7 +86,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   @Test
   void silenceThatNoHelperConfirmsTakesTwiceAsLong() {
     run(1);
-    silent.addAll(LongStream.range(1, 10).boxed().toList());
+    silent.addAll(LongStream.range(1, 5).boxed().toList());
 
     assertThat(run(4).unreachable()).isEmpty();
     assertThat(run(2).unreachable()).contains(1L);
