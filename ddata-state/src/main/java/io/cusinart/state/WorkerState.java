@@ -61,7 +61,7 @@ final class WorkerState extends StateContext {
   /** Adds the state to the memory budget, the health checks and the gauges of its node. */
   List<Registration> addMonitoring() {
     return List.of(
-        NodeMemory.of(node).track(SERVICE, () -> List.of(replica.memoryBytes())),
+        NodeMemory.of(node).trackSelfLimited(SERVICE, () -> List.of(replica.memoryBytes())),
         node.addHealthCheck("state", memory::issue),
         node.metrics()
             .gauge("cusinart_state_bytes", "Memory of replicated state", replica::memoryBytes),

@@ -22,6 +22,12 @@ import java.util.function.Supplier;
  */
 final class ClusterPropagator implements Replica.ChangePropagator {
 
+  /**
+   * All workers ask each other when a starting cluster reaches its majority. If they gave up and
+   * asked again after a short time, busy workers would never catch up.
+   */
+  private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(20);
+
   /** Sends requests to the replicas of other workers, like {@link PeerReplicaClient#ask}. */
   interface PeerRequester {
 
@@ -143,7 +149,8 @@ final class ClusterPropagator implements Replica.ChangePropagator {
   @Override
   public CompletionStage<BitSet> findEmpty(Consistency level) {
     var replies = new ConcurrentLinkedQueue<ReplicaReply>();
-    return ask(ReplicaRequest.LIST_EMPTY, level, replies::add)
+    return peers
+        .ask(ReplicaRequest.LIST_EMPTY, reachOf(level), LISTING_TIMEOUT, replies::add)
         .thenApply(_ -> {
           var everywhere = new BitSet();
           everywhere.set(0, 2 * BucketId.COUNT);
@@ -163,9 +170,11 @@ final class ClusterPropagator implements Replica.ChangePropagator {
 
   private CompletionStage<Void> ask(
       ReplicaRequest request, Consistency level, Consumer<ReplicaReply> heard) {
-    var reach =
-        new PeerReplicaClient.Reach(there -> quorum.get().requiredPeers(level, there), false);
-    return peers.ask(request, reach, ConsistencyTimeouts.timeoutOf(level), heard);
+    return peers.ask(request, reachOf(level), ConsistencyTimeouts.timeoutOf(level), heard);
+  }
+
+  private PeerReplicaClient.Reach reachOf(Consistency level) {
+    return new PeerReplicaClient.Reach(there -> quorum.get().requiredPeers(level, there), false);
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // a future equals itself alone

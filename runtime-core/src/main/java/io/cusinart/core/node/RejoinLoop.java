@@ -23,10 +23,10 @@ final class RejoinLoop {
   private static final String CLOSED = "the node is closed";
 
   /**
-   * Age at which an incarnation counts as stable and resets the backoff. Well above the 10 s that
-   * an incarnation lasts when it rejoins over a bad link.
+   * Age at which an incarnation counts as stable and resets the backoff. Above the 54 s that an
+   * incarnation lasts when it rejoins over a bad link.
    */
-  private static final Duration STABLE_AGE = Duration.ofSeconds(30);
+  private static final Duration STABLE_AGE = Duration.ofMinutes(1);
 
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
   private static final int MAX_DOUBLINGS = 5;

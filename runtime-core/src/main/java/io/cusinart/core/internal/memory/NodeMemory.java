@@ -29,7 +29,7 @@ public final class NodeMemory {
   /** The age at which the report of a node that has stopped no longer limits the others. */
   private static final long REPORT_NANOS = Duration.ofSeconds(30).toNanos();
 
-  private record Source(String service, Supplier<List<Long>> shardBytes) {}
+  private record Source(String service, Supplier<List<Long>> shardBytes, boolean reported) {}
 
   private record OwnLimit(LongSupplier configuredBytes, double heapShare) {}
 
@@ -83,13 +83,25 @@ public final class NodeMemory {
    * @param shardBytes returns the size of each of its replicas on this node; must not block
    */
   public Registration track(String service, Supplier<List<Long>> shardBytes) {
-    var source = new Source(service, shardBytes);
+    return add(new Source(service, shardBytes, true));
+  }
+
+  /**
+   * Counts the data of a service that limits itself by the smallest heap of all workers. While it
+   * is the only service, the node has nothing to report to the others.
+   */
+  public Registration trackSelfLimited(String service, Supplier<List<Long>> shardBytes) {
+    return add(new Source(service, shardBytes, false));
+  }
+
+  private Registration add(Source source) {
     sources.add(source);
     return () -> sources.remove(source);
   }
 
+  /** Returns whether the other nodes need the report of this one. */
   boolean isTracking() {
-    return !sources.isEmpty();
+    return sources.stream().anyMatch(Source::reported);
   }
 
   /**
