@@ -1,7 +1,7 @@
 package io.cusinart.http;
 
 import io.cusinart.http.internal.ClientExchange;
-import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ExchangeState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -61,7 +61,7 @@ public final class RequestBodies {
     }
     var reading = new Reading(exchange);
     long timer = vertx.setTimer(TIMEOUT.toMillis(), _ -> reading.onTimeout());
-    exchange.setState(ClientState.WAITING);
+    exchange.setState(ExchangeState.WAITING);
     request
         .handler(reading::add)
         .exceptionHandler(reading.result::tryFail)
@@ -72,7 +72,7 @@ public final class RequestBodies {
         .andThen(result -> {
           vertx.cancelTimer(timer);
           reading.parts.clear();
-          exchange.setState(ClientState.BUSY);
+          exchange.setState(ExchangeState.BUSY);
           if (result.failed()) {
             exchange.discardInput();
             var _ = exchange.lease().add(-reading.length);

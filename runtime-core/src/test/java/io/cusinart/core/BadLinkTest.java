@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 final class BadLinkTest {
 
   private static final String TEST_MODE = "pekko.remote.artery.advanced.test-mode";
-  private static final int CLIENT = 3;
 
   @BeforeAll
   static void enableTestMode() {
@@ -52,19 +51,36 @@ final class BadLinkTest {
   }
 
   @Test
-  void clientWithBadLinksRemovesNoWorker() throws Exception {
-    assertThat(removedByCutting(CLIENT, 1, 2)).containsExactly(CLIENT);
+  void clientWithBadLinksRemovesNoMember() throws Exception {
+    try (LocalCluster cluster = Cusinart.local(3);
+        Cusinart client = startClient(cluster)) {
+      List<Cusinart> nodes = Stream.concat(cluster.nodes().stream(), Stream.of(client)).toList();
+      List<Long> before = incarnations(nodes);
+      await().atMost(Duration.ofSeconds(30)).until(() -> allAreUp(nodes));
+
+      dropMessages(client, nodes.get(1));
+      dropMessages(client, nodes.get(2));
+
+      Duration removal = NodeSettings.defaults().cluster().removeAfter().plusSeconds(5);
+      await()
+          .during(removal)
+          .atMost(removal.multipliedBy(2))
+          .until(() -> incarnations(nodes).equals(before) && allAreUp(nodes));
+    }
+  }
+
+  private static Cusinart startClient(LocalCluster cluster) {
+    return Cusinart.start(
+        NodeSettings.defaults()
+            .withName("client")
+            .asClient()
+            .withSeeds(List.of(cluster.nodes().getFirst().self().address())));
   }
 
   /** Cuts links, and returns the nodes that have a new incarnation once all are members again. */
   private static List<Integer> removedByCutting(int one, int... others) throws Exception {
     try (LocalCluster cluster = Cusinart.local(3);
-        Cusinart client =
-            Cusinart.start(
-                NodeSettings.defaults()
-                    .withName("client")
-                    .asClient()
-                    .withSeeds(List.of(cluster.nodes().getFirst().self().address())))) {
+        Cusinart client = startClient(cluster)) {
       List<Cusinart> nodes = Stream.concat(cluster.nodes().stream(), Stream.of(client)).toList();
       List<Long> before = incarnations(nodes);
       for (int other : others) {

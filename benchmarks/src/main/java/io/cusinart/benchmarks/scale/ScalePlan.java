@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What {@code bench scale} measures. Immutable.
+ * The measurements of {@code bench scale}. Immutable.
  *
  * @param home the project's directory
  * @param sizes the numbers of nodes at which the cluster is measured, ascending
@@ -27,7 +27,7 @@ public record ScalePlan(
   /** The number of nodes that start together. */
   static final int GROUP = 3;
 
-  /** How often a measurement is extended by the settling time while the cluster is still busy. */
+  /** The most extensions of a measurement by the settling time while the cluster is still busy. */
   static final int MAX_EXTENSIONS = 4;
 
   private static final int MAX_SIZE = 200;

@@ -1,7 +1,7 @@
 package io.cusinart.benchmarks.scale;
 
 /**
- * What a cluster has used in an interval. Immutable.
+ * The resources that a cluster has used in an interval. Immutable.
  *
  * @param seconds the length of the interval
  * @param cpuMillis the CPU time of the members together

@@ -3,7 +3,7 @@ package io.cusinart.chat.clients;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.http.internal.ClientConnection;
 import io.cusinart.http.internal.ClientPort;
-import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ExchangeState;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -161,7 +161,7 @@ public final class ClientAcceptor implements AutoCloseable {
     }
     channel.closeFuture().addListener(_ -> limiter.removeConnection(from.getAddress()));
     Optional<ClientConnection> admitted =
-        clients.admit(channel, maxConnections, ClientState.UNUSED);
+        clients.admit(channel, maxConnections, ExchangeState.UNUSED);
     if (admitted.isEmpty()) {
       refuse(
           client,
@@ -173,7 +173,7 @@ public final class ClientAcceptor implements AutoCloseable {
     channel
         .pipeline()
         .get(ClientHandler.class)
-        .onLine(() -> admitted.get().setState(ClientState.BUSY));
+        .onLine(() -> admitted.get().setState(ExchangeState.BUSY));
     log.accept("Accepted connection from %s: %s".formatted(from.getHostString(), from.getPort()));
     onConnected.accept(client);
   }

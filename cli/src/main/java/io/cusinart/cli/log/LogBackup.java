@@ -65,7 +65,7 @@ final class LogBackup {
    * backup has the results of all records that a processor has committed in it.
    */
   private void copy(JsonNode listed, BackupFile.Pieces pieces) {
-    var reader = LogReader.of(target, listed);
+    var reader = RecordConsumer.of(target, listed);
     ObjectNode log = LogTarget.object();
     JsonNode now = get(LogTarget.pathOf(reader.name()));
     if (!now.path("logId").equals(listed.path("logId"))) {

@@ -56,7 +56,7 @@ final class LogConsumeCommand implements Callable<Integer> {
     }
     try (var node = target) {
       JsonNode log = node.get(node.path(), Map.of());
-      var reader = LogReader.of(node, log);
+      var reader = RecordConsumer.of(node, log);
       long end = follow ? Long.MAX_VALUE : log.path("next").asLong();
       long offset = start(log);
       boolean first = from != null; // An offset of the user's is checked even at the end.
@@ -82,7 +82,7 @@ final class LogConsumeCommand implements Callable<Integer> {
   }
 
   /** Reads a page. Continues at the oldest record if retention has passed this reader. */
-  private JsonNode read(LogReader reader, long offset, long count) {
+  private JsonNode read(RecordConsumer reader, long offset, long count) {
     try {
       return reader.read(offset, count, follow);
     } catch (RuntimeFailure.Invalid refused) {

@@ -74,7 +74,7 @@ final class LogProduceCommand implements Callable<Integer> {
     }
     try (var node = target) {
       var _ = node.get(node.path(), Map.of());
-      var writer = new LogWriter(node, node.log(), this::printOffsets);
+      var writer = new RecordProducer(node, node.log(), this::printOffsets);
       try {
         addAll(writer);
       } catch (RuntimeFailure.Invalid badInput) {
@@ -86,7 +86,7 @@ final class LogProduceCommand implements Callable<Integer> {
     return ExitStatus.DONE;
   }
 
-  private void addAll(LogWriter writer) throws IOException {
+  private void addAll(RecordProducer writer) throws IOException {
     values.forEach(each -> writer.add(recordOf("a value", each.getBytes(UTF_8))));
     if (binary) {
       writer.add(recordOf("stdin", System.in.readNBytes(MAX_VALUE_BYTES + 1)));
@@ -101,7 +101,7 @@ final class LogProduceCommand implements Callable<Integer> {
     }
   }
 
-  private void addLine(LogWriter writer, String line, long number) {
+  private void addLine(RecordProducer writer, String line, long number) {
     if (!records) {
       if (number == 1 && PRINTED_RECORD.matcher(line).lookingAt()) {
         spec.commandLine()

@@ -91,8 +91,8 @@ final class LogRestore {
 
     private final String name;
     private final JsonNode saved;
-    private final LogReader reader;
-    private final LogWriter writer;
+    private final RecordConsumer reader;
+    private final RecordProducer writer;
 
     /** The end of the records that the log had before. */
     private final long existingEnd;
@@ -113,8 +113,8 @@ final class LogRestore {
       if (log.path("first").asLong() != offset || existingEnd > saved.path("next").asLong()) {
         throw hasOtherRecords(name);
       }
-      this.reader = LogReader.of(target, log);
-      this.writer = new LogWriter(target, name, this::onAppended);
+      this.reader = RecordConsumer.of(target, log);
+      this.writer = new RecordProducer(target, name, this::onAppended);
     }
 
     void add(JsonNode page) {

@@ -14,14 +14,14 @@ public final class BufferLease {
   private final Runnable onRevoked;
 
   // Guarded by this. No other lock is acquired while it is held.
-  private ClientState state;
+  private ExchangeState state;
   private long bytes;
   private long inactiveNanos;
   private long holdingNanos;
   private boolean progressed;
   private boolean closed;
 
-  BufferLease(ClientPort port, ClientState state, Runnable onRevoked) {
+  BufferLease(ClientPort port, ExchangeState state, Runnable onRevoked) {
     this.port = port;
     this.state = state;
     this.onRevoked = onRevoked;
@@ -80,10 +80,10 @@ public final class BufferLease {
 
   synchronized ClientActivity activity() {
     return new ClientActivity(
-        closed ? ClientState.BUSY : state, bytes, inactiveNanos, holdingNanos);
+        closed ? ExchangeState.BUSY : state, bytes, inactiveNanos, holdingNanos);
   }
 
-  synchronized void setState(ClientState next) {
+  synchronized void setState(ExchangeState next) {
     if (state != next) {
       state = next;
       onProgress();
@@ -107,7 +107,7 @@ public final class BufferLease {
    * node is not attributed to its clients.
    */
   synchronized ClientActivity tick(long nanos) {
-    if (state != ClientState.BUSY) {
+    if (state != ExchangeState.BUSY) {
       inactiveNanos += progressed ? 0 : nanos;
       holdingNanos += bytes == 0 ? 0 : nanos;
     }

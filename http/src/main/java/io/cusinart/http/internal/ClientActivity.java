@@ -9,7 +9,7 @@ import java.time.Duration;
  * @param inactiveNanos the time since the client's last progress
  * @param holdingNanos the time for which the server has waited for the client's current buffer
  */
-record ClientActivity(ClientState state, long bytes, long inactiveNanos, long holdingNanos) {
+record ClientActivity(ExchangeState state, long bytes, long inactiveNanos, long holdingNanos) {
 
   /** Time without progress after which a client counts as stalled. */
   static final long STALLED_NANOS = Duration.ofSeconds(2).toNanos();
@@ -21,7 +21,7 @@ record ClientActivity(ClientState state, long bytes, long inactiveNanos, long ho
   private static final int MIN_RECLAIMED_BYTES = 2 << 10;
 
   /** Returns whether the deadline of the state has passed. */
-  boolean isOverdue(ClientSettings settings) {
+  boolean isOverdue(ConnectionSettings settings) {
     return switch (state) {
       case WAITING -> inactiveNanos > settings.stallTimeout().toNanos();
       case IDLE -> inactiveNanos > settings.idleTimeout().toNanos();
@@ -35,13 +35,13 @@ record ClientActivity(ClientState state, long bytes, long inactiveNanos, long ho
    * @param urgent whether even short requests are refused, so that a brief pause is sufficient
    */
   boolean mayLoseMemory(boolean urgent) {
-    return state != ClientState.BUSY
+    return state != ExchangeState.BUSY
         && bytes >= MIN_RECLAIMED_BYTES
         && (isStalledOrSlow() || (urgent && inactiveNanos > 0));
   }
 
   /** Returns whether the client may be disconnected because its port has no place for another. */
-  boolean mayLosePlace(ClientSettings settings) {
+  boolean mayLosePlace(ConnectionSettings settings) {
     return switch (state) {
       case BUSY -> false;
       case WAITING -> isStalledOrSlow();

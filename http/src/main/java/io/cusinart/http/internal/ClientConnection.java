@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Watches one connection at its socket, and closes it when its deadline passes or its lease is
- * revoked. The protocol reports the {@link ClientState}; output that the socket has not taken
- * always means {@link ClientState#WAITING}. Used on the channel's event loop.
+ * revoked. The protocol reports the {@link ExchangeState}; output that the socket has not taken
+ * always means {@link ExchangeState#WAITING}. Used on the channel's event loop.
  */
 public final class ClientConnection {
 
@@ -44,14 +44,14 @@ public final class ClientConnection {
   private final long tickNanos;
   private final SocketHandler socket = new SocketHandler();
   private volatile @Nullable Requests requests;
-  private ClientState state;
+  private ExchangeState state;
   private boolean tickScheduled;
   private boolean closing;
   private long unsentBytes;
   private long receivedBytes;
   private long outputPosition;
 
-  ClientConnection(ClientPort port, Channel channel, ClientState state) {
+  ClientConnection(ClientPort port, Channel channel, ExchangeState state) {
     this.port = port;
     this.channel = channel;
     this.state = state;
@@ -84,7 +84,7 @@ public final class ClientConnection {
   }
 
   /** Sets what the protocol is waiting for. */
-  public void setState(ClientState next) {
+  public void setState(ExchangeState next) {
     if (state != next) {
       state = next;
       publishState();
@@ -92,7 +92,7 @@ public final class ClientConnection {
   }
 
   private void publishState() {
-    lease.setState(unsentBytes > 0 ? ClientState.WAITING : state);
+    lease.setState(unsentBytes > 0 ? ExchangeState.WAITING : state);
     scheduleTick();
   }
 
@@ -197,8 +197,8 @@ public final class ClientConnection {
   }
 
   /** Closes an idle connection through its protocol first, which for HTTP/2 sends a GOAWAY. */
-  private void expire(ClientState reason) {
-    if (reason == ClientState.IDLE && !closing) {
+  private void expire(ExchangeState reason) {
+    if (reason == ExchangeState.IDLE && !closing) {
       closing = true;
       var _ = channel.close();
     } else if (channel.isOpen()) {
@@ -224,7 +224,7 @@ public final class ClientConnection {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       // A client that sends the head of a request byte by byte is still idle.
-      if (state != ClientState.IDLE && message instanceof ByteBuf bytes) {
+      if (state != ExchangeState.IDLE && message instanceof ByteBuf bytes) {
         receivedBytes += bytes.readableBytes();
         if (receivedBytes >= BUFFER_BYTES) {
           receivedBytes = 0;

@@ -28,7 +28,7 @@ public final class ClientExchange {
   private final BufferLease lease;
   private final List<Runnable> whenFinished = new ArrayList<>(2);
   private Runnable onData = () -> {};
-  private ClientState state = ClientState.BUSY;
+  private ExchangeState state = ExchangeState.BUSY;
   private long receivedBytes;
   private int unsentWrites;
   private boolean hasRoom = true;
@@ -93,14 +93,14 @@ public final class ClientExchange {
   }
 
   /** Sets what the service is waiting for. Unsent output always means waiting for the client. */
-  public void setState(ClientState next) {
+  public void setState(ExchangeState next) {
     state = next;
     publishState();
   }
 
   private void publishState() {
     boolean waiting = unsentWrites > 0 || request.response().ended();
-    lease.setState(waiting ? ClientState.WAITING : state);
+    lease.setState(waiting ? ExchangeState.WAITING : state);
   }
 
   /** Sets an action for the arrival of HTTP/2 data, which also runs while the input is paused. */

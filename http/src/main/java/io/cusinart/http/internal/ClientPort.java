@@ -15,10 +15,10 @@ public final class ClientPort {
 
   private final ClientRegistry registry;
   private final MemoryBudget.Buffers account;
-  private final ClientSettings settings;
+  private final ConnectionSettings settings;
   private final AtomicInteger connections = new AtomicInteger();
 
-  ClientPort(ClientRegistry registry, MemoryBudget.Buffers account, ClientSettings settings) {
+  ClientPort(ClientRegistry registry, MemoryBudget.Buffers account, ConnectionSettings settings) {
     this.registry = registry;
     this.account = account;
     this.settings = settings;
@@ -32,7 +32,7 @@ public final class ClientPort {
   public static ClientPort of(KernelServices node, String service) {
     ClientRegistry registry = ClientRegistry.of(node);
     return new ClientPort(
-        registry, registry.accountOf(service), ClientSettings.from(node.config()));
+        registry, registry.accountOf(service), ConnectionSettings.from(node.config()));
   }
 
   /** Creates a port with the default settings in a process that is not a node. */
@@ -40,7 +40,7 @@ public final class ClientPort {
     var registry =
         new ClientRegistry(
             MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()), FileDescriptors.forClients());
-    return new ClientPort(registry, registry.accountOf("clients"), ClientSettings.defaults());
+    return new ClientPort(registry, registry.accountOf("clients"), ConnectionSettings.defaults());
   }
 
   /** Returns a port with the same account and another stall timeout, to use in place of this. */
@@ -48,7 +48,7 @@ public final class ClientPort {
     return new ClientPort(
         registry,
         account,
-        new ClientSettings(settings.idleTimeout(), timeout, settings.allowedHosts()));
+        new ConnectionSettings(settings.idleTimeout(), timeout, settings.allowedHosts()));
   }
 
   /**
@@ -57,7 +57,8 @@ public final class ClientPort {
    *
    * @return empty if there is no place; the caller then closes the channel
    */
-  public Optional<ClientConnection> admit(Channel channel, int maxConnections, ClientState state) {
+  public Optional<ClientConnection> admit(
+      Channel channel, int maxConnections, ExchangeState state) {
     var connection = new ClientConnection(this, channel, state);
     if (!registry.add(connection, maxConnections)) {
       return Optional.empty();
@@ -79,7 +80,7 @@ public final class ClientPort {
   }
 
   /** Returns the settings. */
-  public ClientSettings settings() {
+  public ConnectionSettings settings() {
     return settings;
   }
 

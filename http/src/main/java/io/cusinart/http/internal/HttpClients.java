@@ -91,7 +91,7 @@ public final class HttpClients {
   }
 
   private void admit(Channel channel) {
-    port.admit(channel, maxConnections, ClientState.IDLE)
+    port.admit(channel, maxConnections, ExchangeState.IDLE)
         .ifPresentOrElse(
             connection -> new HttpSession(this, channel, connection).start(),
             () -> {

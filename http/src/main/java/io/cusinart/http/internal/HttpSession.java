@@ -89,7 +89,7 @@ final class HttpSession implements ClientConnection.Requests {
             this, request, http2 == null ? Optional.empty() : Optional.of(http2.find(request)));
     exchanges.put(request, exchange);
     clients.countRequests(1);
-    connection.setState(ClientState.BUSY);
+    connection.setState(ExchangeState.BUSY);
     pipelined = Math.max(0, pipelined - 1);
     onParsed();
     exchange.start();
@@ -104,7 +104,7 @@ final class HttpSession implements ClientConnection.Requests {
     exchanges.remove(exchange.request());
     clients.countRequests(-1);
     if (exchanges.isEmpty()) {
-      connection.setState(ClientState.IDLE);
+      connection.setState(ExchangeState.IDLE);
     }
   }
 

@@ -2,7 +2,7 @@ package io.cusinart.core.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.http.internal.ClientSettings;
+import io.cusinart.http.internal.ConnectionSettings;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +11,7 @@ final class ClientSettingsPageTest {
 
   @Test
   void theSettingsPageMatchesReferenceConf() throws IOException {
-    String generated = SettingsPage.sections("clients.", file -> file.of(ClientSettings::from));
+    String generated = SettingsPage.sections("clients.", file -> file.of(ConnectionSettings::from));
 
     assertThat(SettingsPage.part("clients", generated)).isEqualTo(generated);
   }

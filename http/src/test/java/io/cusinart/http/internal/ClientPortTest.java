@@ -1,10 +1,10 @@
 package io.cusinart.http.internal;
 
-import static io.cusinart.http.internal.ClientState.BUSY;
-import static io.cusinart.http.internal.ClientState.IDLE;
-import static io.cusinart.http.internal.ClientState.QUIET;
-import static io.cusinart.http.internal.ClientState.UNUSED;
-import static io.cusinart.http.internal.ClientState.WAITING;
+import static io.cusinart.http.internal.ExchangeState.BUSY;
+import static io.cusinart.http.internal.ExchangeState.IDLE;
+import static io.cusinart.http.internal.ExchangeState.QUIET;
+import static io.cusinart.http.internal.ExchangeState.UNUSED;
+import static io.cusinart.http.internal.ExchangeState.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.services.MemoryBudget;
@@ -50,17 +50,17 @@ final class ClientPortTest {
   private final List<Client> clients = new ArrayList<>();
 
   private ClientPort port(String service) {
-    return new ClientPort(registry, registry.accountOf(service), ClientSettings.defaults());
+    return new ClientPort(registry, registry.accountOf(service), ConnectionSettings.defaults());
   }
 
-  private Client connect(ClientPort port, ClientState state, int max) {
+  private Client connect(ClientPort port, ExchangeState state, int max) {
     var channel = new EmbeddedChannel();
     channel.freezeTime();
     clients.add(new Client(channel, port.admit(channel, max, state).orElseThrow()));
     return clients.getLast();
   }
 
-  private Client holding(ClientPort port, ClientState state, long bytes) {
+  private Client holding(ClientPort port, ExchangeState state, long bytes) {
     Client client = connect(port, state, 100);
     assertThat(client.lease().add(bytes)).isTrue();
     return client;

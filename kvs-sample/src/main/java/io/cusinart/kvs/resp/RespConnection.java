@@ -2,7 +2,7 @@ package io.cusinart.kvs.resp;
 
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
-import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ExchangeState;
 import io.cusinart.kvs.resp.ShardLanes.Step;
 import io.cusinart.kvs.store.BatchReply;
 import io.cusinart.kvs.store.Operation;
@@ -298,15 +298,15 @@ final class RespConnection extends SimpleChannelInboundHandler<RespRequest> {
             replies -> transaction.toReply(replies.getFirst())));
   }
 
-  private ClientState state() {
+  private ExchangeState state() {
     if (!session.authenticated) {
-      return ClientState.IDLE;
+      return ExchangeState.IDLE;
     } else if (!pending.isEmpty() || !waiting.isEmpty()) {
-      return ClientState.BUSY;
+      return ExchangeState.BUSY;
     } else if (decoder.isWithinRequest()) {
-      return ClientState.WAITING;
+      return ExchangeState.WAITING;
     }
-    return decoder.requests() == 0 ? ClientState.UNUSED : ClientState.QUIET;
+    return decoder.requests() == 0 ? ExchangeState.UNUSED : ExchangeState.QUIET;
   }
 
   @Override

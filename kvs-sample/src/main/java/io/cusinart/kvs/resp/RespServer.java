@@ -4,7 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.http.internal.ClientConnection;
 import io.cusinart.http.internal.ClientPort;
-import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ExchangeState;
 import io.cusinart.kvs.store.StoreClient;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -202,7 +202,7 @@ public final class RespServer implements AutoCloseable {
     RespSettings settings = context.settings();
     boolean trusted = tls.isEmpty() && !context.needsPassword();
     Optional<ClientConnection> admitted =
-        port.admit(channel, maxConnections, trusted ? ClientState.UNUSED : ClientState.IDLE);
+        port.admit(channel, maxConnections, trusted ? ExchangeState.UNUSED : ExchangeState.IDLE);
     if (admitted.isEmpty()) {
       var refusal =
           Unpooled.copiedBuffer(

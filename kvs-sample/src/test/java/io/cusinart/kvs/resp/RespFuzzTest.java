@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.Fuzz;
 import io.cusinart.http.internal.ClientPort;
-import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ExchangeState;
 import io.cusinart.kvs.store.BatchCodec;
 import io.cusinart.kvs.store.BatchReply;
 import io.cusinart.kvs.store.InProcessShards;
@@ -46,7 +46,9 @@ final class RespFuzzTest {
 
   private final RequestMemory memory =
       new RequestMemory(
-          ClientPort.standalone().admit(new EmbeddedChannel(), 1, ClientState.BUSY).orElseThrow());
+          ClientPort.standalone()
+              .admit(new EmbeddedChannel(), 1, ExchangeState.BUSY)
+              .orElseThrow());
   private final InProcessShards shards = new InProcessShards(1, () -> NOW_MILLIS);
   private final CommandContext context =
       new CommandContext(

@@ -7,7 +7,7 @@ import io.cusinart.api.RuntimeFailure.NoAvailableNodes;
 import io.cusinart.api.RuntimeFailure.NodeNotFound;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.monitoring.MonitoringRing;
-import io.cusinart.core.internal.monitoring.Peer;
+import io.cusinart.core.internal.monitoring.RingMember;
 import io.cusinart.core.internal.monitoring.WatchList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -125,15 +125,15 @@ public final class NodeManager implements NodeDirectory {
 
   /** Returns the next few members after {@code self} on the {@link MonitoringRing}. */
   public synchronized Set<Long> neighborsOf(long self) {
-    List<Peer> up =
+    List<RingMember> up =
         entries.values().stream()
             .map(Entry::info)
             .filter(each -> each.state() == NodeState.UP)
-            .map(each -> new Peer(each.incarnation(), each.worker(), Peer.Phase.UP))
+            .map(each -> new RingMember(each.incarnation(), each.worker(), RingMember.Phase.UP))
             .toList();
     return new MonitoringRing(self, up)
         .neighbors(_ -> true).stream()
-            .map(Peer::incarnation)
+            .map(RingMember::incarnation)
             .collect(Collectors.toUnmodifiableSet());
   }
 

@@ -31,7 +31,7 @@ final class NodeFacts {
   private final NodeDirectory.Listening registration;
   private Set<Long> known = Set.of();
 
-  /** Whether this node's resources wait for a member that cannot read them from its profile. */
+  /** True if this node's resources wait for a member that cannot read them from its profile. */
   private boolean resourcesPending;
 
   /**

@@ -166,18 +166,10 @@ final class NodeGuardian {
         self.worker() ? Optional.of(createWorkerPools(self)) : Optional.empty();
     MetricsCollector metrics = pools.map(WorkerPools::metrics).orElseGet(() -> clientMetrics(self));
     var views = new ClusterViewBuilder(self.id(), outstanding);
-    Optional<SubmitterActor.ChannelParts> channelParts =
-        taskStreams()
-            .map(each -> new SubmitterActor.ChannelParts(each, maxMessageBytes(), witness));
-    ActorRef<Command> guardian = context.getSelf();
+
     PendingTasks submissions = createPendingTasks(self, views);
     ActorRef<SubmitterActor.Command> submitterActor =
-        context.spawn(
-            SubmitterActor.create(
-                submissions,
-                new SubmitterActor.Dependencies(
-                    views, nodes, pools, channelParts, fact -> guardian.tell(new Publish(fact)))),
-            "submitter");
+        startSubmitter(submissions, views, pools, witness);
     ActorRef<HealthMonitor.Command> monitor = startHealthMonitor(metrics, submitterActor);
     ClusterExecutionEngine started = createEngine(submissions);
     var facts =
@@ -206,6 +198,23 @@ final class NodeGuardian {
             Subscribe.create(
                 context.messageAdapter(SelfUp.class, BecameMember::new), SelfUp.class));
     return running(ready, components, facts, submitterActor);
+  }
+
+  private ActorRef<SubmitterActor.Command> startSubmitter(
+      PendingTasks submissions,
+      ClusterViewBuilder views,
+      Optional<WorkerPools> pools,
+      ActorRef<DeathWitness.Command> witness) {
+    Optional<SubmitterActor.ChannelParts> channelParts =
+        taskStreams()
+            .map(each -> new SubmitterActor.ChannelParts(each, maxMessageBytes(), witness));
+    ActorRef<Command> guardian = context.getSelf();
+    return context.spawn(
+        SubmitterActor.create(
+            submissions,
+            new SubmitterActor.Dependencies(
+                views, nodes, pools, channelParts, fact -> guardian.tell(new Publish(fact)))),
+        "submitter");
   }
 
   /** The echo follows the reports through the mailbox of the actor that stores them. */

@@ -115,7 +115,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     @Nullable CommunicationChannel<Request, Reply> channel;
     Duration backoff = MIN_BACKOFF;
 
-    /** Whether the executor is known to exist. A profile is announced before it has started. */
+    /** True if the executor is known to exist. A profile is announced before it has started. */
     boolean started;
 
     Target(OpenChannel request) {

@@ -3,7 +3,7 @@ package io.cusinart.core.membership;
 import io.cusinart.core.internal.monitoring.Deadlines;
 import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.internal.monitoring.MonitoringRing;
-import io.cusinart.core.internal.monitoring.Peer;
+import io.cusinart.core.internal.monitoring.RingMember;
 import io.cusinart.core.internal.monitoring.SwimDetector;
 import io.cusinart.core.membership.ReachabilityGraph.Report;
 import io.cusinart.core.membership.ReachabilityGraph.Vertex;
@@ -93,7 +93,7 @@ final class SimulatedDetectors {
   /** Returns the workers that a member monitors while all are reachable. */
   List<Integer> neighborsOf(int member) {
     return nodes.get(member).ring.neighbors(_ -> true).stream()
-        .filter(Peer::worker)
+        .filter(RingMember::worker)
         .map(each -> node(each.incarnation()).index())
         .toList();
   }
@@ -166,7 +166,8 @@ final class SimulatedDetectors {
           new MonitoringRing(
               vertex.incarnation(),
               members.stream()
-                  .map(each -> new Peer(each.incarnation(), each.isWorker(), Peer.Phase.UP))
+                  .map(each ->
+                      new RingMember(each.incarnation(), each.isWorker(), RingMember.Phase.UP))
                   .toList());
     }
 

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Whether a shard can do without the files of a voter. A voter that has all entries may still have
- * a damaged file, so those that stay first check theirs, and repair them from the others.
+ * Decides if a shard can do without the files of a voter. A voter that has all entries may still
+ * have a damaged file, so those that stay first check theirs, and repair them from the others.
  * Immutable.
  */
 sealed interface RemovalCheck {

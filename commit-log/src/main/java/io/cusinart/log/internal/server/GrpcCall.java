@@ -2,7 +2,7 @@ package io.cusinart.log.internal.server;
 
 import com.google.protobuf.MessageLite;
 import io.cusinart.http.internal.ClientExchange;
-import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ExchangeState;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
@@ -121,9 +121,9 @@ final class GrpcCall {
 
   private void publishState() {
     if (awaitsRequest || (isWithinMessage() && !paused)) {
-      exchange.setState(ClientState.WAITING);
+      exchange.setState(ExchangeState.WAITING);
     } else {
-      exchange.setState(quiet ? ClientState.QUIET : ClientState.BUSY);
+      exchange.setState(quiet ? ExchangeState.QUIET : ExchangeState.BUSY);
     }
   }
 

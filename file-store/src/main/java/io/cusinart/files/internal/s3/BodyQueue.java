@@ -1,7 +1,7 @@
 package io.cusinart.files.internal.s3;
 
 import io.cusinart.http.internal.ClientExchange;
-import io.cusinart.http.internal.ClientState;
+import io.cusinart.http.internal.ExchangeState;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpVersion;
 import java.util.Queue;
@@ -66,7 +66,7 @@ final class BodyQueue {
     // Data that HTTP/2 has passed on reopens the stream's window.
     boolean held = !started && exchange.request().version() == HttpVersion.HTTP_2;
     boolean paused = !complete && (full || held);
-    exchange.setState(started && !complete && !paused ? ClientState.WAITING : ClientState.BUSY);
+    exchange.setState(started && !complete && !paused ? ExchangeState.WAITING : ExchangeState.BUSY);
     exchange.setPaused(paused);
   }
 

@@ -28,7 +28,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
   record Line(String text, String end) {}
 
   private final InputStream source;
-  private final LineDecoder decoder;
+  private final LineCharset decoder;
   private final long end;
   private final byte[] buffer = new byte[BUFFER_BYTES];
   private boolean aligned;
@@ -41,7 +41,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
    *
    * @param source the text from the byte before {@code offset}, or from its beginning for 0
    */
-  SplitLines(InputStream source, LineDecoder decoder, long offset, long end) {
+  SplitLines(InputStream source, LineCharset decoder, long offset, long end) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
     this.source = source;
     this.decoder = decoder;

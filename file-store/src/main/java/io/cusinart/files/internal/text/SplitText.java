@@ -90,12 +90,12 @@ public final class SplitText {
     }
     String shown = layers == 0 ? name : "the content of " + name;
     Charset charset = charsetOf(signature, named, shown);
-    if (LineDecoder.supports(charset)) {
-      var decoder = new LineDecoder(shown, charset);
+    if (LineCharset.supports(charset)) {
+      var decoder = new LineCharset(shown, charset);
       return new SplitLines(source, decoder, 0, layers == 0 ? end : Long.MAX_VALUE);
     }
     var text = new BlockStream(new Utf8Transcoder(source, shown, charset));
-    return new SplitLines(text, new LineDecoder(shown, UTF_8), 0, Long.MAX_VALUE);
+    return new SplitLines(text, new LineCharset(shown, UTF_8), 0, Long.MAX_VALUE);
   }
 
   private Spliterator<Line> openLater(Charset named) {
@@ -104,14 +104,14 @@ public final class SplitText {
     Optional<Charset> charset =
         signature.isGzip()
             ? Optional.empty()
-            : Optional.of(charsetOf(signature, named, name)).filter(LineDecoder::supports);
+            : Optional.of(charsetOf(signature, named, name)).filter(LineCharset::supports);
     if (charset.isEmpty()) {
       return Spliterators.emptySpliterator();
     }
     long end = split.offset() + split.length();
     // More than the longest line, so that a longer one is an error and not cut off.
     long last = end + Math.min(SplitLines.MAX_LINE_BYTES + 1L, Long.MAX_VALUE - end);
-    var decoder = new LineDecoder(name, charset.get());
+    var decoder = new LineCharset(name, charset.get());
     return new SplitLines(open(split.offset() - 1, last), decoder, split.offset(), end);
   }
 
@@ -127,8 +127,8 @@ public final class SplitText {
     Optional<Charset> marked = signature.findMarkedCharset();
     if (marked.isPresent()) {
       return marked.get();
-    } else if (LineDecoder.supports(named) && signature.looksWide()) {
-      throw LineDecoder.wideText(shown, 0);
+    } else if (LineCharset.supports(named) && signature.looksWide()) {
+      throw LineCharset.wideText(shown, 0);
     } else if ((named.equals(UTF_16) || named.equals(UTF_32)) && !signature.head().isEmpty()) {
       throw new RuntimeFailure.Invalid(
           "%s has no byte order mark, which %s needs; name the charset %sLE or %sBE"

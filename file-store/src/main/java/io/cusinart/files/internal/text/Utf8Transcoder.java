@@ -56,7 +56,7 @@ final class Utf8Transcoder implements BlockStream.Source {
     }
     input.limit(input.position() + Math.max(0, count)).rewind();
     if (decoder.decode(input, chars.clear(), ended).isError()) {
-      throw LineDecoder.malformed(name, decoder.charset(), inputOffset + input.position());
+      throw LineCharset.malformed(name, decoder.charset(), inputOffset + input.position());
     } else if (ended) {
       decoder.flush(chars);
     }

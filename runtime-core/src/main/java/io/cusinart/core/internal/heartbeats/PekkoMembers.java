@@ -1,7 +1,7 @@
 package io.cusinart.core.internal.heartbeats;
 
 import io.cusinart.core.internal.monitoring.MonitoringRing;
-import io.cusinart.core.internal.monitoring.Peer;
+import io.cusinart.core.internal.monitoring.RingMember;
 import io.cusinart.core.internal.monitoring.SwimDetector;
 import io.cusinart.core.membership.MemberRoles;
 import java.util.HashMap;
@@ -66,18 +66,19 @@ final class PekkoMembers {
         workers.isEmpty() || workers.stream().anyMatch(each -> !each.hasRole(HeartbeatConfig.ROLE));
   }
 
-  private static Peer peerOf(Member member) {
-    Peer.Phase phase =
+  private static RingMember peerOf(Member member) {
+    RingMember.Phase phase =
         switch (member.status().toString()) {
-          case "Joining", "WeaklyUp" -> Peer.Phase.JOINING;
-          case "Down", "Exiting", "Removed" -> Peer.Phase.ENDED;
-          default -> Peer.Phase.UP;
+          case "Joining", "WeaklyUp" -> RingMember.Phase.JOINING;
+          case "Down", "Exiting", "Removed" -> RingMember.Phase.ENDED;
+          default -> RingMember.Phase.UP;
         };
-    return new Peer(member.uniqueAddress().longUid(), member.hasRole(MemberRoles.WORKER), phase);
+    return new RingMember(
+        member.uniqueAddress().longUid(), member.hasRole(MemberRoles.WORKER), phase);
   }
 
   private static boolean isLiveWorker(Member member) {
-    return member.hasRole(MemberRoles.WORKER) && peerOf(member).phase() != Peer.Phase.ENDED;
+    return member.hasRole(MemberRoles.WORKER) && peerOf(member).phase() != RingMember.Phase.ENDED;
   }
 
   private Set<Long> reportedByOtherWorkers() {

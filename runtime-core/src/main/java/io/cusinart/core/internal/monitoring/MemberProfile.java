@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a submitter must know to send tasks to a member. The member announces it as a role, so the
+ * The facts that a submitter needs about a member. The member announces it as a role, so the
  * membership's gossip delivers it, and no further message is needed to discover an executor.
  * Members of earlier releases and members without channels have no profile. Immutable.
  *

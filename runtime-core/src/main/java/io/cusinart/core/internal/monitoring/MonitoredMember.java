@@ -28,10 +28,10 @@ final class MonitoredMember {
 
   private final Deadlines deadlines;
 
-  /** Whether both ends are workers. Only then does a bad link count. */
+  /** True if both ends are workers. Only then does a bad link count. */
   private final boolean betweenWorkers;
 
-  private Peer peer;
+  private RingMember peer;
   private boolean recent;
   private long heardNanos;
   private long vouchedNanos;
@@ -44,7 +44,7 @@ final class MonitoredMember {
   private OptionalLong voucher = OptionalLong.empty();
   private int helpersAsked;
 
-  MonitoredMember(Peer peer, boolean selfIsWorker, Deadlines deadlines, long nowNanos) {
+  MonitoredMember(RingMember peer, boolean selfIsWorker, Deadlines deadlines, long nowNanos) {
     this.peer = peer;
     this.deadlines = deadlines;
     this.betweenWorkers = selfIsWorker && peer.worker();
@@ -53,12 +53,12 @@ final class MonitoredMember {
     this.nextPingNanos = nowNanos;
   }
 
-  Peer peer() {
+  RingMember peer() {
     return peer;
   }
 
   /** Updates the member. {@code newRecent} tells whether it, or this node, has joined recently. */
-  void update(Peer current, boolean newRecent) {
+  void update(RingMember current, boolean newRecent) {
     peer = current;
     recent = newRecent;
   }
@@ -68,7 +68,7 @@ final class MonitoredMember {
    * processors has completed its first handshakes.
    */
   private boolean isStarting() {
-    return peer.phase() == Peer.Phase.JOINING || (recent && !everAnswered);
+    return peer.phase() == RingMember.Phase.JOINING || (recent && !everAnswered);
   }
 
   private long deadlineNanos(boolean urgent) {
@@ -133,7 +133,9 @@ final class MonitoredMember {
    * Returns whether it is time to probe the port and to ask helpers, and records that it is done.
    */
   boolean takeInquiry(long nowNanos) {
-    if (!isLate(nowNanos) || nowNanos < nextInquiryNanos || peer.phase() == Peer.Phase.ENDED) {
+    if (!isLate(nowNanos)
+        || nowNanos < nextInquiryNanos
+        || peer.phase() == RingMember.Phase.ENDED) {
       return false;
     }
     nextInquiryNanos = nowNanos + deadlines.interval().toNanos();

@@ -15,19 +15,19 @@ public final class MonitoringRing {
   /** The number of workers that monitor each member. Five workers all monitor each other. */
   public static final int MONITORS = 4;
 
-  private final List<Peer> successors;
+  private final List<RingMember> successors;
   private final boolean sparse;
 
   /** Creates the ring of the member {@code self}, which need not be among the members. */
-  public MonitoringRing(long self, Collection<Peer> members) {
+  public MonitoringRing(long self, Collection<RingMember> members) {
     this.successors =
         members.stream()
             .filter(each -> each.incarnation() != self)
             .sorted(
-                Comparator.comparing((Peer each) -> each.incarnation() < self)
-                    .thenComparingLong(Peer::incarnation))
+                Comparator.comparing((RingMember each) -> each.incarnation() < self)
+                    .thenComparingLong(RingMember::incarnation))
             .toList();
-    this.sparse = members.stream().filter(Peer::isUpWorker).count() > MONITORS + 1;
+    this.sparse = members.stream().filter(RingMember::isUpWorker).count() > MONITORS + 1;
   }
 
   /** Returns whether there are too many workers for each to monitor all others. */
@@ -36,7 +36,7 @@ public final class MonitoringRing {
   }
 
   /** Returns all other members, the nearest successor first. */
-  public List<Peer> successors() {
+  public List<RingMember> successors() {
     return successors;
   }
 
@@ -45,10 +45,10 @@ public final class MonitoringRing {
    * passes the test. Clients and other workers on the way are included but do not count, because
    * they cannot be relied on to monitor the members after them.
    */
-  public List<Peer> neighbors(Predicate<Peer> reliable) {
-    var neighbors = new ArrayList<Peer>();
+  public List<RingMember> neighbors(Predicate<RingMember> reliable) {
+    var neighbors = new ArrayList<RingMember>();
     int counted = 0;
-    for (Peer each : successors) {
+    for (RingMember each : successors) {
       neighbors.add(each);
       if (each.isUpWorker() && reliable.test(each) && ++counted == MONITORS) {
         break;

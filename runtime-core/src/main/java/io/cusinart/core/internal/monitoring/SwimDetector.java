@@ -124,7 +124,7 @@ public final class SwimDetector {
 
     var escalated = new HashSet<Long>();
     var wanted = new HashSet<Long>();
-    for (Peer peer : view.ring().successors()) {
+    for (RingMember peer : view.ring().successors()) {
       long id = peer.incarnation();
       long since = knownSince.computeIfAbsent(id, _ -> nowNanos);
       if ((allWorkers && peer.worker()) || (allReported && view.reported().contains(id))) {
@@ -145,12 +145,14 @@ public final class SwimDetector {
       knownSince
           .keySet()
           .retainAll(
-              view.ring().successors().stream().map(Peer::incarnation).collect(Collectors.toSet()));
+              view.ring().successors().stream()
+                  .map(RingMember::incarnation)
+                  .collect(Collectors.toSet()));
     }
     return escalated;
   }
 
-  private boolean isUnreachable(Peer peer, View view) {
+  private boolean isUnreachable(RingMember peer, View view) {
     MonitoredMember known = monitored.get(peer.incarnation());
     return view.reported().contains(peer.incarnation()) || (known != null && known.isUnreachable());
   }
@@ -159,13 +161,13 @@ public final class SwimDetector {
     MonitoredMember member = monitored.get(incarnation);
     return member != null
         && member.peer().worker()
-        && member.peer().phase() != Peer.Phase.ENDED
+        && member.peer().phase() != RingMember.Phase.ENDED
         && member.isEscalated(nowNanos);
   }
 
   private void judge(MonitoredMember member, View view, boolean urgent) {
-    Peer peer = member.peer();
-    if (view.fullMesh() || peer.phase() == Peer.Phase.ENDED) {
+    RingMember peer = member.peer();
+    if (view.fullMesh() || peer.phase() == RingMember.Phase.ENDED) {
       member.judgeByDeadline(nowNanos);
       return;
     }
@@ -177,7 +179,7 @@ public final class SwimDetector {
         new MonitoredMember.Context(confirmed, urgent, health.multiplier() == 1), nowNanos);
   }
 
-  private boolean mayHelp(Peer helper, Peer subject, View view) {
+  private boolean mayHelp(RingMember helper, RingMember subject, View view) {
     return helper.isUpWorker() && !helper.equals(subject) && !isUnreachable(helper, view);
   }
 
@@ -200,7 +202,7 @@ public final class SwimDetector {
     List<Long> helpers =
         view.ring().successors().stream()
             .filter(each -> mayHelp(each, member.peer(), view) && !isLate(each))
-            .map(Peer::incarnation)
+            .map(RingMember::incarnation)
             .toList();
     OptionalLong voucher = member.voucher();
     if (voucher.isPresent() && helpers.contains(voucher.getAsLong())) {
@@ -212,7 +214,7 @@ public final class SwimDetector {
     }
   }
 
-  private boolean isLate(Peer peer) {
+  private boolean isLate(RingMember peer) {
     MonitoredMember known = monitored.get(peer.incarnation());
     return known != null && known.isLate(nowNanos);
   }

@@ -16,9 +16,11 @@ final class SwimDetectorTest implements SwimDetector.Effects {
       new Deadlines(Duration.ofSeconds(1), Duration.ofMillis(2_800), Duration.ofSeconds(17));
 
   private final SwimDetector detector = new SwimDetector(0, true, DEADLINES, this);
-  private final List<Peer> members =
+  private final List<RingMember> members =
       new ArrayList<>(
-          LongStream.range(0, 5).mapToObj(each -> new Peer(each, true, Peer.Phase.UP)).toList());
+          LongStream.range(0, 5)
+              .mapToObj(each -> new RingMember(each, true, RingMember.Phase.UP))
+              .toList());
   private final List<Runnable> replies = new ArrayList<>();
   private final Set<Long> pinged = new HashSet<>();
   private final Set<Long> silent = new HashSet<>();
@@ -61,13 +63,14 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   }
 
   private void grow() {
-    LongStream.range(5, 10).forEach(each -> members.add(new Peer(each, true, Peer.Phase.UP)));
+    LongStream.range(5, 10)
+        .forEach(each -> members.add(new RingMember(each, true, RingMember.Phase.UP)));
   }
 
   @Test
   void workerMonitorsFourWorkersAndTheClientsBetweenThem() {
     grow();
-    members.set(2, new Peer(2, false, Peer.Phase.UP));
+    members.set(2, new RingMember(2, false, RingMember.Phase.UP));
 
     run(5);
 
@@ -124,7 +127,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
 
   @Test
   void memberThatIsDownIsReportedSoThatPekkoRemovesIt() {
-    members.set(1, new Peer(1, true, Peer.Phase.ENDED));
+    members.set(1, new RingMember(1, true, RingMember.Phase.ENDED));
     silent.add(1L);
 
     assertThat(run(4).unreachable()).containsExactly(1L);

@@ -12,7 +12,7 @@ import java.util.UUID;
  * Appends records in batches as an idempotent producer, so that a repeated request adds no
  * duplicates. Not thread-safe; blocks.
  */
-final class LogWriter {
+final class RecordProducer {
 
   private static final int BATCH_BYTES = 500_000;
 
@@ -33,7 +33,7 @@ final class LogWriter {
   private int batchBytes;
   private long sequence;
 
-  LogWriter(LogTarget target, String log, Listener listener) {
+  RecordProducer(LogTarget target, String log, Listener listener) {
     this.target = target;
     this.log = log;
     this.listener = listener;

@@ -9,15 +9,15 @@ import java.util.Map;
  *
  * @param id the {@code logId} of its description; empty from a server that has none
  */
-record LogReader(LogTarget target, String name, String id) {
+record RecordConsumer(LogTarget target, String name, String id) {
 
   static final int PAGE_RECORDS = 10_000;
 
   private static final int WAIT_MILLIS = 5_000;
 
   /** Creates a reader of the log that has this description. */
-  static LogReader of(LogTarget target, JsonNode log) {
-    return new LogReader(target, log.path("name").asText(), log.path("logId").asText());
+  static RecordConsumer of(LogTarget target, JsonNode log) {
+    return new RecordConsumer(target, log.path("name").asText(), log.path("logId").asText());
   }
 
   /**

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.List;
 
 /** The settings {@code cusinart.clients}, as {@code reference.conf} describes them. Immutable. */
-public record ClientSettings(
+public record ConnectionSettings(
     Duration idleTimeout, Duration stallTimeout, List<String> allowedHosts) {
 
   private static final String SECTION = "cusinart.clients";
   private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
 
   /** Normalizes the names and checks the values. */
-  public ClientSettings {
+  public ConnectionSettings {
     checkTimeout("idle-timeout", idleTimeout);
     checkTimeout("stall-timeout", stallTimeout);
     allowedHosts = AllowedHosts.checkSetting(SECTION + ".allowed-hosts", allowedHosts);
@@ -28,16 +28,16 @@ public record ClientSettings(
   }
 
   /** Reads the section from a node's configuration, which a program may have built without it. */
-  public static ClientSettings from(Config config) {
+  public static ConnectionSettings from(Config config) {
     Config own = (config.hasPath(SECTION) ? config : reference()).getConfig(SECTION);
-    return new ClientSettings(
+    return new ConnectionSettings(
         own.getDuration("idle-timeout"),
         own.getDuration("stall-timeout"),
         own.getStringList("allowed-hosts"));
   }
 
   /** Returns the default settings. */
-  public static ClientSettings defaults() {
+  public static ConnectionSettings defaults() {
     return from(reference());
   }
 

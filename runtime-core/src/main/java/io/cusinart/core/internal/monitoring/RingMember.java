@@ -1,7 +1,7 @@
 package io.cusinart.core.internal.monitoring;
 
 /** A member of the cluster, as the failure detector sees it. Immutable. */
-public record Peer(long incarnation, boolean worker, Phase phase) {
+public record RingMember(long incarnation, boolean worker, Phase phase) {
   /** The part of its membership that a member is in. */
   public enum Phase {
     JOINING,

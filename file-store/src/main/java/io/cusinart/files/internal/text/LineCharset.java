@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param name the name of the text for messages
  */
-record LineDecoder(String name, Charset charset) {
+record LineCharset(String name, Charset charset) {
 
   private static final char BYTE_ORDER_MARK = '\uFEFF';
   private static final char REPLACEMENT_CHARACTER = '\uFFFD';

@@ -1,7 +1,7 @@
 package io.cusinart.http.internal;
 
-/** What a connection or a request is waiting for, which determines its deadline. */
-public enum ClientState {
+/** The state of a connection or a request, which determines its deadline. */
+public enum ExchangeState {
   /** The server has the next step, as in a long poll. There is no deadline. */
   BUSY,
   /** The client has to send the rest of a request, or read a reply, within the stall timeout. */
