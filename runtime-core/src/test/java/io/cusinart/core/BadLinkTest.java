@@ -61,7 +61,7 @@ final class BadLinkTest {
       dropMessages(client, nodes.get(1));
       dropMessages(client, nodes.get(2));
 
-      Duration removal = NodeSettings.defaults().cluster().removeAfter().plusSeconds(5);
+      Duration removal = NodeSettings.defaults().kernel().cluster().removeAfter().plusSeconds(5);
       await()
           .during(removal)
           .atMost(removal.multipliedBy(2))

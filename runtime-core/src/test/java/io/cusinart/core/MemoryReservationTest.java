@@ -16,12 +16,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tasks that each declare half of the heap, from the submitter to the worker. */
+/** Tasks that each declare most of the free heap, from the submitter to the worker. */
 @Timeout(60)
 final class MemoryReservationTest {
 
-  private static final ComputationCost HALF =
-      ComputationCost.LIGHT.withMemoryBytes(Runtime.getRuntime().maxMemory() / 2);
+  private static final ComputationCost LARGE =
+      ComputationCost.LIGHT.withMemoryBytes(FreeHeap.fitsOnlyOnce());
   private static final AtomicInteger RUNNING = new AtomicInteger();
   private static final CountDownLatch GATE = new CountDownLatch(1);
 
@@ -29,7 +29,7 @@ final class MemoryReservationTest {
   record Counting() implements DistributedComputation<Integer, Integer> {
     @Override
     public ComputationCost estimateCost(Integer input) {
-      return HALF.asBlocking();
+      return LARGE.asBlocking();
     }
 
     @Override
@@ -45,7 +45,7 @@ final class MemoryReservationTest {
   record Tree() implements DistributedComputation<Integer, Integer> {
     @Override
     public ComputationCost estimateCost(Integer depth) {
-      return HALF;
+      return LARGE;
     }
 
     @Override

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskContext;
+import io.cusinart.core.FreeHeap;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.protocol.Orders;
 import io.cusinart.core.protocol.Orders.Size;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class DeclaredMemoryTest {
 
-  private static final long HALF = Runtime.getRuntime().maxMemory() / 2;
+  private static final long LARGE = FreeHeap.fitsOnlyOnce();
 
   private static Semaphore started = new Semaphore(0);
   private static Semaphore gate = new Semaphore(0);
@@ -66,11 +67,14 @@ final class DeclaredMemoryTest {
     assertThat(reply.key()).isEqualTo(Orders.key(task));
   }
 
-  /** Task 1 holds half of the heap in the blocking pool, for which task 2 waits in the cpu pool. */
+  /**
+   * Task 1 holds most of the free heap in the blocking pool, for which task 2 waits in the cpu
+   * pool.
+   */
   private void deferSecondTask() throws InterruptedException {
-    offer(declaring(HALF, order(1).blocking().computing(new Gated())));
+    offer(declaring(LARGE, order(1).blocking().computing(new Gated())));
     started.acquire();
-    offer(declaring(HALF, order(2).computing(new Size())));
+    offer(declaring(LARGE, order(2).computing(new Size())));
     offer(order(3).computing(new Size()));
     assertReply(Reply.Completed.class, 3);
   }
@@ -124,14 +128,14 @@ final class DeclaredMemoryTest {
   @Test
   void tasksThatWaitForMemoryCountTowardsTheQueueBound() throws InterruptedException {
     deferSecondTask();
-    offer(declaring(HALF, order(4).bundling(new Size(), List.of("a", "b"))));
+    offer(declaring(LARGE, order(4).bundling(new Size(), List.of("a", "b"))));
 
     assertThat(pools.offer(order(5).computing(new Size()), replies::add)).isPresent();
   }
 
   @Test
   void taskThatNeedsMoreThanTheFreeHeapIsRejectedWithTheFigures() throws InterruptedException {
-    offer(declaring(2 * HALF - 1, order(1).computing(new Size())));
+    offer(declaring(Runtime.getRuntime().maxMemory() - 1, order(1).computing(new Size())));
 
     var refused = (Reply.Refused) replies.take();
 

@@ -131,6 +131,7 @@ final class GrpcCall {
    * Passes on each message, or the reason why it cannot be read or was refused. A message counts
    * against the node's budget until {@link #release} or the end of the call.
    */
+  @SuppressWarnings("ReferenceEquality") // An empty message of a client is no placeholder.
   void onMessages(Consumer<byte[]> handler, Consumer<LogFailure> onRefused) {
     request.invalidMessageHandler(invalid ->
         onRefused.accept(
@@ -159,7 +160,7 @@ final class GrpcCall {
   }
 
   private byte[] receive(GrpcMessage message) {
-    long sentBytes = PREFIX_BYTES + message.payload().length();
+    long sentBytes = (long) PREFIX_BYTES + message.payload().length();
     deliveredBytes += sentBytes;
     exchange.countInput();
     // Vert.x keeps the last message for as long as the stream is open, unless another follows.
