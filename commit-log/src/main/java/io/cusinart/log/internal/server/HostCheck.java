@@ -5,6 +5,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ final class HostCheck {
   static String hostOf(HttpServerRequest request) {
     HostAndPort authority = request.authority();
     // A browser accepts characters in a name for which Vert.x finds no authority.
-    String header = request.headers().contains("Host") ? request.getHeader("Host") : "";
+    String header = Objects.requireNonNullElse(request.getHeader("Host"), "");
     return authority == null ? header.replaceFirst(":[0-9]*$", "") : authority.host();
   }
 

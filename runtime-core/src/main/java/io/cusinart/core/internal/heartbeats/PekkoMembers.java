@@ -47,6 +47,7 @@ final class PekkoMembers {
   }
 
   /** Reads the current membership. */
+  @SuppressWarnings("ReferenceEquality") // Comparing the elements would cost as much as reading.
   SwimDetector.View view(Set<Long> suspected) {
     if (cluster.state().members() != source) {
       readMembers();
