@@ -22,16 +22,19 @@ import java.util.function.LongPredicate;
 final class ExecutorRegistry<E> {
 
   private final Map<Long, E> listed = new HashMap<>();
+  private final Map<Long, E> added = new HashMap<>();
   private final Map<Long, E> watched = new HashMap<>();
 
   /** Replaces the listed executors. */
   void replaceListed(Map<Long, E> now) {
     listed.clear();
     listed.putAll(now);
+    listed.putAll(added);
   }
 
-  /** Adds an executor before the receptionist lists it. */
+  /** Adds an executor that the receptionist may never list. It stays until it terminates. */
   void add(long incarnation, E executor) {
+    added.put(incarnation, executor);
     listed.put(incarnation, executor);
   }
 
@@ -54,6 +57,9 @@ final class ExecutorRegistry<E> {
    * Removes a terminated executor from the watched ones; returns false if it was not among them.
    */
   boolean unwatch(long incarnation, E executor) {
+    if (added.remove(incarnation, executor)) {
+      listed.remove(incarnation);
+    }
     return watched.remove(incarnation, executor);
   }
 

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -38,6 +39,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor that submits tasks: it receives the replies of executors and watches them.
@@ -150,6 +152,9 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   private final SuspicionDeadline cutOff = new SuspicionDeadline();
   private Collection<Fact> facts = List.of();
 
+  /** Outlasts a restart of this actor, because the receptionist may not know the executor. */
+  private final AtomicReference<@Nullable ExecutorStarted> started;
+
   /** This node's executor, until it is registered with the receptionist. */
   private Optional<ActorRef<TaskExecutor.Command>> unregistered = Optional.empty();
 
@@ -158,10 +163,11 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
    * no task would end without it. The tasks themselves are stored outside the actor.
    */
   public static Behavior<Command> create(PendingTasks submissions, Dependencies dependencies) {
+    var started = new AtomicReference<@Nullable ExecutorStarted>();
     return Behaviors.<Command>supervise(
             Behaviors.setup(context ->
-                Behaviors.withTimers(
-                    timers -> new SubmitterActor(context, timers, submissions, dependencies))))
+                Behaviors.withTimers(timers ->
+                    new SubmitterActor(context, timers, submissions, dependencies, started))))
         .onFailure(SupervisorStrategy.restart());
   }
 
@@ -169,8 +175,10 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       PendingTasks submissions,
-      Dependencies dependencies) {
+      Dependencies dependencies,
+      AtomicReference<@Nullable ExecutorStarted> started) {
     super(context);
+    this.started = started;
     this.timers = timers;
     this.submissions = submissions;
     this.views = dependencies.views();
@@ -196,6 +204,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
             channelSupervisor,
             ActorRefResolver.get(context.getSystem())::resolveActorRef);
     this.watching = nodes.watchList().onAdded(() -> self.tell(WatchListGrew.INSTANCE));
+    Optional.ofNullable(started.get()).ifPresent(self::tell);
     this.listening = nodes.onChange(list -> self.tell(new NodesChanged(list)));
     context
         .getSystem()
@@ -339,6 +348,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   private Behavior<Command> onExecutorStarted(ActorRef<TaskExecutor.Command> executor) {
     TaskExecutor.incarnationOf(executor).ifPresent(owner -> executors.add(owner, executor));
     watchNewExecutors();
+    started.set(new ExecutorStarted(executor));
     unregistered = Optional.of(executor);
     registerIfNeeded();
     return this;

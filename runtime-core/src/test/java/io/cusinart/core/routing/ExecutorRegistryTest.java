@@ -31,6 +31,17 @@ final class ExecutorRegistryTest {
   }
 
   @Test
+  void localExecutorSurvivesAListingThatArrivesBeforeItsNodeIsUp() {
+    executors.add(1, "one");
+    executors.replaceListed(Map.of());
+
+    assertThat(executors.watchNew(_ -> true)).containsExactly(1L);
+
+    assertThat(executors.unwatch(1, "one")).isTrue();
+    assertThat(executors.watchNew(_ -> true)).isEmpty();
+  }
+
+  @Test
   void executorIsWatchedOnlyOnce() {
     executors.replaceListed(Map.of(1L, "one"));
 

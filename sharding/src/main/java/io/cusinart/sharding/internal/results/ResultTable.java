@@ -1,6 +1,7 @@
 package io.cusinart.sharding.internal.results;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import io.cusinart.core.records.RecordFormat;
 import io.cusinart.sharding.ReplicatedStateMachine;
@@ -46,6 +47,10 @@ final class ResultTable implements ReplicatedStateMachine {
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Put(String key, byte[] result, long timeToLiveMillis, long limitBytes) {
+    Put {
+      requireNonNull(key);
+      requireNonNull(result);
+    }
 
     byte[] encode() {
       return PUT.encode(this).bytes();
