@@ -41,7 +41,7 @@ final class ClusterViews {
       return;
     }
     if (source.view.members().contains(observer) && !view.members().contains(observer)) {
-      // What a removed node drops says nothing about the others.
+      // A removed node forgets all members, so its view is ignored.
       removed.add(observer);
     } else {
       nodes.forEach((port, node) -> {

@@ -29,7 +29,7 @@ record Misbehaviour(String name, Port port, int clients, Action action) {
 
   private static final int MIB = 1 << 20;
 
-  /** What a client does before it stalls. */
+  /** The steps of a client before it stalls. */
   interface Action {
     void run(RawClient client) throws IOException;
   }

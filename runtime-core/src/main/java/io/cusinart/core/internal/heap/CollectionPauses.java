@@ -36,7 +36,7 @@ public final class CollectionPauses implements AutoCloseable {
           collector,
           cause,
           collector.startsWith("ZGC")
-              ? "give the node more processor time"
+              ? "give the node more CPU time"
               : "keep fewer objects, or use -XX:+UseZGC");
     }
 

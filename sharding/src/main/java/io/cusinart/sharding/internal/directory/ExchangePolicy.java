@@ -9,9 +9,9 @@ import java.util.stream.IntStream;
 /**
  * Decides with which workers a node exchanges its {@link TableState}. Pure; not thread-safe.
  *
- * <p>A node sends news about itself, and about the shards that it leads, to all workers at once.
- * What it has learned from others, it passes on to a few workers a second (anti-entropy), in case
- * they have missed it. Otherwise each new leader would cost a call between every two workers.
+ * <p>A node sends news about itself, and about the shards that it leads, to all workers at once. It
+ * forwards news from other nodes to only a few workers a second (anti-entropy), in case they have
+ * missed it. Otherwise each new leader would cost a call between every two workers.
  */
 final class ExchangePolicy {
 
