@@ -31,17 +31,18 @@ public final class BufferLease {
    * Counts memory that is already allocated, or releases memory if the difference is negative. Does
    * nothing once the lease is closed.
    *
-   * @return false if the lease has grown beyond what the budget allows
+   * @return false if the lease has grown beyond what the budget allows, or could not grow because
+   *     it is closed
    */
   public boolean add(long difference) {
     long total = change(difference);
     if (difference < 0) {
       port.registry().onRelease();
     }
-    return difference <= 0 || port.registry().allows(port, total);
+    return difference <= 0 || (total > 0 && port.registry().allows(port, total));
   }
 
-  /** Reserves memory if the budget has room now. */
+  /** Reserves memory if the lease is open and the budget has room now. */
   public boolean tryAdd(long more) {
     if (add(more)) {
       return true;
@@ -58,7 +59,7 @@ public final class BufferLease {
     return port.registry().acquire(this, more, timeout);
   }
 
-  /** Returns the new size. */
+  /** Returns the new size, which is 0 once the lease is closed. */
   synchronized long change(long difference) {
     if (closed) {
       return 0;
@@ -115,7 +116,8 @@ public final class BufferLease {
     return activity();
   }
 
-  synchronized boolean isClosed() {
+  /** Returns whether the client is gone or was disconnected, so that nothing counts any more. */
+  public synchronized boolean isClosed() {
     return closed;
   }
 

@@ -30,6 +30,7 @@ public final class ClientExchange {
   private Runnable onData = () -> {};
   private ExchangeState state = ExchangeState.BUSY;
   private long receivedBytes;
+  private long unsentBytes;
   private int unsentWrites;
   private boolean hasRoom = true;
   private boolean paused;
@@ -201,6 +202,7 @@ public final class ClientExchange {
     }
     Future<Void> written = write.get();
     unsentWrites++;
+    unsentBytes += bytes;
     var _ = lease.add(bytes);
     if (request.response().ended()) {
       discardInput();
@@ -211,6 +213,7 @@ public final class ClientExchange {
 
   private void onWritten(long bytes, boolean succeeded) {
     unsentWrites--;
+    unsentBytes -= bytes;
     var _ = lease.add(-bytes);
     lease.onBufferTransferred();
     publishState();
@@ -256,7 +259,7 @@ public final class ClientExchange {
   public void abort() {
     if (!finished) {
       finish();
-      stream.ifPresentOrElse(Http2Streams.Stream::reset, session.connection()::abort);
+      stream.ifPresentOrElse(each -> each.reset(unsentBytes), session.connection()::abort);
     }
   }
 

@@ -183,7 +183,9 @@ final class ClientRegistry {
 
   /** Implements {@link BufferLease#acquire}. */
   synchronized CompletableFuture<Boolean> acquire(BufferLease lease, long bytes, Duration timeout) {
-    if (waiters.isEmpty() && tryGrant(lease, bytes, 0)) {
+    if (lease.isClosed()) {
+      return CompletableFuture.completedFuture(false);
+    } else if (waiters.isEmpty() && tryGrant(lease, bytes, 0)) {
       return CompletableFuture.completedFuture(true);
     }
     var result = new CompletableFuture<Boolean>();

@@ -90,7 +90,7 @@ final class Http2Streams {
       try {
         handler.decoder().flowController().incrementWindowSize(stream, bytes);
       } catch (Http2Exception _) {
-        reset();
+        reset(0);
       }
     }
 
@@ -98,8 +98,10 @@ final class Http2Streams {
      * Cancels the stream; Vert.x refuses that after the end of the reply, although it is still
      * queued. Netty drops the queue only once the reset is written, so a client that reads nothing
      * loses its connection.
+     *
+     * @param queuedBytes the output of the stream, which counts for the connection until then
      */
-    void reset() {
+    void reset(long queuedBytes) {
       ChannelHandlerContext context = channel.pipeline().context(handler);
       if (context == null) {
         return;
@@ -108,6 +110,8 @@ final class Http2Streams {
           handler.resetStream(context, stream.id(), Http2Error.CANCEL.code(), context.newPromise());
       channel.flush();
       if (!written.isDone()) {
+        var _ = connection.lease().add(queuedBytes);
+        var _ = written.addListener(_ -> connection.lease().add(-queuedBytes));
         Runnable check =
             () -> {
               if (!written.isDone()) {

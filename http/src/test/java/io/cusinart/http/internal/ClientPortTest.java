@@ -101,6 +101,16 @@ final class ClientPortTest {
   }
 
   @Test
+  void clientThatHasDisconnectedGetsNoMemory() {
+    Client gone = holding(log, BUSY, MIB);
+
+    gone.channel().finishAndReleaseAll();
+
+    assertThat(gone.lease().tryAdd(MIB)).isFalse();
+    assertThat(gone.lease().acquire(MIB, Duration.ofSeconds(1))).isCompletedWithValue(false);
+  }
+
+  @Test
   void stalledClientOfAnotherPortLosesItsMemoryOnlyWhenItIsNeeded() {
     Client stalled = holding(kvs, WAITING, 12 * MIB);
     Client sending = holding(kvs, WAITING, 8 * MIB);

@@ -84,8 +84,12 @@ final class PageBudget {
     return reading.apply(pageBytes()).whenComplete((_, _) -> reader.close()).thenApply(this::count);
   }
 
-  /** Counts a page until {@link #release}, or fails if there is no room for it. */
+  /** Counts a page until {@link #release}, or fails if there is no room or no client for it. */
   RecordPage count(RecordPage page) {
+    if (lease.filter(BufferLease::isClosed).isPresent()) {
+      // The memory that was reserved for the page now belongs to other requests.
+      throw Code.UNAVAILABLE.failure("the client has disconnected");
+    }
     long bytes = 2L * page.bytes().length + (long) RECORD_BYTES * page.count();
     long more = bytes - reservedBytes.get();
     if (page.count() > 0 && more > 0 && lease.isPresent()) {
