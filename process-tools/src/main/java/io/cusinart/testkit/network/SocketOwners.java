@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,9 +28,12 @@ final class SocketOwners {
    */
   static OptionalLong ownerOf(int port, int remotePort, Collection<Long> processes) {
     Optional<String> inode = inodeOf(port, remotePort);
+    // This process holds both sockets of each relayed connection, so it is searched last.
+    long self = ProcessHandle.current().pid();
     return inode.isEmpty()
         ? OptionalLong.empty()
         : processes.stream()
+            .sorted(Comparator.comparing(process -> process == self))
             .mapToLong(Long::longValue)
             .filter(process -> owns(process, "socket:[" + inode.get() + "]"))
             .findFirst();
@@ -38,8 +42,10 @@ final class SocketOwners {
   private static Optional<String> inodeOf(int port, int remotePort) {
     String suffix = String.format(Locale.ROOT, ":%04X", port);
     String remoteSuffix = String.format(Locale.ROOT, ":%04X", remotePort);
-    return Stream.of("/proc/self/net/tcp", "/proc/self/net/tcp6")
+    // The sockets of a JVM are usually in the first table, and each table is slow to read.
+    return Stream.of("/proc/self/net/tcp6", "/proc/self/net/tcp")
         .flatMap(SocketOwners::lines)
+        .filter(line -> line.contains(suffix))
         .map(line -> line.strip().split("\\s+", -1))
         .filter(fields -> fields.length > INODE && fields[LOCAL_ADDRESS].endsWith(suffix))
         .filter(fields -> fields[REMOTE_ADDRESS].endsWith(remoteSuffix))
@@ -48,9 +54,10 @@ final class SocketOwners {
         .findFirst();
   }
 
+  @SuppressWarnings("StreamResourceLeak") // Stream.flatMap closes it.
   private static Stream<String> lines(String file) {
     try {
-      return Files.readAllLines(Path.of(file)).stream();
+      return Files.lines(Path.of(file));
     } catch (IOException none) {
       return Stream.empty(); // the machine has no IPv6
     }
