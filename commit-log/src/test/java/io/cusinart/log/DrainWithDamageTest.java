@@ -1,6 +1,7 @@
 package io.cusinart.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.Map;
@@ -43,14 +44,13 @@ final class DrainWithDamageTest {
   }
 
   @Test
-  void fileThatIsDamagedEverywhereDoesNotPreventADrain() throws IOException {
+  void drainIsCancelledWhileEachCopyHasRecordsThatTheOtherLacks() throws IOException {
     SimulatedLogs logs = start(2);
     logs.flipBit(1, "0.store", 100);
-    logs.flipBit(2, "0.store", 100);
+    logs.flipBit(2, "0.store", 2_000);
 
-    logs.cluster.node(1).drain();
+    assertThatThrownBy(logs.cluster.node(1)::drain).hasMessageContaining("0.store");
 
-    assertThat(logs.issuesOf(2)).contains("0.store");
-    logs.fill(2, 1);
+    logs.fill(1, 1);
   }
 }

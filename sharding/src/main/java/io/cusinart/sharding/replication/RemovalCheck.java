@@ -1,9 +1,9 @@
 package io.cusinart.sharding.replication;
 
 import io.cusinart.sharding.internal.protocol.FileCheck;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Decides if a shard can do without the files of a voter. A voter that has all entries may still
@@ -26,36 +26,20 @@ sealed interface RemovalCheck {
   record Failed(long member, String file) implements RemovalCheck {}
 
   /**
-   * Decides from the latest answers, which are empty for a member that has given none.
-   *
-   * @param staying the answers of the voters that stay and serve
-   * @param leaving the answer of the voter to remove, which is needed only if others have damage
+   * Decides from the latest answers of the voters that stay and serve; an answer is empty if the
+   * member has given none. A file that is damaged on the leaving voter too still keeps that voter,
+   * because its damage may be in other records.
    */
-  static RemovalCheck of(
-      Map<Long, Optional<FileCheck>> staying, Supplier<Optional<FileCheck>> leaving) {
+  static RemovalCheck of(Map<Long, Optional<FileCheck>> staying) {
     long unchecked =
         staying.values().stream().flatMap(Optional::stream).mapToLong(FileCheck::unchecked).sum();
     if (unchecked > 0 || staying.containsValue(Optional.<FileCheck>empty())) {
       return new Running(unchecked);
     }
-    if (staying.values().stream().allMatch(each -> each.orElseThrow().damaged().isEmpty())) {
-      return new Passed();
-    }
-    Optional<FileCheck> own = leaving.get();
-    return own.isEmpty() || own.get().unchecked() > 0
-        ? new Running(own.map(FileCheck::unchecked).orElse(0))
-        : compareDamage(staying, own.get());
-  }
-
-  /** A file that is damaged on the leaving voter too is no reason to keep that voter. */
-  private static RemovalCheck compareDamage(
-      Map<Long, Optional<FileCheck>> staying, FileCheck leaving) {
     for (Map.Entry<Long, Optional<FileCheck>> each : staying.entrySet()) {
-      FileCheck check = each.getValue().orElseThrow();
-      for (String file : check.damaged()) {
-        if (check.damaged().size() == FileCheck.MAX_DAMAGED || !leaving.damaged().contains(file)) {
-          return new Failed(each.getKey(), file);
-        }
+      List<String> damaged = each.getValue().orElseThrow().damaged();
+      if (!damaged.isEmpty()) {
+        return new Failed(each.getKey(), damaged.getFirst());
       }
     }
     return new Passed();

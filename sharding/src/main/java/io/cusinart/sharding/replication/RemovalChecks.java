@@ -71,7 +71,7 @@ final class RemovalChecks {
     group.without(leaving).voters().stream()
         .filter(assignment.serving()::contains)
         .forEach(each -> staying.put(each, ask(new Question(each, check), now)));
-    return RemovalCheck.of(staying, () -> ask(new Question(leaving, check), now));
+    return RemovalCheck.of(staying);
   }
 
   /** Returns the latest answer, and asks again if that is due. */

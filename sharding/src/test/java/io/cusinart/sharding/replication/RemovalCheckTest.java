@@ -18,22 +18,20 @@ final class RemovalCheckTest {
     return Optional.of(new FileCheck(unchecked, List.of(damaged)));
   }
 
-  private static RemovalCheck decide(Optional<FileCheck> second, Optional<FileCheck> leaving) {
-    return RemovalCheck.of(Map.of(1L, answer(0), 2L, second), () -> leaving);
+  private static RemovalCheck decide(Optional<FileCheck> second) {
+    return RemovalCheck.of(Map.of(1L, answer(0), 2L, second));
   }
 
   @Test
   void removalWaitsForAllMembersThatStay() {
-    assertThat(decide(Optional.empty(), answer(0))).isEqualTo(new Running(0));
-    assertThat(decide(answer(3), answer(0))).isEqualTo(new Running(3));
-    assertThat(decide(answer(0), Optional.empty())).isEqualTo(new Passed());
+    assertThat(decide(Optional.empty())).isEqualTo(new Running(0));
+    assertThat(decide(answer(3))).isEqualTo(new Running(3));
+    assertThat(decide(answer(0))).isEqualTo(new Passed());
   }
 
   @Test
-  void voterStaysWhileItMayHaveAFileThatAnotherCannotRepair() {
-    assertThat(decide(answer(0, "a"), Optional.empty())).isEqualTo(new Running(0));
-    assertThat(decide(answer(0, "a"), answer(2, "a"))).isEqualTo(new Running(2));
-    assertThat(decide(answer(0, "a", "b"), answer(0, "a"))).isEqualTo(new Failed(2, "b"));
-    assertThat(decide(answer(0, "a"), answer(0, "a", "b"))).isEqualTo(new Passed());
+  void voterStaysWhileAnotherCannotRepairAFile() {
+    assertThat(decide(answer(2, "a"))).isEqualTo(new Running(2));
+    assertThat(decide(answer(0, "a", "b"))).isEqualTo(new Failed(2, "a"));
   }
 }
