@@ -33,6 +33,11 @@ public interface ShardFiles {
    */
   boolean hasSpace();
 
+  /** Returns how many more bytes may be written before {@link #hasSpace} becomes false. */
+  default long spareBytes() {
+    return hasSpace() ? Long.MAX_VALUE : 0;
+  }
+
   /** Runs an action that reads files on a thread that may block. */
   <T> CompletionStage<T> submit(Callable<T> action);
 

@@ -44,7 +44,7 @@ final class DueSplits {
           .ifPresent(segment -> candidates.add(new Candidate(each.name(), each.number(), segment)));
     }
     if (!candidates.isEmpty()) {
-      long room = files.hasSpace() ? Long.MAX_VALUE : reserveBytes / RESERVE_PARTS;
+      long room = Math.max(files.spareBytes(), reserveBytes / RESERVE_PARTS);
       found = files.submit(() -> firstSplit(candidates, room)).toCompletableFuture();
     }
   }

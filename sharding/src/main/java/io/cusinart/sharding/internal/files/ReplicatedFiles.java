@@ -124,6 +124,11 @@ public final class ReplicatedFiles implements StateFiles, ShardFiles {
   }
 
   @Override
+  public long spareBytes() {
+    return hasSpace() ? Math.max(0, writer.freeBytes() - table.queuedBytes() - minFreeBytes) : 0;
+  }
+
+  @Override
   public <T> CompletionStage<T> submit(Callable<T> action) {
     return io.submit(action);
   }
