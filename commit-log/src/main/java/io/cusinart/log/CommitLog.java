@@ -32,7 +32,7 @@ public final class CommitLog {
   private volatile @Nullable LastPage lastPage;
 
   /** The number of the log that this object has read last, and the offset after that page. */
-  private record LastPage(OptionalLong number, long next) {}
+  private record LastPage(OptionalLong number, long from, long next) {}
 
   CommitLog(CommitLogs logs, String name) {
     this.logs = logs;
@@ -102,7 +102,7 @@ public final class CommitLog {
               return cursor
                   .next(max, LogCursor.MAX_PAGE_BYTES, limited)
                   .thenApply(page -> {
-                    lastPage = new LastPage(cursor.number(), cursor.offset());
+                    lastPage = new LastPage(cursor.number(), from, cursor.offset());
                     return page;
                   });
             })
@@ -110,9 +110,17 @@ public final class CommitLog {
   }
 
   /** Returns the number of the log whose last page has ended at this offset, if one has. */
-  OptionalLong numberBefore(long offset) {
+  private OptionalLong numberBefore(long offset) {
     LastPage last = lastPage;
     return last != null && offset > 0 && offset == last.next ? last.number : OptionalLong.empty();
+  }
+
+  /** Returns the number of the log whose last page has the record before this offset, if any. */
+  OptionalLong numberOfRecordBefore(long offset) {
+    LastPage last = lastPage;
+    return last != null && offset > last.from && offset < last.next
+        ? last.number
+        : numberBefore(offset);
   }
 
   /** Describes the log, including all appends that have completed. */

@@ -53,14 +53,15 @@ public final class ConsumerGroup {
 
   /**
    * Sets the next record to consume. Fails while a processor holds the group's lease, and if the
-   * last {@link CommitLog#read} has ended at this offset and the log has since been created again.
+   * last {@link CommitLog#read} has returned the record before this offset and the log has since
+   * been created again.
    */
   public CompletionStage<Position> commit(long offset) {
     return log.logs()
         .call(client ->
             client.changeGroup(
                 log.name(),
-                log.numberBefore(offset),
+                log.numberOfRecordBefore(offset),
                 name,
                 GroupChange.newBuilder().setCommit(offset)))
         .thenApply(ConsumerGroup::positionOf);

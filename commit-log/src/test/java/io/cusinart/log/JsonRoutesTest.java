@@ -129,8 +129,8 @@ final class JsonRoutesTest {
   void followersNoticeThatTheirLogWasCreatedAgain() {
     try (var logs = CommitLogs.open(server.node.services())) {
       CommitLog follower = logs.create("feed");
-      Stages.join(follower.append("", "old"));
-      assertThat(Stages.join(follower.read(0, 10))).hasSize(1);
+      Stages.join(follower.append(List.of(CommitLogRecord.of("x"), CommitLogRecord.of("y"))));
+      assertThat(Stages.join(follower.read(0, 10))).hasSize(2);
       String id = server.call("GET", "/logs/feed", "").replaceAll(".*\"logId\":(\\d+).*", "$1");
       assertThat(server.call("GET", "/logs/feed/records?logId=" + id, "")).startsWith("200");
 
@@ -144,7 +144,9 @@ final class JsonRoutesTest {
                   server.call("GET", "/logs/feed/records/1?logId=" + id, ""),
                   server.call("PUT", "/logs/feed/groups/g?logId=" + id, "{\"offset\":1}")))
           .allSatisfy(each -> assertThat(each).startsWith("404").contains("created again"));
-      assertThatThrownBy(() -> Stages.join(follower.read(1, 10)))
+      assertThat(server.call("PUT", "/logs/feed/groups/g", "{\"offset\":1,\"logId\":7}"))
+          .startsWith("400");
+      assertThatThrownBy(() -> Stages.join(follower.read(2, 10)))
           .isInstanceOf(RuntimeFailure.Invalid.class)
           .hasMessageContaining("created again");
       assertThatThrownBy(() -> Stages.join(follower.group("g").commit(1)))

@@ -28,7 +28,7 @@ final class UnusedInput {
 
   /** Names that select records or a group. */
   private static final Set<String> POSITION_NAMES =
-      wordsOf("partition group groupid offset from start since after before to limit");
+      wordsOf("logid partition group groupid offset from start since after before to limit");
 
   /** Names whose values an append would lose. */
   private static final Set<String> CONTENT_NAMES =
