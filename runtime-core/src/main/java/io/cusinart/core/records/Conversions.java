@@ -1,9 +1,11 @@
 package io.cusinart.core.records;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.Charset;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -16,6 +18,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +89,8 @@ final class Conversions {
     }
     if (node instanceof String && written instanceof String) {
       // The text of a path or an address depends on the machine.
-      return ComponentTypes.typeOf(value).isEmpty();
+      return ComponentTypes.typeOf(value).isEmpty()
+          && !(value instanceof TimeZone || value instanceof Charset);
     }
     return Objects.deepEquals(LeafValues.toTree(node), LeafValues.toTree(value));
   }
@@ -132,9 +136,11 @@ final class Conversions {
       before.forEach((name, each) ->
           requireSameForms(each, after.get(name), path.component(String.valueOf(name))));
     } else if (stored instanceof List<?> before && written instanceof List<?> after) {
-      Set<?> unchanged = new HashSet<>(after); // A set may have another order.
+      // A set may have another order. Unlike maps and lists, nodes compare arrays by content.
+      Set<JsonNode> unchanged = new HashSet<>();
+      after.forEach(each -> unchanged.add(LeafValues.CBOR.valueToTree(each)));
       for (int i = 0; i < Math.min(before.size(), after.size()); i++) {
-        if (!unchanged.contains(before.get(i))) {
+        if (!unchanged.contains(LeafValues.CBOR.<JsonNode>valueToTree(before.get(i)))) {
           requireSameForms(before.get(i), after.get(i), path.index(i));
         }
       }
@@ -152,6 +158,11 @@ final class Conversions {
       if (isInteger(before) && isInteger(after)) {
         // Jackson reads 128 to 255 as negative bytes, and refuses every other overflow.
         return after.longValue() < 0 && before.longValue() == after.longValue() + 256;
+      }
+      if (before instanceof BigDecimal one
+          && after instanceof BigDecimal other
+          && (one.signum() == 0 || other.signum() == 0)) {
+        return false; // Zero seconds are written with another scale.
       }
       return isSeconds(before) != isSeconds(after)
           ? before.doubleValue() != 0 || after.doubleValue() != 0

@@ -2,6 +2,7 @@ package io.cusinart.core.records;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.Charset;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +40,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.TimeZone;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -241,6 +244,8 @@ final class ConversionsTest {
       assertThat(convert("01234", Long.class, storage)).isEmpty();
       assertThat(convert("9007199254740993", Double.class, storage)).isEmpty();
     }
+    assertThat(convert("UTC+2", TimeZone.class, Storage.STATE)).isEmpty();
+    assertThat(convert("latin1", Charset.class, Storage.STATE)).isEmpty();
   }
 
   @Test
@@ -256,6 +261,24 @@ final class ConversionsTest {
       assertThat(convert(URI.create("a:b"), String.class, storage)).contains("a:b");
     }
     assertThat(convert("1970-01-01", LocalDate.class, Storage.STATE)).contains(LocalDate.EPOCH);
+  }
+
+  @Test
+  void computedDurationMayReachZero() throws IOException {
+    var stored = storedFormOf(Duration.ofSeconds(5));
+    var computed = storedFormOf(Duration.ZERO);
+
+    assertThatCode(() -> Conversions.requireSameForms(stored, computed, ValuePath.root(Box.class)))
+        .doesNotThrowAnyException();
+  }
+
+  @Test
+  void elementsWithBytesMayChangeTheirOrder() {
+    var stored = List.of(Map.of("id", new byte[1], "v", 1), Map.of("id", new byte[2], "v", "a"));
+    var written = List.of(Map.of("id", new byte[2], "v", "a"), Map.of("id", new byte[1], "v", 1));
+
+    assertThatCode(() -> Conversions.requireSameForms(stored, written, ValuePath.root(Box.class)))
+        .doesNotThrowAnyException();
   }
 
   @Test
