@@ -3,6 +3,7 @@ package io.cusinart.files.internal.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -119,13 +120,33 @@ final class SignatureV2 {
           }
         });
     for (String path : resourcesOf(request)) {
-      byte[] expected =
-          Signing.hmac("HmacSHA1", secret.getBytes(UTF_8), head + path + subresources(request));
-      if (Signing.matches(Base64.getEncoder().encodeToString(expected), claim.signature())) {
-        return true;
+      for (String query : queriesOf(request)) {
+        byte[] expected = Signing.hmac("HmacSHA1", secret.getBytes(UTF_8), head + path + query);
+        if (Signing.matches(Base64.getEncoder().encodeToString(expected), claim.signature())) {
+          return true;
+        }
       }
     }
     return false;
+  }
+
+  /**
+   * Returns the queries that may be signed. Botocore 1.29 puts the query that names the operation
+   * before the subresources, as in {@code ?uploads?uploads}.
+   */
+  private static List<String> queriesOf(S3Request request) {
+    String subresources = subresources(request);
+    var queries = new ArrayList<>(List.of(subresources));
+    request
+        .query()
+        .forEach((name, value) -> {
+          if (name.equals("list-type")) {
+            queries.add("?list-type=" + value + subresources);
+          } else if (value.isEmpty() && SUBRESOURCES.contains(name)) {
+            queries.add("?" + name + subresources);
+          }
+        });
+    return queries;
   }
 
   /** Returns the paths that may be signed: clients sign a bucket with or without a final slash. */

@@ -200,6 +200,28 @@ final class S3PortTest {
   }
 
   @Test
+  void aSignatureOfVersion2MayNameItsSubresourceTwiceAsBotocoreDoes() throws IOException {
+    store.createBucket("parts");
+    String expires = "99999999999";
+    byte[] signature =
+        Signing.hmac(
+            "HmacSHA1",
+            SECRET.getBytes(UTF_8),
+            "POST\n\n\n" + expires + "\n/parts/a?uploads?uploads");
+
+    String reply =
+        sendAsItIs(
+            RequestText.parse(
+                "POST /parts/a?uploads&AWSAccessKeyId=%s&Expires=%s&Signature=%s\nhost:localhost\n\n"
+                    .formatted(
+                        KEY,
+                        expires,
+                        UriCoding.encode(Base64.getEncoder().encodeToString(signature)))));
+
+    assertThat(reply).startsWith(OK);
+  }
+
+  @Test
   void aWriteWithAPartThatItWouldDropChangesNothing() throws IOException {
     store.createBucket("kept");
     store.put("kept", "k", "old".getBytes(UTF_8));
