@@ -94,6 +94,11 @@ public final class ClientPort {
     return (double) registry.usedBytes() / limitBytes();
   }
 
+  /** Returns whether the clients of this port may work ahead, even while other ports are busy. */
+  public boolean hasAmpleMemory() {
+    return load() < 0.5 || (account.usedBytes() < limitBytes() / 4 && load() < 1);
+  }
+
   /** Returns whether even short requests have to be refused, after making room for them. */
   public boolean isExhausted() {
     return !registry.allows(this, 0);

@@ -101,6 +101,14 @@ final class ClientPortTest {
   }
 
   @Test
+  void transfersOfOnePortDoNotKeepTheClientsOfAnotherFromWorkingAhead() {
+    holding(log, BUSY, 20 * MIB);
+
+    assertThat(log.hasAmpleMemory()).isFalse();
+    assertThat(kvs.hasAmpleMemory()).isTrue();
+  }
+
+  @Test
   void clientThatHasDisconnectedGetsNoMemory() {
     Client gone = holding(log, BUSY, MIB);
 

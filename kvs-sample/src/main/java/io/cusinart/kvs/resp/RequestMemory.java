@@ -10,8 +10,8 @@ record RequestMemory(ClientConnection connection) {
     return connection.lease().add(difference);
   }
 
-  /** Returns whether less than half is taken, so that connections may work ahead. */
+  /** Returns whether there is enough memory for connections to work ahead. */
   boolean isAmple() {
-    return connection.port().load() < 0.5;
+    return connection.port().hasAmpleMemory();
   }
 }
