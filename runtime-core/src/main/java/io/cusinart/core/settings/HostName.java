@@ -45,7 +45,7 @@ public final class HostName {
 
   /** Returns whether the text is an IPv6 address without brackets. */
   static boolean isBareIpv6(String text) {
-    if (text.indexOf(':') < 0 || text.startsWith("[")) {
+    if (text.indexOf(':') == text.lastIndexOf(':') || text.startsWith("[")) {
       return false;
     }
     try {

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable Channel channel;
   private @Nullable SslHandler tls;
   private @Nullable DirectWriteSocketChannel directWriter;
-  private @Nullable ScheduledFuture<?> keepAliveTimer;
+  private @Nullable Future<?> keepAliveTimer;
   private @Nullable CloseReason reason;
   private boolean pongDue;
   private volatile String peer;
@@ -79,7 +78,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Creates an outbound connection of this pool, or an inbound one if {@code pool} is null. */
   Connection(Owner owner, PoolSettings times, @Nullable ConnectionPool pool) {
     this.owner = owner;
-    this.keepAlive = new KeepAlivePolicy(times, System.nanoTime());
+    boolean keepsUnused = pool == null || pool.limit().keepsUnused();
+    this.keepAlive =
+        new KeepAlivePolicy(
+            keepsUnused ? times : KeepAlivePolicy.closingSoon(times), System.nanoTime());
     this.pool = pool;
     this.stream = new StreamLifecycle(this, owner);
     this.peer = pool == null ? "a peer" : pool.peer();
@@ -287,15 +289,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (pool != null) {
       var _ = context.write(Unpooled.copyInt(FrameDecoder.PREFACE));
     }
-    long period = keepAlive.periodNanos();
-    keepAliveTimer =
-        context
-            .executor()
-            .scheduleWithFixedDelay(this::checkKeepAlive, period, period, TimeUnit.NANOSECONDS);
+    scheduleKeepAlive();
     owner.opened(this);
   }
 
+  private void scheduleKeepAlive() {
+    keepAliveTimer =
+        schedule(
+            Duration.ofNanos(keepAlive.nanosToNextCheck(System.nanoTime())), this::checkKeepAlive);
+  }
+
   private void checkKeepAlive() {
+    scheduleKeepAlive();
     boolean unused = pool != null && stream.isFree();
     switch (keepAlive.check(System.nanoTime(), stream.isEnding(), unused)) {
       case KeepAlivePolicy.Action.Wait() -> {}

@@ -32,8 +32,14 @@ final class ConnectionPool {
    * The maximum number of connections in a pool.
    *
    * @param origin the setting or rule that the number comes from, for error messages
+   * @param keepsUnused whether a connection stays open for {@code idle-close} after its stream
    */
-  record Limit(int connections, String origin) {}
+  record Limit(int connections, String origin, boolean keepsUnused) {
+
+    Limit(int connections, String origin) {
+      this(connections, origin, true);
+    }
+  }
 
   private final String peer;
   private final Limit limit;

@@ -9,7 +9,9 @@ import java.util.function.IntSupplier;
 /**
  * The connections to all peers. Each peer has two pools: a small one whose connections short
  * streams share, and one for long-lived streams, which keep their connections. So long-lived
- * streams never keep a short one waiting. Thread-safe.
+ * streams never keep a short one waiting. The connection of a long-lived stream is closed soon
+ * after that stream, because it is rarely used again and its keep-alives would load both nodes.
+ * Thread-safe.
  */
 final class ConnectionPools {
 
@@ -52,7 +54,7 @@ final class ConnectionPools {
     ConnectionPool.Limit limit =
         key.longLived()
             ? new ConnectionPool.Limit(
-                MAX_LONG_LIVED, "the maximum of long-lived streams to a node")
+                MAX_LONG_LIVED, "the maximum of long-lived streams to a node", false)
             : new ConnectionPool.Limit(
                 maxShared.getAsInt(), "cusinart.transport.connections-per-peer");
     return new ConnectionPool(

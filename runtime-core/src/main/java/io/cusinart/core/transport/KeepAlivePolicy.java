@@ -27,6 +27,7 @@ final class KeepAlivePolicy {
   }
 
   private static final Action WAIT = new Action.Wait();
+  private static final long ORIGIN_NANOS = System.nanoTime();
 
   private final PoolSettings times;
   private long lastReadNanos;
@@ -41,12 +42,22 @@ final class KeepAlivePolicy {
     this.lastStreamChangeNanos = nowNanos;
   }
 
+  /** Returns settings by which an unused connection is closed instead of being pinged. */
+  static PoolSettings closingSoon(PoolSettings times) {
+    return times.idleClose().compareTo(times.keepAlive()) > 0
+        ? times.withIdleClose(times.keepAlive())
+        : times;
+  }
+
   /**
-   * Returns the interval at which to call {@link #check}: short enough that a silent peer is pinged
-   * before the connection is closed.
+   * Returns the delay of the next call of {@link #check}: short enough that a silent peer is pinged
+   * before the connection is closed. All connections of a process are due at the same times, so
+   * their checks wake an event loop only once.
    */
-  long periodNanos() {
-    return Math.max(1, Math.min(times.keepAlive().toNanos(), times.idleClose().toNanos()) / 2);
+  long nanosToNextCheck(long nowNanos) {
+    long period =
+        Math.max(1, Math.min(times.keepAlive().toNanos(), times.idleClose().toNanos()) / 2);
+    return period - Math.floorMod(nowNanos - ORIGIN_NANOS, period);
   }
 
   /** Records that the peer has sent something. */

@@ -47,4 +47,22 @@ final class KeepAlivePolicyTest {
     assertThat(policy.check(31 * SECOND, false, false)).isInstanceOf(Action.Wait.class);
     assertThat(policy.check(31 * SECOND, false, true)).isInstanceOf(Action.CloseIdle.class);
   }
+
+  @Test
+  void checksAreDueAtTheSameTimesWheneverTheyAreScheduled() {
+    long due = policy.nanosToNextCheck(0);
+
+    assertThat(policy.nanosToNextCheck(due - 1)).isOne();
+    assertThat(policy.nanosToNextCheck(due + SECOND / 2)).isEqualTo(2 * SECOND);
+  }
+
+  @Test
+  void connectionOfAnEndedLongLivedStreamIsClosedInsteadOfPinged() {
+    var times =
+        Peers.withIdleTimes(Duration.ofSeconds(30), Duration.ofSeconds(5), Duration.ofSeconds(15));
+    var closing = new KeepAlivePolicy(KeepAlivePolicy.closingSoon(times), 0);
+
+    assertThat(closing.check(6 * SECOND, false, true)).isInstanceOf(Action.CloseIdle.class);
+    assertThat(closing.check(6 * SECOND, false, false)).isInstanceOf(Action.Ping.class);
+  }
 }
