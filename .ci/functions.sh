@@ -55,6 +55,15 @@ step() {
   printf '\n== %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
 }
 
+# Checks the format and runs the static analysis, at the lowest priority.
+analyze() {
+  # Only the formatter needs Maven itself on the JDK 25; otherwise the toolchain finds it.
+  JAVA_HOME=$jdk nice -n 19 mvn -B -ntp -q -Ppeers spotless:check &&
+    # The muted logger warns once per module that the toolchains plugin is not marked as thread-safe.
+    nice -n 19 mvn -B -ntp -T2 -Plong,peers -DskipTests package \
+      -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error
+}
+
 # Runs the given long tests, or all, on classes that are already compiled. Failsafe only records
 # failures and crashed JVMs until its verify goal runs, so a failure does not stop later modules.
 run_long_tests() { # [CLASS[#METHOD]]...
