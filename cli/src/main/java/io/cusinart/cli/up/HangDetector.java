@@ -1,6 +1,8 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.healing.plan.HealingSettings;
+import java.lang.management.ManagementFactory;
+import java.lang.management.OperatingSystemMXBean;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -13,12 +15,18 @@ import java.util.function.Predicate;
  * silent. Its state is used only on the supervisor's loop.
  *
  * <p>Silence is counted in intervals, not by the clock, so that a suspended machine kills nothing
- * when it wakes up.
+ * when it wakes up. On an overloaded machine a node gets more time, because a restart would only
+ * add to the load.
  */
 public final class HangDetector {
 
   /** Least time for a process to become a member, since a busy machine starts JVMs slowly. */
   private static final Duration START_SILENCE = Duration.ofSeconds(90);
+
+  /** The number of threads that may wait for each processor before nodes get more time. */
+  private static final int NORMAL_LOAD = 4;
+
+  private static final int MAX_SLOWDOWN = 8;
 
   /** The probes of one process. */
   private static final class Probes {
@@ -56,15 +64,22 @@ public final class HangDetector {
     supervisor.loop().runAfter(settings.interval(), this::checkAllNodes);
     List<NodeStatus> nodes = supervisor.nodes();
     processes.keySet().removeIf(pid -> nodes.stream().noneMatch(node -> pid.equals(node.pid())));
+    OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
+    int slowdown = slowdown(system.getSystemLoadAverage(), system.getAvailableProcessors());
     for (NodeStatus node : nodes) {
       Long pid = node.pid();
       if (pid != null && node.state() != NodeStatus.State.STOPPING) {
-        checkNode(node, pid);
+        checkNode(node, pid, slowdown);
       }
     }
   }
 
-  private void checkNode(NodeStatus node, long pid) {
+  /** Returns the factor for the time that a node may be silent. Pure. */
+  static int slowdown(double loadAverage, int processors) {
+    return Math.clamp(Math.round(loadAverage / (NORMAL_LOAD * processors)), 1, MAX_SLOWDOWN);
+  }
+
+  private void checkNode(NodeStatus node, long pid, int slowdown) {
     boolean starting = node.state() == NodeStatus.State.STARTING;
     Probes probes = processes.computeIfAbsent(pid, _ -> new Probes());
     if (probes.starting && !starting) {
@@ -72,8 +87,8 @@ public final class HangDetector {
       probes.unanswered = 0;
     }
     Duration silent = settings.interval().multipliedBy(probes.unanswered++);
-    if (silent.compareTo(settings.silence()) >= 0
-        && (!starting || silent.compareTo(START_SILENCE) >= 0)) {
+    if (silent.compareTo(settings.silence().multipliedBy(slowdown)) >= 0
+        && (!starting || silent.compareTo(START_SILENCE.multipliedBy(slowdown)) >= 0)) {
       supervisor.restartNode(
           node.name(),
           pid,

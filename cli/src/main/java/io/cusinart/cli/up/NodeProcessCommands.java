@@ -65,8 +65,11 @@ public final class NodeProcessCommands implements NodeCommandFactory {
 
   /** Returns commands for this many nodes, which share the processors of this machine. */
   public NodeProcessCommands forNodes(int count) {
-    int share = Runtime.getRuntime().availableProcessors() / Math.max(1, count);
-    return new NodeProcessCommands(moreJvmArgs, moreArgs, restartFormAfter, share);
+    int processors = Runtime.getRuntime().availableProcessors();
+    var jvmArgs = new ArrayList<>(CrowdedMachine.arguments(count, processors, System.getenv()));
+    jvmArgs.addAll(moreJvmArgs);
+    return new NodeProcessCommands(
+        jvmArgs, moreArgs, restartFormAfter, processors / Math.max(1, count));
   }
 
   /**

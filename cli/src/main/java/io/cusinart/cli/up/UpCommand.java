@@ -197,6 +197,15 @@ public final class UpCommand implements Callable<Integer> {
                 directory,
                 nodes));
       }
+      int processors = Runtime.getRuntime().availableProcessors();
+      if (!CrowdedMachine.arguments(count, processors, System.getenv()).isEmpty()) {
+        supervisor.printLine(
+            String.format(
+                Locale.ROOT,
+                "%d nodes share %d processors, so they run without Java's optimizing compiler, and tasks may be slower",
+                count,
+                processors));
+      }
       register(supervisor);
       if (!debug) {
         HangDetector.start(supervisor, healing, new IntroductionProbe(ofNodes, directory));
