@@ -347,9 +347,9 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     return this;
   }
 
-  /** Restarts the timer if the interval in the settings has changed. */
+  /** Restarts the timer if the interval in the settings, or the node's slowdown, has changed. */
   private void updateInterval() {
-    Duration now = settings.get().checkInterval();
+    Duration now = settings.get().checkInterval().multipliedBy(collaborators.nodes().slowdown());
     if (!now.equals(interval)) {
       interval = now;
       timers.startTimerWithFixedDelay(Round.INSTANCE, now);

@@ -75,9 +75,14 @@ public final class ClusterMembership implements Membership {
     listeners.forEach(Listener::deliver);
   }
 
-  /** Has this node check a peer for a while, because a service could not connect to it. */
+  /**
+   * Has this node check a peer for a while, because a service could not connect to it. An
+   * overloaded node does not, because it is the likely cause, and would soon check all workers.
+   */
   public void requestChecks(PeerId peer) {
-    nodes.watchList().add(peer.incarnation());
+    if (nodes.slowdown() == 1) {
+      nodes.watchList().add(peer.incarnation());
+    }
   }
 
   /**

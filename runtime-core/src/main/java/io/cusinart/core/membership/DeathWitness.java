@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.monitoring.MonitoringRing;
 import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.serialization.WireMessage;
 import io.cusinart.core.transport.StreamManager;
@@ -60,6 +61,12 @@ public final class DeathWitness extends AbstractMatchingBehavior<DeathWitness.Co
    * time of the messages.
    */
   private static final int INVESTIGATION_TIMEOUTS = 4;
+
+  /**
+   * An investigation lasts that long for each two workers beyond this number, because it first has
+   * to connect to most of them.
+   */
+  private static final int CONNECTED_WORKERS = MonitoringRing.MONITORS + 1;
 
   public sealed interface Command {}
 
@@ -159,12 +166,17 @@ public final class DeathWitness extends AbstractMatchingBehavior<DeathWitness.Co
     }
     refusals.put(found.incarnation(), new HashSet<>());
     var over = new InvestigationEnded(found.incarnation());
+    int factor = 1 + Math.max(0, workers().size() - CONNECTED_WORKERS) / 2;
     timers.startSingleTimer(
-        over, over, collaborators.timeout().multipliedBy(INVESTIGATION_TIMEOUTS));
+        over, over, timeout().multipliedBy((long) INVESTIGATION_TIMEOUTS * factor));
     var look = new Look(found.incarnation(), found.host(), found.port(), getContext().getSelf());
     workers().stream()
         .filter(worker -> worker.incarnation() != found.incarnation())
         .forEach(worker -> collaborators.witnessOf().apply(worker).tell(look));
+  }
+
+  private Duration timeout() {
+    return collaborators.timeout().multipliedBy(collaborators.nodes().slowdown());
   }
 
   /**
@@ -223,7 +235,7 @@ public final class DeathWitness extends AbstractMatchingBehavior<DeathWitness.Co
           .apply(suspect)
           .tell(new Look(look.incarnation(), look.host(), look.port(), self));
       var timedOut = new AnswerTimedOut(look.incarnation());
-      timers.startSingleTimer(timedOut, timedOut, collaborators.timeout());
+      timers.startSingleTimer(timedOut, timedOut, timeout());
     }
   }
 

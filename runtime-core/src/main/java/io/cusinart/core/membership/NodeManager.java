@@ -49,6 +49,7 @@ public final class NodeManager implements NodeDirectory {
   private final List<Registration> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger nextIndex = new AtomicInteger();
   private final WatchList watchList = new WatchList(System::nanoTime);
+  private volatile int slowdown = 1;
   private volatile List<NodeInfo> nodes = List.of();
   private volatile Set<Long> members = Set.of();
   private volatile boolean leaving;
@@ -140,6 +141,20 @@ public final class NodeManager implements NodeDirectory {
   /** Returns the workers that this node's tasks and services currently depend on. */
   public WatchList watchList() {
     return watchList;
+  }
+
+  /**
+   * Returns how much slower than normal this node runs, as its failure detector has measured: 1 to
+   * 8. Periodic messages and their deadlines are stretched by it, so that they do not add to an
+   * overload.
+   */
+  public int slowdown() {
+    return slowdown;
+  }
+
+  /** Sets the value of {@link #slowdown}. */
+  public void setSlowdown(int factor) {
+    slowdown = factor;
   }
 
   /** Returns the prefix of the actor paths of an incarnation; empty if it is not known. */

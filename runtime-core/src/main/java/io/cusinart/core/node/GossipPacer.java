@@ -5,7 +5,6 @@ import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.serialization.LocalMessage;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.Address;
@@ -53,32 +52,24 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
 
   private final TimerScheduler<Command> timers;
   private final NodeManager nodes;
-  private final IntSupplier slowdown;
+
   private final Cluster cluster;
   private final ActorSelection replicator;
   private final Object replicatorTick;
   private final GossipSchedule schedule = new GossipSchedule();
   private final GossipTargets<Address> targets = new GossipTargets<>();
 
-  /**
-   * Creates the actor. It restarts immediately and without limit, and ticks after each start.
-   *
-   * @param slowdown supplies how much slower than normal this node runs
-   */
-  static Behavior<Command> create(NodeManager nodes, IntSupplier slowdown) {
+  /** Creates the actor. It restarts immediately and without limit, and ticks after each start. */
+  static Behavior<Command> create(NodeManager nodes) {
     return Behaviors.<Command>supervise(
-            Behaviors.setup(context ->
-                Behaviors.withTimers(timers -> new GossipPacer(context, timers, nodes, slowdown))))
+            Behaviors.setup(
+                context -> Behaviors.withTimers(timers -> new GossipPacer(context, timers, nodes))))
         .onFailure(SupervisorStrategy.restart());
   }
 
   private GossipPacer(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
-      NodeManager nodes,
-      IntSupplier slowdown) {
+      ActorContext<Command> context, TimerScheduler<Command> timers, NodeManager nodes) {
     super(context);
-    this.slowdown = slowdown;
     this.timers = timers;
     this.nodes = nodes;
     this.cluster = Cluster.get(context.getSystem());
@@ -123,7 +114,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   }
 
   private void onTick() {
-    if (schedule.adapt(cluster.state().members().size(), slowdown.getAsInt())) {
+    if (schedule.adapt(cluster.state().members().size(), nodes.slowdown())) {
       timers.startTimerWithFixedDelay(Command.TICK, schedule.interval());
     }
     CurrentClusterState state = cluster.state();

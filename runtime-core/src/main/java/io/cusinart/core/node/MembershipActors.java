@@ -44,7 +44,7 @@ final class MembershipActors {
 
     guardian.spawn(MemberObserver.create(nodes), MemberObserver.NAME);
     guardian.spawn(PartitionResolver.create(observations::evidence), PartitionResolver.NAME);
-    guardian.spawn(GossipPacer.create(nodes, observations::slowdown), GossipPacer.NAME);
+    guardian.spawn(GossipPacer.create(nodes), GossipPacer.NAME);
     ActorRef<DeathWitness.Command> witness =
         guardian.spawn(
             DeathWitness.create(

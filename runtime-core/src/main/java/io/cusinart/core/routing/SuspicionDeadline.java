@@ -26,10 +26,11 @@ final class SuspicionDeadline {
       cutOff.removeAll(nodes.suspectedFor(Set.of(Suspicion.UNREACHABLE, Suspicion.SILENT)));
     }
     sinceNanos.keySet().retainAll(cutOff);
+    long timeoutNanos = TIMEOUT.toNanos() * nodes.slowdown();
     List<Long> expired =
         cutOff.stream()
-            .filter(each ->
-                nowNanos - sinceNanos.computeIfAbsent(each, _ -> nowNanos) >= TIMEOUT.toNanos())
+            .filter(
+                each -> nowNanos - sinceNanos.computeIfAbsent(each, _ -> nowNanos) >= timeoutNanos)
             .toList();
     expired.forEach(sinceNanos::remove);
     return expired;

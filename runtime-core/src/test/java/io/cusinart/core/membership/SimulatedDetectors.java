@@ -202,14 +202,14 @@ final class SimulatedDetectors {
       }
     }
 
-    Set<Long> reportedByOthers() {
-      var reported = new HashSet<Long>();
+    Map<Long, Integer> reportedByOthers() {
+      var reported = new HashMap<Long, Integer>();
       reports.forEach((observer, known) -> {
         if (!observer.equals(this) && !down.get(observer.index())) {
-          reported.addAll(known.subjects());
+          known.subjects().forEach(each -> reported.merge(each, 1, Integer::sum));
         }
       });
-      reported.removeIf(each -> down.get(node(each).index()));
+      reported.keySet().removeIf(each -> down.get(node(each).index()));
       return reported;
     }
 

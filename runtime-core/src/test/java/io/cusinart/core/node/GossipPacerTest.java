@@ -58,7 +58,7 @@ final class GossipPacerTest {
     // The receptionist's gossip is paced only for a member that has no profile.
     nodes.register(
         new NodeInfo(new NodeId("earlier"), 1, "h:1", Set.of(), false, NodeState.UP), "");
-    kit.spawn(GossipPacer.create(nodes, () -> 1));
+    kit.spawn(GossipPacer.create(nodes));
     return kit;
   }
 

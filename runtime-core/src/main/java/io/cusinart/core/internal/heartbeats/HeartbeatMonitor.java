@@ -146,7 +146,8 @@ public final class HeartbeatMonitor extends AbstractMatchingBehavior<HeartbeatMo
     boolean publishes = worker || evidence.fullMesh();
     members.publish(publishes ? evidence.unreachable() : Set.of());
     nodes.suspectOnly(publishes ? Set.of() : evidence.unreachable(), Suspicion.SILENT);
-    collaborators.observations().update(evidence, detector.slowdown());
+    nodes.setSlowdown(detector.slowdown());
+    collaborators.observations().update(evidence);
   }
 
   private void onPortProbed(PortProbed probed) {

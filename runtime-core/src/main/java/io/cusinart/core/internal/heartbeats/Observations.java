@@ -5,25 +5,18 @@ import io.cusinart.core.internal.monitoring.Evidence;
 /** The latest results of a {@link HeartbeatMonitor}, for the node's other actors. Thread-safe. */
 public final class Observations {
   private volatile Evidence evidence;
-  private volatile int slowdown = 1;
 
   /** Creates observations with this evidence, which stays if no monitor runs. */
   public Observations(Evidence initial) {
     this.evidence = initial;
   }
 
-  void update(Evidence newEvidence, int newSlowdown) {
+  void update(Evidence newEvidence) {
     evidence = newEvidence;
-    slowdown = newSlowdown;
   }
 
   /** Returns what this node has observed of the other members. */
   public Evidence evidence() {
     return evidence;
-  }
-
-  /** Returns how much slower than normal this node runs: 1 if it is on time, and at most 4. */
-  public int slowdown() {
-    return slowdown;
   }
 }

@@ -5,7 +5,6 @@ import io.cusinart.core.internal.monitoring.RingMember;
 import io.cusinart.core.internal.monitoring.SwimDetector;
 import io.cusinart.core.membership.MemberRoles;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,18 +81,18 @@ final class PekkoMembers {
     return member.hasRole(MemberRoles.WORKER) && peerOf(member).phase() != RingMember.Phase.ENDED;
   }
 
-  private Set<Long> reportedByOtherWorkers() {
+  private Map<Long, Integer> reportedByOtherWorkers() {
     Reachability reachability = cluster.readView().reachability();
     if (reachability.isAllReachable()) {
-      return Set.of();
+      return Map.of();
     }
-    var reported = new HashSet<Long>();
+    var reported = new HashMap<Long, Integer>();
     for (Reachability.Record each : CollectionConverters.asJava(reachability.records())) {
       long observer = each.observer().longUid();
       if (observer != self
           && find(observer).filter(PekkoMembers::isLiveWorker).isPresent()
           && !reachability.isReachable(each.observer(), each.subject())) {
-        reported.add(each.subject().longUid());
+        reported.merge(each.subject().longUid(), 1, Integer::sum);
       }
     }
     return reported;

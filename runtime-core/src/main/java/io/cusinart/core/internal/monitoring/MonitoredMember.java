@@ -42,6 +42,7 @@ final class MonitoredMember {
   private boolean refused;
   private boolean unreachable;
   private OptionalLong voucher = OptionalLong.empty();
+  private OptionalLong awaitedSince = OptionalLong.empty();
   private int helpersAsked;
 
   MonitoredMember(RingMember peer, boolean selfIsWorker, Deadlines deadlines, long nowNanos) {
@@ -93,6 +94,7 @@ final class MonitoredMember {
     if (restNanos > 0) {
       nextPingNanos = heardNanos + deadlines.interval().toNanos();
     }
+    awaitedSince = OptionalLong.empty();
     everAnswered = true;
     helperFailed = false;
     refused = false;
@@ -127,6 +129,21 @@ final class MonitoredMember {
     }
     nextPingNanos = nowNanos + deadlines.interval().toNanos();
     return true;
+  }
+
+  /**
+   * Records a heartbeat. The first gets an interval for its handshakes, and a start is not timed.
+   */
+  void onPingSent(long runningNanos) {
+    if (awaitedSince.isEmpty() && !isStarting()) {
+      awaitedSince =
+          OptionalLong.of(runningNanos + (everAnswered ? 0 : deadlines.interval().toNanos()));
+    }
+  }
+
+  /** Returns the {@link LocalHealth#runningNanos} of the first heartbeat without an answer. */
+  OptionalLong awaitedSince() {
+    return awaitedSince;
   }
 
   /**
@@ -199,9 +216,15 @@ final class MonitoredMember {
     return everAnswered && nowNanos - heardNanos < deadlines.suspectAfter().toNanos();
   }
 
-  /** Returns whether the member has been unreachable for so long that its removal is prepared. */
-  boolean isEscalated(long nowNanos) {
-    return unreachable && (refused || silenceNanos(nowNanos) >= deadlines.escalateAfterNanos());
+  /**
+   * Returns whether the member has been unreachable for so long that its removal is prepared.
+   *
+   * @param cheap whether this node can afford to probe all workers for a refused port, which their
+   *     vote usually resolves
+   */
+  boolean isEscalated(long nowNanos, boolean cheap) {
+    return unreachable
+        && ((refused && cheap) || silenceNanos(nowNanos) >= deadlines.escalateAfterNanos());
   }
 
   /** Returns whether the member may be removed. */

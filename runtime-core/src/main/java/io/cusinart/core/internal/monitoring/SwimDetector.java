@@ -55,13 +55,23 @@ public final class SwimDetector {
   /**
    * The cluster as the member knows it.
    *
-   * @param reported the members that other workers report as unreachable
+   * @param reports for each member that other workers report as unreachable, how many do
    * @param suspected the members that this node suspects for other reasons than heartbeats
    * @param fullMesh whether this node must monitor all members and report them without asking
    *     helpers, because members of an earlier release decide by these reports
    */
   public record View(
-      MonitoringRing ring, Set<Long> reported, Set<Long> suspected, boolean fullMesh) {}
+      MonitoringRing ring, Map<Long, Integer> reports, Set<Long> suspected, boolean fullMesh) {
+
+    Set<Long> reported() {
+      return reports.keySet();
+    }
+
+    /** A single report is a bad link or a mistake, for which not all workers need to be asked. */
+    boolean isReportedBySeveral(long member) {
+      return reports.getOrDefault(member, 0) > 1;
+    }
+  }
 
   private final long self;
   private final boolean worker;
@@ -70,7 +80,7 @@ public final class SwimDetector {
   private final LocalHealth health = new LocalHealth(TICK);
   private final Map<Long, MonitoredMember> monitored = new LinkedHashMap<>();
 
-  /** The time from which each member has been reported by other workers without interruption. */
+  /** The time from which each member has been reported by several workers without interruption. */
   private final Map<Long, Long> reportedSince = new HashMap<>();
 
   /** The time at which this node first saw each member. */
@@ -91,8 +101,10 @@ public final class SwimDetector {
   public Evidence onTick(View view, long elapsedNanos) {
     long runningNanos = health.onTick(elapsedNanos);
     nowNanos += view.fullMesh() ? runningNanos : runningNanos / health.multiplier();
-    reportedSince.keySet().retainAll(view.reported());
-    view.reported().forEach(each -> reportedSince.putIfAbsent(each, nowNanos));
+    reportedSince.keySet().removeIf(each -> !view.isReportedBySeveral(each));
+    view.reported().stream()
+        .filter(view::isReportedBySeveral)
+        .forEach(each -> reportedSince.putIfAbsent(each, nowNanos));
 
     takesTurns = !view.fullMesh() && view.ring().isSparse();
     Set<Long> escalated = selectMembers(view);
@@ -127,7 +139,7 @@ public final class SwimDetector {
     for (RingMember peer : view.ring().successors()) {
       long id = peer.incarnation();
       long since = knownSince.computeIfAbsent(id, _ -> nowNanos);
-      if ((allWorkers && peer.worker()) || (allReported && view.reported().contains(id))) {
+      if ((allWorkers && peer.worker()) || (allReported && view.isReportedBySeveral(id))) {
         escalated.add(id);
       }
       MonitoredMember known = monitored.get(id);
@@ -162,7 +174,7 @@ public final class SwimDetector {
     return member != null
         && member.peer().worker()
         && member.peer().phase() != RingMember.Phase.ENDED
-        && member.isEscalated(nowNanos);
+        && member.isEscalated(nowNanos, !takesTurns && health.multiplier() == 1);
   }
 
   private void judge(MonitoredMember member, View view, boolean urgent) {
@@ -186,6 +198,7 @@ public final class SwimDetector {
   private void send(MonitoredMember member, View view, boolean urgent) {
     long id = member.peer().incarnation();
     if (member.takePing(nowNanos)) {
+      member.onPingSent(health.runningNanos());
       effects.ping(id);
     }
     if (member.takeInquiry(nowNanos)) {
@@ -230,6 +243,7 @@ public final class SwimDetector {
   public void onAnswer(long member) {
     MonitoredMember known = monitored.get(member);
     if (known != null) {
+      known.awaitedSince().ifPresent(asked -> health.onAnswer(member, asked));
       long restNanos = takesTurns ? SKIPPED_INTERVALS * deadlines.interval().toNanos() : 0;
       // A shorter first rest, which differs among the monitors, spreads their heartbeats.
       known.onAnswer(
@@ -254,7 +268,7 @@ public final class SwimDetector {
     }
   }
 
-  /** Returns how much slower than normal this node runs: 1 if it is on time, and at most 4. */
+  /** Returns how much slower than normal this node runs: 1 if it is on time, and at most 8. */
   public int slowdown() {
     return health.multiplier();
   }

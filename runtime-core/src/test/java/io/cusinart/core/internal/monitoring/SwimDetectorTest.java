@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   private final List<Runnable> replies = new ArrayList<>();
   private final Set<Long> pinged = new HashSet<>();
   private final Set<Long> silent = new HashSet<>();
+  private Map<Long, Integer> reports = Map.of();
   private boolean refuses;
   private boolean fullMesh;
 
@@ -48,7 +50,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   }
 
   private Evidence tick(Duration elapsed) {
-    var view = new SwimDetector.View(new MonitoringRing(0, members), Set.of(), Set.of(), fullMesh);
+    var view = new SwimDetector.View(new MonitoringRing(0, members), reports, Set.of(), fullMesh);
     Evidence evidence = detector.onTick(view, elapsed.toNanos());
     replies.forEach(Runnable::run);
     replies.clear();
@@ -111,6 +113,37 @@ final class SwimDetectorTest implements SwimDetector.Effects {
     assertThat(run(16).unreachable()).isEmpty();
     assertThat(run(34).overdue()).isEmpty();
     assertThat(run(2).overdue()).containsExactly(1L);
+  }
+
+  @Test
+  void workerProbesADistantMemberOnlyIfSeveralOthersKeepReportingIt() {
+    grow();
+    reports = Map.of(8L, 1, 9L, 2);
+
+    run(15);
+
+    assertThat(pinged).contains(9L).doesNotContain(8L);
+  }
+
+  private void answerAfter(int seconds, List<Long> late) {
+    silent.addAll(late);
+    run(seconds);
+    silent.clear();
+    run(1);
+  }
+
+  @Test
+  void lateAnswersOfSeveralMembersExtendTheDeadlinesUntilTheyAreOnTimeAgain() {
+    run(1);
+
+    answerAfter(2, List.of(1L));
+    assertThat(detector.slowdown()).isOne();
+
+    answerAfter(2, List.of(1L, 2L, 3L, 4L));
+    assertThat(detector.slowdown()).isGreaterThan(4);
+
+    run(30);
+    assertThat(detector.slowdown()).isOne();
   }
 
   @Test
