@@ -77,6 +77,9 @@ final class ComponentTypes {
   /** Checks that a scalar is read with the type that it was stored with, or a compatible one. */
   void requireFits(Object value, ValuePath path) {
     Set<String> stored = byName.get(path.componentName());
+    if (stored == null && path.kind() == ValuePath.Kind.KEY) {
+      stored = byName.get(String.valueOf(path.step())); // The map may have been a record.
+    }
     if (stored != null && stored.stream().noneMatch(each -> fits(each, value))) {
       throw new RecordMappingException(
           path,

@@ -67,6 +67,12 @@ final class ConversionsTest {
 
   record ByNumber(Map<Long, Boolean> flags) {}
 
+  record Opening(Instant opened, UUID id) {}
+
+  record Typed(Opening details) {}
+
+  record Untyped(Map<String, Object> details) {}
+
   /** The ways in which a value is stored. */
   enum Storage {
     STATE,
@@ -279,6 +285,21 @@ final class ConversionsTest {
 
     assertThatCode(() -> Conversions.requireSameForms(stored, written, ValuePath.root(Box.class)))
         .doesNotThrowAnyException();
+  }
+
+  private static <T> T readState(RecordFormat<T> format, RecordFormat.Encoding stored) {
+    return format.read(format.parse(stored.bytes()), new UnknownComponents(false, stored.types()));
+  }
+
+  @Test
+  void componentsOfARecordDoNotLoseTheirTypesInAMap() {
+    var opening = new Opening(Instant.ofEpochSecond(5), new UUID(1, 2));
+    var stored = new RecordFormat<>(Typed.class).encode(new Typed(opening));
+    var maps = new RecordFormat<>(Untyped.class);
+    var untyped = new Untyped(Map.of("opened", opening.opened(), "details", 7));
+
+    assertThatThrownBy(() -> readState(maps, stored)).hasMessageContaining("a stored Instant");
+    assertThat(readState(maps, maps.encode(untyped))).isEqualTo(untyped);
   }
 
   @Test
