@@ -151,6 +151,19 @@ final class LoweredRetentionTest {
   }
 
   @Test
+  void splitThatWouldTakeTheDiskBelowItsReserveDoesNotBegin() {
+    StoredShard shard = withLargeSegment(new MemoryDisk(new AtomicLong(14_000_000)));
+    var time = new AtomicLong();
+    assertThat(shard.files.hasSpace()).isTrue();
+
+    shard.apply(retain(6_000_000));
+    assertThat(step(shard, time)).isFalse();
+
+    shard.apply(retain(2_000_000));
+    assertThat(step(shard, time)).isTrue();
+  }
+
+  @Test
   void nothingIsSplitWhileAReplicaHasVersionZero() {
     StoredShard shard = withLargeSegment(StoredShard.emptyDisk());
     shard.version = 0;

@@ -29,4 +29,17 @@ final class SuspicionDeadlineTest {
     assertThat(deadline.update(nodes, TIMEOUT)).containsExactly(1L);
     assertThat(deadline.update(nodes, TIMEOUT + 1)).isEmpty();
   }
+
+  @Test
+  void overloadedNodeWaitsLonger() {
+    var nodes = new NodeManager();
+    nodes.register(new NodeInfo(new NodeId("n"), 1, "h:1", Set.of(), true, NodeState.UP), "");
+    nodes.suspect(1, Suspicion.UNHEALTHY);
+    nodes.setSlowdown(3);
+    var deadline = new SuspicionDeadline();
+
+    assertThat(deadline.update(nodes, 0)).isEmpty();
+    assertThat(deadline.update(nodes, 3 * TIMEOUT - 1)).isEmpty();
+    assertThat(deadline.update(nodes, 3 * TIMEOUT)).containsExactly(1L);
+  }
 }

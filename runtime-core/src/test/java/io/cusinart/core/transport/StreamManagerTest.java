@@ -236,6 +236,19 @@ final class StreamManagerTest {
   }
 
   @Test
+  void connectionOfALongLivedStreamIsClosedSoonAfterIt() {
+    var server = server();
+    var client =
+        resources.node(
+            Peers.withIdleTimes(
+                Duration.ofHours(1), Duration.ofMillis(100), Duration.ofMinutes(1)));
+
+    resultOf(openLongLived(client, server)).close();
+
+    await().until(() -> client.connectionCount() == 0);
+  }
+
+  @Test
   void connectionIsReusedAndClosedWhenIdle() {
     var server = server();
     var client =
