@@ -31,6 +31,7 @@ import io.cusinart.cli.terminal.PlainWriter;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.cli.up.DirectoryInUseException;
 import io.cusinart.cli.up.UpCommand;
+import io.cusinart.core.internal.code.CommonPoolThreads;
 import io.cusinart.core.internal.debug.TaskStreams;
 import io.cusinart.core.settings.WrongSettingsException;
 import io.cusinart.testkit.process.ProcessFailure;
@@ -103,6 +104,7 @@ public final class Main implements Runnable {
 
   /** Runs a command and exits with its status. */
   public static void main(String[] args) {
+    CommonPoolThreads.install();
     // Formats numbers in messages as English text does. Programs that run in a node keep the locale
     // of the system.
     if (args.length > 0 && !runsNode(args) && !PROGRAM_COMMANDS.contains(args[0])) {

@@ -183,7 +183,8 @@ public interface ExecutionEngine extends AutoCloseable {
   /**
    * Encodes a value once and returns a handle that any task may capture. Each worker fetches the
    * value from this node when a task first asks for it. It is released when the handle is closed or
-   * this node leaves the cluster. The default implementation sends the value with every task.
+   * this node leaves the cluster, and one that a task has shared also when the task's program ends.
+   * The default implementation sends the value with every task.
    *
    * @throws RuntimeFailure.Invalid if the value is not serializable or too large
    * @throws RuntimeFailure.Unavailable if this node's open values would exceed a quarter of its

@@ -20,8 +20,9 @@ public interface Shared<T> extends AutoCloseable {
   T get();
 
   /**
-   * Releases the value on its owner and on all workers. Idempotent. Has no effect on the copy of a
-   * handle that a task has received.
+   * Releases the value on its owner and on all workers. Idempotent. A program can also close a
+   * handle that one of its tasks has returned. Has no effect on the copy of a handle that a task
+   * has received.
    */
   @Override
   void close();

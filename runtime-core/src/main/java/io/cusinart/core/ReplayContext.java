@@ -2,8 +2,11 @@ package io.cusinart.core;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.PerWorker;
+import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.code.WorkerValues;
 import io.cusinart.core.internal.debug.TaskSummary;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
@@ -14,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplayContext implements TaskContext, AutoCloseable {
   private final TaskSummary summary;
   private final Instant deadline = Instant.now().plus(Duration.ofDays(1));
+  private final WorkerValues values = new WorkerValues();
   private @Nullable LocalCluster cluster;
 
   ReplayContext(TaskSummary summary) {
@@ -55,7 +59,12 @@ final class ReplayContext implements TaskContext, AutoCloseable {
 
   @Override
   public <T> T service(Class<T> type) {
-    return cluster().service(type);
+    if (type == PerWorker.Store.class) {
+      return type.cast(values.storeOf(0));
+    }
+    return type == ProgramEnvironment.class
+        ? type.cast(ProgramEnvironment.EMPTY)
+        : cluster().service(type);
   }
 
   private synchronized LocalCluster cluster() {
@@ -68,6 +77,7 @@ final class ReplayContext implements TaskContext, AutoCloseable {
 
   @Override
   public synchronized void close() {
+    values.close();
     if (cluster != null) {
       cluster.close();
     }

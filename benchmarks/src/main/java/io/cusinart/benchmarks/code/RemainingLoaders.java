@@ -31,7 +31,8 @@ record RemainingLoaders() implements DistributedComputation<Integer, RemainingLo
         histogram
             .toString()
             .lines()
-            .filter(line -> line.endsWith(BuildClassLoader.class.getName()))
+            .filter(line ->
+                line.endsWith(BuildClassLoader.class.getPackageName() + ".ShippedClassLoader"))
             .mapToLong(line -> Long.parseLong(line.strip().split(" +", -1)[1]))
             .sum();
     long metaspace =

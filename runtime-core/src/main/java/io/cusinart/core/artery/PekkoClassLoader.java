@@ -1,5 +1,7 @@
 package io.cusinart.core.artery;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,18 @@ public final class PekkoClassLoader {
     return program != null && seesPekko(program)
         ? program
         : PekkoClassLoader.class.getClassLoader();
+  }
+
+  /** Returns the defaults of the program's libraries, with those of the runtime's own Pekko. */
+  public static Config defaultReference(ClassLoader program) {
+    Config reference = ConfigFactory.defaultReference(program);
+    boolean hasOwnPekko =
+        !seesPekko(program)
+            && program.getResource(ActorSystem.class.getName().replace('.', '/') + ".class")
+                != null;
+    return hasOwnPekko
+        ? ConfigFactory.defaultReference(of(program)).withFallback(reference.withoutPath("pekko"))
+        : reference;
   }
 
   private static boolean seesPekko(ClassLoader loader) {

@@ -2,8 +2,12 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Outcome;
+import io.cusinart.api.PerWorker;
+import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.api.state.StateManager;
+import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.DelegatingComputation;
@@ -30,6 +34,7 @@ final class AttemptBody {
   private final TaskAttempt attempt;
   private final AttemptContext context;
   private final Request.RunTask task;
+  private final AttemptScopes views = new AttemptScopes();
 
   private volatile TaskScope scope = TaskScope.OWN;
   private volatile @Nullable Class<?> computationClass;
@@ -53,6 +58,38 @@ final class AttemptBody {
     return scope.build();
   }
 
+  /** Returns the object of this type that the task gets from its context. */
+  Object service(Class<?> type) {
+    TaskScope.Build build = build();
+    if (type == PerWorker.Store.class) {
+      return build == null
+          ? context.services().scopes().get().perWorkerValuesOf(task)
+          : build.perWorkerValues();
+    }
+    if (type == ProgramEnvironment.class) {
+      return context.services().scopes().get().environmentOf(task);
+    }
+    Object service = views.viewOf(context.services().byType().apply(type));
+    // A view of the state keeps the codec of its creator, whichever thread uses it later.
+    return type == StateManager.class && build != null
+        ? BodyThreads.as(attempt, () -> ((StateManager) service).with(StateOptions.DEFAULT))
+        : service;
+  }
+
+  /** Records that the thread of the body is about to be interrupted. */
+  void onInterrupt() {
+    TaskScope.Build build = build();
+    if (build != null) {
+      build.onInterrupt();
+    }
+  }
+
+  /** Tests if the interrupt of another task may have caused an exception, which a retry avoids. */
+  boolean isCausedByInterrupt(Throwable thrown) {
+    TaskScope.Build build = build();
+    return build != null && build.retireIfBrokenBy(thrown);
+  }
+
   /** Returns the codec for the task's values. */
   UserObjectCodec codec() {
     TaskScope.Build build = build();
@@ -68,6 +105,7 @@ final class AttemptBody {
       Optional<Reply> refusal = openScope();
       return refusal.isPresent() ? refusal.get() : runInScope();
     } finally {
+      views.close();
       TaskScope.Build build = build();
       if (build != null) {
         build.release();

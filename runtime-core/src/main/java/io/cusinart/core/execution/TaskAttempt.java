@@ -5,8 +5,6 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
-import io.cusinart.api.state.StateManager;
-import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Timing;
@@ -67,7 +65,6 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private final EndListener listener;
   private final AttemptBody body;
   private final ChildTasks children = new ChildTasks();
-  private final AttemptScopes scopes = new AttemptScopes();
   private final long arrivedNanos = System.nanoTime();
 
   private Phase phase = Phase.QUEUED;
@@ -119,7 +116,6 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     }
     cpuStartedNanos = measuresCpuTime() ? context.cpuClock().getAsLong() : -1;
     Reply reply = body.run();
-    scopes.close();
     context.heap().onEnded(task.key());
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
@@ -205,6 +201,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
         phase = Phase.ENDED;
       } else if (thread != null) {
         interruptedNanos = System.nanoTime();
+        body.onInterrupt();
         thread.interrupt();
       }
     }
@@ -254,11 +251,12 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   }
 
   /**
-   * Tests if an exception is not the task's own failure, because the task was cancelled or another
-   * task has filled the heap.
+   * Tests if an exception is not the task's own failure, because the task was cancelled, or another
+   * task has filled the heap or was cancelled in a static initializer.
    */
   boolean isGivenUpBy(Throwable thrown) {
     return cancelled
+        || body.isCausedByInterrupt(thrown)
         || (thrown instanceof OutOfMemoryError
             && context.heap().blamesAnother(task.key(), startedNanos, System.nanoTime()));
   }
@@ -422,12 +420,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public <T> T service(Class<T> type) {
-    Object service = scopes.viewOf(context.services().byType().apply(type));
-    // A view of the state keeps the codec of its creator, whichever thread uses it later.
-    return type.cast(
-        type == StateManager.class && build() != null
-            ? BodyThreads.as(this, () -> ((StateManager) service).with(StateOptions.DEFAULT))
-            : service);
+    return type.cast(body.service(type));
   }
 
   AttemptBody body() {

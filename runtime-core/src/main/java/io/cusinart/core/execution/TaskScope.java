@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.PerWorker;
 import io.cusinart.core.serialization.TaskCodecs;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,21 @@ public record TaskScope(@Nullable Build build, String missingClassAdvice, @Nulla
 
     /** Returns a test whether the build was unloaded, which does not keep it in memory. */
     BooleanSupplier unloaded();
+
+    /** Adds a listener for the unloading. It must not block, and is kept once for each instance. */
+    void onUnload(Runnable listener);
+
+    /** Returns the values that the program's tasks have created on this worker. */
+    PerWorker.Store perWorkerValues();
+
+    /** Records that the runtime interrupts a task, which can make a static initializer fail. */
+    void onInterrupt();
+
+    /**
+     * Has the build loaded anew for further tasks if an exception may be the consequence of such an
+     * interrupt. Returns true in that case.
+     */
+    boolean retireIfBrokenBy(Throwable thrown);
 
     /** Ends the use of the build by one attempt. */
     void release();

@@ -1,5 +1,8 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.PerWorker;
+import io.cusinart.api.ProgramEnvironment;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 
@@ -30,4 +33,14 @@ public interface TaskScopes {
 
   /** Records an attempt that has run, after its last reply was sent. Called for every attempt. */
   default void recordEnd(RunningAttempt attempt, Reply last) {}
+
+  /** Returns the environment of a task's program. May block. */
+  default ProgramEnvironment environmentOf(Request.RunTask task) {
+    return ProgramEnvironment.EMPTY;
+  }
+
+  /** Returns the values of the program of a task that uses the worker's own classes. */
+  default PerWorker.Store perWorkerValuesOf(Request.RunTask task) {
+    throw new RuntimeFailure.Invalid("this node keeps no PerWorker values");
+  }
 }

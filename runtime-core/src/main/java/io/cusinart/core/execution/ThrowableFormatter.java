@@ -43,8 +43,20 @@ final class ThrowableFormatter {
   static Reply.Flaw of(Throwable thrown) {
     return new Reply.Flaw(
         thrown.getClass().getName(),
-        orFailure(() -> shorten(thrown.getMessage())),
+        orFailure(() -> shorten(messageOf(thrown))),
         orFailure(() -> stackOf(thrown)));
+  }
+
+  /** Adds the cause to the errors of a static initializer, which do not tell it themselves. */
+  private static @Nullable String messageOf(Throwable thrown) {
+    Throwable cause = thrown.getCause();
+    if (thrown instanceof ExceptionInInitializerError && cause != null) {
+      return "a static initializer threw " + cause;
+    }
+    return thrown instanceof NoClassDefFoundError && cause instanceof ExceptionInInitializerError
+        ? "%s, because its static initializer has failed on this worker (%s); create values that may fail with PerWorker, which tries again"
+            .formatted(thrown.getMessage(), cause.getMessage())
+        : thrown.getMessage();
   }
 
   // Returns a part of the description, or a substitute if a method of the exception, which is user

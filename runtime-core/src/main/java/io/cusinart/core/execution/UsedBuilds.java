@@ -10,14 +10,19 @@ import java.util.function.BooleanSupplier;
  * is unloaded, because its thread-local variables may keep that build in memory. Not thread-safe.
  */
 final class UsedBuilds {
+
   private final Set<BooleanSupplier> unloaded = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** Records an attempt that has ended. Returns true if the thread must end. */
-  boolean mustEndAfter(TaskAttempt attempt) {
+  /** Records an attempt that has ended. {@code wake} is run when its build is unloaded. */
+  void add(TaskAttempt attempt, Runnable wake) {
     TaskScope.Build build = attempt.body().build();
-    if (build != null) {
-      unloaded.add(build.unloaded());
+    if (build != null && unloaded.add(build.unloaded())) {
+      build.onUnload(wake);
     }
+  }
+
+  /** Tests if the thread must end. */
+  boolean hasUnloaded() {
     return !unloaded.isEmpty() && unloaded.stream().anyMatch(BooleanSupplier::getAsBoolean);
   }
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class Worker {
 
   final Thread thread;
+  final UsedBuilds builds = new UsedBuilds();
 
   /** The running attempt, or null between two attempts. */
   @Nullable TaskAttempt current;

@@ -74,6 +74,7 @@ final class WorkerPool {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition taskMayStart = lock.newCondition();
   private final Condition slotReleased = lock.newCondition();
+  private final Runnable wakeIdleThreads = () -> locked(taskMayStart::signalAll);
   private final PoolAdmission admission;
   private final NestedQueue<TaskAttempt> queue;
   private final TaskSlots<TaskAttempt> slots;
@@ -256,7 +257,6 @@ final class WorkerPool {
     var self = new Worker(Thread.currentThread());
     var slot = new Slot(self);
     var before = ThreadStateSnapshot.of(self.thread);
-    var builds = new UsedBuilds();
     try {
       for (TaskAttempt next = awaitNext(self); next != null; next = awaitNext(self)) {
         try {
@@ -266,9 +266,7 @@ final class WorkerPool {
           memory.release(next);
           onAnswered.accept(next);
         }
-        if (builds.mustEndAfter(next)) {
-          return;
-        }
+        self.builds.add(next, wakeIdleThreads);
       }
     } finally {
       removeThread(self);
@@ -282,8 +280,8 @@ final class WorkerPool {
       register(self);
       workers.releaseEndedSlot(self);
       self.setCurrent(null);
-      if (!self.stuck) {
-        self.setCurrent(awaitStartable());
+      if (!self.stuck && !self.builds.hasUnloaded()) {
+        self.setCurrent(awaitStartable(self.builds));
       }
       if (self.current == null) {
         workers.remove(self);
@@ -321,7 +319,7 @@ final class WorkerPool {
     busyTime.setBusyThreads(Math.min(slots.running(), size.threads()));
   }
 
-  private @Nullable TaskAttempt awaitStartable() {
+  private @Nullable TaskAttempt awaitStartable(UsedBuilds builds) {
     long remainingNanos = IDLE_TIMEOUT_NANOS;
     idleThreads++;
     checkIntervalNanos = MIN_CHECK_INTERVAL_NANOS;
@@ -332,6 +330,9 @@ final class WorkerPool {
             checking || !slots.isStarved()
                 ? taskMayStart.awaitNanos(remainingNanos)
                 : remainingNanos - awaitAndCheckBodies();
+        if (builds.hasUnloaded()) {
+          return null;
+        }
         next = startNext();
       }
       return next;

@@ -2,8 +2,8 @@ package io.cusinart.core.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.artery.PekkoClassLoader;
 import io.netty.channel.Channel;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.List;
@@ -69,7 +69,7 @@ final class ClassPathCheck {
    */
   static Config requireReference(ClassLoader loader) {
     try {
-      Config reference = ConfigFactory.defaultReference(loader);
+      Config reference = PekkoClassLoader.defaultReference(loader);
       for (String key : REFERENCE_KEYS) {
         if (!reference.hasPath(key)) {
           throw notMerged("the setting " + key + " is missing");

@@ -60,10 +60,9 @@ final class ProgramServices {
     var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
       var _ = services.beforeLeaving(() -> Stages.join(traces.handOver()));
-      state
-          .services()
-          .provideBuiltIn(
-              ClientSupport.class, new ClientSupport(services, classPath, submitters, shared));
+      var client = new ClientSupport(services, classPath, submitters, shared);
+      var _ = services.beforeLeaving(client::announceEnd);
+      state.services().provideBuiltIn(ClientSupport.class, client);
       return;
     }
     Function<PeerId, Optional<PeerIdentity>> identities =
@@ -86,11 +85,11 @@ final class ProgramServices {
     scopes.complete(support);
   }
 
-  /** Deletes temporary files. Idempotent. */
+  /** Releases the resources of all programs. Idempotent. */
   void close() {
     scopes.complete(TaskScopes.NONE);
     if (scopes.resultNow() instanceof WorkerSupport worker) {
-      worker.builds().close();
+      worker.close();
     }
   }
 }

@@ -25,6 +25,9 @@ public final class SharedHandle<T> implements Shared<T> {
      * @throws IncompatibleClassException if this node lacks a class of the value
      */
     Object get(String owner, long id);
+
+    /** Closes a value through a handle that was decoded. Does not block. */
+    default void close(String owner, long id) {}
   }
 
   private final String owner;
@@ -89,8 +92,9 @@ public final class SharedHandle<T> implements Shared<T> {
     @SuppressWarnings("unchecked") // Kryo's context is a raw map.
     public Object read(Kryo kryo, Input input, Class<?> ignored) {
       var store = (Store) kryo.getContext().get(Store.class);
-      return new SharedHandle<>(
-          requireNonNull(input.readString(), "owner"), input.readLong(), store, () -> {});
+      String owner = requireNonNull(input.readString(), "owner");
+      long id = input.readLong();
+      return new SharedHandle<>(owner, id, store, () -> store.close(owner, id));
     }
   }
 }

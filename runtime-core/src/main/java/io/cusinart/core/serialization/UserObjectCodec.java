@@ -147,10 +147,22 @@ public final class UserObjectCodec {
     store.complete(newStore);
   }
 
-  /** Returns a shared value. A node may receive tasks shortly before its store has started. */
-  private Object sharedValue(String owner, long id) {
-    var started = store.isDone() ? store : store.copy().orTimeout(1, TimeUnit.MINUTES);
-    return Stages.join(started).get(owner, id);
+  /**
+   * The store of decoded handles. A node may receive tasks shortly before its store has started.
+   */
+  private final class StartedStore implements SharedHandle.Store {
+    @Override
+    public Object get(String owner, long id) {
+      var started = store.isDone() ? store : store.copy().orTimeout(1, TimeUnit.MINUTES);
+      return Stages.join(started).get(owner, id);
+    }
+
+    @Override
+    public void close(String owner, long id) {
+      if (store.isDone()) {
+        store.resultNow().close(owner, id);
+      }
+    }
   }
 
   /** Encodes a handle in place of its value, so that the payload names the classes of both. */
@@ -165,7 +177,7 @@ public final class UserObjectCodec {
     KryoSession session = idleSessions.poll();
     if (session == null) {
       session = new KryoSession(settings, policy, loader);
-      session.useStore(this::sharedValue);
+      session.useStore(new StartedStore());
     }
     return session;
   }

@@ -10,7 +10,8 @@ import io.cusinart.core.services.ProtobufWriter;
  * A request or reply of the protocol for shared values. Immutable.
  *
  * @param id the value
- * @param release whether the owner has closed the value; otherwise a request reads from it
+ * @param release whether the value was closed, by its owner or by the program whose task has shared
+ *     it; otherwise a request reads from it
  * @param position in a request the first byte to read, in a reply the size of the whole value
  * @param bytes the bytes that were read
  */

@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.SharedHandle;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
@@ -39,13 +42,24 @@ public final class SharedValues implements SharedHandle.Store {
   /** Size with which the smallest values count, for the bookkeeping that each of them needs. */
   private static final int MIN_BYTES = 4_096;
 
-  private record Owned(Payload encoded, Set<PeerId> readers) {}
+  /**
+   * A value of this node.
+   *
+   * @param origin the program and the task that have shared it; {@link Origin#NONE} if no task has
+   */
+  private record Owned(Payload encoded, Set<PeerId> readers, Origin origin) {
+    boolean isOfProgram(long program) {
+      TaskId task = origin.parent();
+      return task != null && origin.programOf(task) == program;
+    }
+  }
 
   private final long maxOwnedBytes = Runtime.getRuntime().maxMemory() / 4;
   private final ValueCache cache = new ValueCache(Runtime.getRuntime().maxMemory() / 16);
   private final Map<Long, Owned> owned = new ConcurrentHashMap<>();
   private final AtomicLong ownedBytes = new AtomicLong();
   private final String self;
+  private final Membership membership;
   private final UserObjectCodec codec;
   private final PeerClient<SharedMessage, SharedMessage> client;
   private final ValueFetcher fetcher;
@@ -54,6 +68,7 @@ public final class SharedValues implements SharedHandle.Store {
   /** Starts the service of a node, which lasts as long as the node. */
   public SharedValues(KernelServices kernel, UserObjectCodec codec, int maxValueBytes) {
     this.self = kernel.membership().now().self().id().value();
+    this.membership = kernel.membership();
     this.codec = codec;
     this.client = kernel.peers().register(SharedMessage.PROTOCOL, this::onRequest);
     this.fetcher = new ValueFetcher(kernel, client, maxValueBytes);
@@ -71,17 +86,20 @@ public final class SharedValues implements SharedHandle.Store {
               .formatted(open, encoded.size(), maxOwnedBytes),
           Duration.ofSeconds(1));
     }
-    return shareEncoded(encoded, storeOf(valueCodec));
+    CallingBody task = BodyThreads.caller();
+    return shareEncoded(
+        encoded, storeOf(valueCodec), task == null ? Origin.NONE : task.originOfChildren());
   }
 
   /** Shares bytes that the caller keeps in memory anyway, regardless of the limit. */
   public <T> SharedHandle<T> shareEncoded(Payload encoded) {
-    return shareEncoded(encoded, this);
+    return shareEncoded(encoded, this, Origin.NONE);
   }
 
-  private <T> SharedHandle<T> shareEncoded(Payload encoded, SharedHandle.Store store) {
+  private <T> SharedHandle<T> shareEncoded(
+      Payload encoded, SharedHandle.Store store, Origin origin) {
     long id = ThreadLocalRandom.current().nextLong();
-    owned.put(id, new Owned(encoded, ConcurrentHashMap.newKeySet()));
+    owned.put(id, new Owned(encoded, ConcurrentHashMap.newKeySet(), origin));
     ownedBytes.addAndGet(sizeOf(encoded));
     return new SharedHandle<>(self, id, store, () -> release(id));
   }
@@ -104,7 +122,55 @@ public final class SharedValues implements SharedHandle.Store {
 
   /** Returns the store whose values are decoded by another codec than the node's own. */
   public SharedHandle.Store storeOf(UserObjectCodec valueCodec) {
-    return (owner, id) -> get(owner, id, valueCodec);
+    return new SharedHandle.Store() {
+      @Override
+      public Object get(String owner, long id) {
+        return SharedValues.this.get(owner, id, valueCodec);
+      }
+
+      @Override
+      public void close(String owner, long id) {
+        SharedValues.this.close(owner, id);
+      }
+    };
+  }
+
+  /** Asks the owner to release a value, which it does if a task of this program has shared it. */
+  @Override
+  public void close(String owner, long id) {
+    if (BodyThreads.isCurrent()) {
+      return;
+    }
+    MembershipView view = membership.now();
+    if (owner.equals(self)) {
+      releaseFor(view.self().incarnation(), id);
+      return;
+    }
+    cache.remove(id);
+    view.others().stream()
+        .filter(worker -> worker.id().value().equals(owner))
+        .forEach(worker -> {
+          // If this call is lost, the value stays until the program ends.
+          var _ =
+              client.call(worker, new SharedMessage(id, true, 0, Payload.EMPTY), RELEASE_TIMEOUT);
+        });
+  }
+
+  private void releaseFor(long program, long id) {
+    Owned value = owned.get(id);
+    if (value != null && value.isOfProgram(program)) {
+      release(id);
+    }
+  }
+
+  /** Releases the values that the tasks of a client have shared. */
+  public void endProgram(long program) {
+    owned.forEach((id, value) -> {
+      // The nested tasks of a worker's own program do not know that program.
+      if (value.origin().build() != 0 && value.isOfProgram(program)) {
+        release(id);
+      }
+    });
   }
 
   /** Drops the values that a codec has decoded, because its build is unloaded. */
@@ -154,12 +220,13 @@ public final class SharedValues implements SharedHandle.Store {
     return new RuntimeFailure.Invalid(
         "the shared value was closed by its owner "
             + self
-            + "; keep it open until its tasks have ended");
+            + ", or its program has ended; keep it open until its tasks have ended");
   }
 
   private CompletionStage<SharedMessage> onRequest(PeerId from, SharedMessage request) {
     if (request.release()) {
       cache.remove(request.id());
+      releaseFor(from.incarnation(), request.id());
       return CompletableFuture.completedStage(request);
     }
     // The reader is added atomically, so that a concurrent release either notifies or refuses it.

@@ -1,8 +1,11 @@
 package io.cusinart.testkit.computation;
 
 import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.PerWorker;
+import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.internal.code.WorkerValues;
 import io.cusinart.core.services.KernelServices;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +24,11 @@ final class HarnessServices implements AutoCloseable {
       Optional<KernelServices> node,
       Optional<ExecutionEngine> engine) {
 
-    static final Given NONE = new Given(Map.of(), Optional.empty(), Optional.empty());
+    static final Given NONE =
+        new Given(
+            Map.of(ProgramEnvironment.class, ProgramEnvironment.EMPTY),
+            Optional.empty(),
+            Optional.empty());
 
     Given with(Class<?> type, Object service) {
       var all = new HashMap<>(objects);
@@ -31,6 +38,7 @@ final class HarnessServices implements AutoCloseable {
   }
 
   private final Given given;
+  private final WorkerValues values = new WorkerValues();
   private @Nullable LocalCluster cluster;
 
   HarnessServices(Given given) {
@@ -38,7 +46,10 @@ final class HarnessServices implements AutoCloseable {
   }
 
   <T> T service(Class<T> type) {
-    Object object = given.objects().get(type);
+    Object object =
+        given
+            .objects()
+            .getOrDefault(type, type == PerWorker.Store.class ? values.storeOf(0) : null);
     return object != null ? type.cast(object) : given.node().orElseGet(this::ownNode).service(type);
   }
 
@@ -51,6 +62,7 @@ final class HarnessServices implements AutoCloseable {
 
   @Override
   public synchronized void close() {
+    values.close();
     if (cluster != null) {
       cluster.close();
     }

@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.InputOutcome;
 import io.cusinart.api.JobOptions;
+import io.cusinart.api.PerWorker;
 import io.cusinart.api.Shared;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.samples.guide.GuideTest.CountLines;
 import io.cusinart.samples.guide.GuideTest.Page;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the code of the guide to jobs. */
 @Timeout(60)
@@ -52,5 +57,20 @@ final class JobsGuideTest {
     // end::stream
     assertThat(known).containsExactly(1L, 1L);
     assertThat(total).isEqualTo(2);
+  }
+
+  @Test
+  void eachWorkerLoadsTheDictionaryItself(@TempDir Path directory) throws IOException {
+    Path file = Files.writeString(directory.resolve("words.txt"), "tea\n");
+    List<String> words = List.of("tea", "x");
+
+    // tag::per-worker
+    PerWorker<Set<String>> dictionary = PerWorker.of(() -> Set.copyOf(Files.readAllLines(file)));
+    List<Boolean> known =
+        engine.mapAll(
+            (String word, TaskContext task) -> dictionary.get(task).contains(word), words);
+    // end::per-worker
+
+    assertThat(known).containsExactly(true, false);
   }
 }

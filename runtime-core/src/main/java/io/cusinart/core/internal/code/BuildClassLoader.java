@@ -1,5 +1,7 @@
 package io.cusinart.core.internal.code;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The class loader of one build. It sees the JDK and the API of the node. All other classes,
  * including libraries that the node uses too, come from the build itself. Thread-safe.
  */
-public final class BuildClassLoader extends URLClassLoader {
+public sealed class BuildClassLoader extends URLClassLoader permits ShippedClassLoader {
   /** The packages of the API, and of the libraries whose types appear in it. */
   private static final List<String> API_PREFIXES =
       List.of(
@@ -37,6 +39,11 @@ public final class BuildClassLoader extends URLClassLoader {
           "com.typesafe.config.",
           "org.jspecify.",
           "org.slf4j.");
+
+  /** The implementation of SLF4J, whose loggers a program may cast to its classes. */
+  private static final String LOGBACK = "ch.qos.logback.";
+
+  private static final String PEKKO_CLASS = "org/apache/pekko/actor/ActorSystem.class";
 
   static {
     registerAsParallelCapable();
@@ -79,15 +86,30 @@ public final class BuildClassLoader extends URLClassLoader {
     return false;
   }
 
+  /** Tests if a class or package is taken from the node, if the node has it. */
+  static boolean belongsToNode(String name) {
+    return isApi(name) || name.startsWith(LOGBACK);
+  }
+
+  /** Returns the loader of the node's own classes. */
+  final ClassLoader node() {
+    return node;
+  }
+
   @Override
   protected Class<?> findClass(String name) throws ClassNotFoundException {
-    if (isApi(name) || serviceTypes.contains(name)) {
+    if (belongsToNode(name) || serviceTypes.contains(name)) {
       try {
         return node.loadClass(name);
       } catch (ClassNotFoundException _) {
         // The build may have classes in these packages that the node lacks.
       }
     }
+    return findOwnClass(name);
+  }
+
+  /** Defines a class from the files of the build. */
+  Class<?> findOwnClass(String name) throws ClassNotFoundException {
     return super.findClass(name);
   }
 
@@ -98,8 +120,20 @@ public final class BuildClassLoader extends URLClassLoader {
     if (isDefaultConfig(name) || name.startsWith("META-INF/services/io.cusinart.")) {
       found.addAll(Collections.list(node.getResources(name)));
     }
+    if (isDefaultConfig(name) && findResource(PEKKO_CLASS) != null) {
+      // The build's own Pekko refuses the defaults of another version, or of modules that it lacks.
+      found.removeIf(each -> !mentionsRuntime(each));
+    }
     found.addAll(Collections.list(super.findResources(name)));
     return Collections.enumeration(found);
+  }
+
+  private static boolean mentionsRuntime(URL file) {
+    try (InputStream in = file.openStream()) {
+      return new String(in.readAllBytes(), UTF_8).contains("cusinart");
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private static boolean isDefaultConfig(String name) {

@@ -1,5 +1,12 @@
 package io.cusinart.core.internal.code;
 
+import static io.cusinart.core.internal.code.BuildClassLoader.belongsToNode;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigRenderOptions;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,10 +29,13 @@ record BuildDigest(Map<String, Long> sums) {
 
   private static final String SERVICES = "META-INF/services/";
 
+  /** The settings of the application, which are compared without those of the runtime. */
+  static final String APPLICATION_CONF = "application.conf";
+
   /** Files that merged jars combine or drop, or that only configure the runtime or logging. */
   private static final Pattern IGNORED =
       Pattern.compile(
-          "module-info\\.class|(reference|version|application|cusinart-node)\\.conf|logback(-test)?\\.xml"
+          "module-info\\.class|(reference|version|cusinart-node)\\.conf|logback(-test)?\\.xml"
               + "|simplelogger\\.properties|(LICENSE|NOTICE|COPYING)[^/]*");
 
   /** Collects the files of a class path in its order. Not thread-safe. */
@@ -46,6 +56,14 @@ record BuildDigest(Map<String, Long> sums) {
       return key;
     }
 
+    /** Adds {@link #APPLICATION_CONF}, unless it only configures the runtime. */
+    Optional<String> addSettings(byte[] file) {
+      String settings = withoutRuntimeSettings(new String(file, UTF_8));
+      return settings.isEmpty()
+          ? Optional.empty()
+          : add(APPLICATION_CONF, Integer.toUnsignedLong(settings.hashCode()));
+    }
+
     /** Returns the name of the first file, or an empty one. */
     String sample() {
       return sample;
@@ -56,9 +74,22 @@ record BuildDigest(Map<String, Long> sums) {
     }
   }
 
+  private static String withoutRuntimeSettings(String text) {
+    try {
+      ConfigObject own =
+          ConfigFactory.parseString(text).root().withoutKey("cusinart").withoutKey("pekko");
+      return own.isEmpty() ? "" : own.render(ConfigRenderOptions.concise());
+    } catch (ConfigException _) {
+      return text;
+    }
+  }
+
   private static Optional<String> keyOf(String name) {
     int slash = name.lastIndexOf('/');
-    if (name.startsWith("META-INF/")) {
+    if (name.startsWith("META-INF/native/")) {
+      return Optional.of("/" + name);
+    }
+    if (name.startsWith("META-INF/") && !name.startsWith("META-INF/resources/")) {
       return Optional.of("/" + name)
           .filter(
               _ -> name.startsWith(SERVICES) && !belongsToNode(name.substring(SERVICES.length())));
@@ -71,10 +102,6 @@ record BuildDigest(Map<String, Long> sums) {
         name.endsWith(".class")
             ? directory.replace('/', '.') + "*"
             : "/" + (slash < 0 ? name : directory));
-  }
-
-  private static boolean belongsToNode(String name) {
-    return BuildClassLoader.isApi(name) || name.startsWith("ch.qos.logback.");
   }
 
   /** Tests if another class path has all of these contents unchanged. It may have more. */

@@ -1,25 +1,34 @@
 package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.shared.SharedValues;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Stores, loads and unloads the builds that were shipped to a worker. Thread-safe. */
 public final class BuildLoader {
-  private static final Logger LOG = LoggerFactory.getLogger(BuildLoader.class);
-  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
+
+  /** Time for which a new build waits until that of an ended program has freed its memory. */
+  private static final Duration UNLOAD_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Time for the tasks of an ended program to stop before their child processes are stopped. */
+  private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(1);
+
   private static final String EVENT = "code";
 
   /**
@@ -39,8 +48,11 @@ public final class BuildLoader {
 
   private final Worker worker;
   private final CodeStore store;
-  private final LoadedBuilds builds = new LoadedBuilds(this::onUnloaded);
-  private final AtomicBoolean sweeping = new AtomicBoolean();
+  private final LoadedBuilds builds = new LoadedBuilds();
+
+  /** Completes for each build when it is unloaded, or some time after its program has ended. */
+  private final Map<LoadedBuild, CompletableFuture<Boolean>> unloads = new ConcurrentHashMap<>();
+
   private volatile Runnable unloadListener = () -> {};
 
   /** Creates a loader without builds. */
@@ -59,87 +71,140 @@ public final class BuildLoader {
     unloadListener = listener;
   }
 
-  /** Returns the build with these files, after fetching the missing ones. Blocks. */
-  LoadedBuild load(List<CodeFile> files, CodeStore.Source source, String sender) {
+  /** Returns a program's build with these files, after fetching the missing ones. Blocks. */
+  LoadedBuild load(List<CodeFile> files, CodeStore.Source source, PeerId program) {
     String id = CodeFile.idOf(files);
-    Optional<LoadedBuild> present = builds.find(id);
+    Optional<LoadedBuild> present = builds.find(program.incarnation(), id);
     if (present.isPresent()) {
       return present.get();
     }
-    Set<String> serviceTypes = ServiceTypes.namesOf(worker.services().get());
     List<Path> paths = store.acquire(files, source);
+    awaitRetired();
     var created = new AtomicBoolean();
+    LoadedBuild build;
     try {
-      return builds.load(
-          id,
-          () -> {
-            var loader = new BuildClassLoader(paths, worker.loader(), serviceTypes);
-            UserObjectCodec codec = worker.codec().forLoader(loader);
-            codec.useStore(worker.shared().storeOf(codec));
-            worker
-                .kernel()
-                .recordEvent(EVENT, "the build %s of %s was loaded".formatted(id, sender));
-            created.set(true);
-            return new LoadedBuild(files, loader, new TaskCodecs(codec), System::nanoTime);
-          });
+      build =
+          builds.load(
+              program.incarnation(),
+              id,
+              () -> {
+                LoadedBuild made = create(files, paths, program);
+                created.set(true);
+                return made;
+              });
     } finally {
       if (!created.get()) {
         store.release(files);
       }
-      scheduleSweep();
+    }
+    if (created.get()) {
+      registerProviders(build);
+    }
+    if (worker.kernel().membership().now().member(program.incarnation()).isEmpty()) {
+      // The program has ended during the transfer.
+      retire(build);
+    }
+    return build;
+  }
+
+  private LoadedBuild create(List<CodeFile> files, List<Path> paths, PeerId program) {
+    ShippedClassLoader loader;
+    try {
+      loader =
+          new ShippedClassLoader(
+              paths, worker.loader(), ServiceTypes.namesOf(worker.services().get()));
+    } catch (IOException failed) {
+      throw new TaskRefusedException("a jar of the build cannot be opened: " + failed.getMessage());
+    }
+    UserObjectCodec codec = worker.codec().forLoader(loader);
+    codec.useStore(worker.shared().storeOf(codec));
+    var build =
+        new LoadedBuild(
+            program.incarnation(), files, loader, new TaskCodecs(codec), System::nanoTime);
+    unloads.put(build, new CompletableFuture<>());
+    var _ = build.whenUnused().thenRun(() -> startUnloading(build));
+    worker
+        .kernel()
+        .recordEvent(EVENT, "the build %s of %s was loaded".formatted(build.id(), program));
+    return build;
+  }
+
+  private static void registerProviders(LoadedBuild build) {
+    if (build.tryAcquire()) {
+      try {
+        JdkRegistries.register(build.shippedLoader());
+      } finally {
+        build.release();
+      }
     }
   }
 
-  private void scheduleSweep() {
-    if (sweeping.compareAndSet(false, true)) {
+  /** Unloads the builds of a program as soon as their tasks have ended. Does not block. */
+  public void endProgram(long program) {
+    builds.all().stream().filter(build -> build.program() == program).forEach(this::retire);
+  }
+
+  private void retire(LoadedBuild build) {
+    build.retire();
+    ProgramResources resources = build.shippedLoader().resources();
+    if (!build.unloaded().getAsBoolean()) {
+      // A task that reads the output of a child process does not notice its cancellation.
       var _ =
           worker
               .kernel()
               .scheduler()
-              .after(
-                  SWEEP_INTERVAL,
-                  () -> {
-                    sweeping.set(false);
-                    if (unloadIdle(LoadedBuilds.MAX_IDLE) > 0) {
-                      scheduleSweep();
-                    }
-                  });
+              .after(CANCEL_TIMEOUT, () -> Thread.startVirtualThread(resources::stopProcesses));
     }
   }
 
-  /** Unloads the builds that were idle for this long. Returns the number of the others. */
+  /** Waits for the builds that are about to be unloaded, for each at most once. */
+  private void awaitRetired() {
+    unloads.entrySet().stream()
+        .filter(each -> each.getKey().isRetired())
+        .map(each ->
+            each.getValue()
+                .completeOnTimeout(false, UNLOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  /** Unloads the builds that were idle for this long. Blocks. Returns the number of the others. */
   public int unloadIdle(Duration idle) {
-    return builds.unloadIdle(idle);
+    builds.all().stream()
+        .filter(build -> build.idleNanos() >= idle.toNanos())
+        .forEach(this::retire);
+    awaitRetired();
+    return builds.all().size();
   }
 
-  private void onUnloaded(LoadedBuild build) {
-    worker.shared().dropValuesOf(build.codecs().values());
-    unloadListener.run();
+  private void startUnloading(LoadedBuild build) {
+    Thread thread =
+        Thread.ofVirtual()
+            .name("cusinart-unload")
+            .inheritInheritableThreadLocals(false)
+            .unstarted(() -> unload(build));
+    thread.setContextClassLoader(worker.loader());
+    thread.start();
+  }
+
+  private void unload(LoadedBuild build) {
     try {
-      build.loader().close();
-    } catch (IOException failed) {
-      LOG.debug("The files of build [{}] were not closed", build.id(), failed);
+      List<String> threads = BuildCleanup.run(build);
+      worker
+          .kernel()
+          .recordEvent(
+              EVENT,
+              threads.isEmpty()
+                  ? "the build %s was unloaded".formatted(build.id())
+                  : "the build %s was unloaded, but stays in memory until its threads %s end"
+                      .formatted(build.id(), threads));
+    } finally {
+      worker.shared().dropValuesOf(build.codecs().values());
+      store.release(build.files());
+      builds.remove(build);
+      unloadListener.run();
+      Optional.ofNullable(unloads.remove(build)).ifPresent(each -> each.complete(true));
     }
-    store.release(build.files());
-    List<String> threads = threadsOf(build.loader());
-    worker
-        .kernel()
-        .recordEvent(
-            EVENT,
-            threads.isEmpty()
-                ? "the build %s was unloaded".formatted(build.id())
-                : "the build %s was unloaded, but stays in memory until its threads %s end"
-                    .formatted(build.id(), threads));
-  }
-
-  /** Returns the names of some platform threads that the code of a build has started. */
-  private static List<String> threadsOf(ClassLoader loader) {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> loader.equals(thread.getContextClassLoader()))
-        .map(Thread::getName)
-        .sorted()
-        .limit(10)
-        .toList();
   }
 
   /**
@@ -156,9 +221,14 @@ public final class BuildLoader {
     }
   }
 
-  /** Unloads the builds that are not in use, and deletes temporary files. */
+  /** Unloads the builds, and deletes temporary files. Blocks. */
   public void close() {
-    unloadIdle(Duration.ZERO);
+    List<LoadedBuild> all = builds.all();
+    all.forEach(LoadedBuild::retire);
+    all.stream()
+        .filter(build -> !build.unloaded().getAsBoolean())
+        .forEach(build -> build.shippedLoader().resources().stopProcesses());
+    awaitRetired();
     store.close();
   }
 }

@@ -70,6 +70,7 @@ record BuildNegotiation(
 
   /** Returns the worker's digest. If its classes are unknown, no build counts as equal to them. */
   private static BuildDigest digestOf(LocalBuild own) {
+    own.checkFolders();
     try {
       return own.digest();
     } catch (RuntimeFailure.Invalid _) {
@@ -100,7 +101,7 @@ record BuildNegotiation(
             CodeFile.idOf(files),
             each.described(),
             files.stream().map(file -> file.name() + " " + file.hash()).toList()));
-    return worker.loader().load(files, this::read, client.toString());
+    return worker.loader().load(files, this::read, client);
   }
 
   private byte[] read(CodeFile file, long offset) {

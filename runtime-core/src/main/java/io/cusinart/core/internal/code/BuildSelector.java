@@ -61,7 +61,7 @@ public final class BuildSelector {
     this.parts = parts;
     this.own = new LocalBuild(classPath, parts.settings().maxBuildBytes(), false);
     this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onAnnounced);
-    parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isUnloaded));
+    parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isRetired));
     var _ =
         parts
             .kernel()
@@ -70,9 +70,9 @@ public final class BuildSelector {
                 view -> choices.keySet().removeIf(key -> view.member(key.program()).isEmpty()));
   }
 
-  private static boolean isUnloaded(CompletableFuture<BuildChoice> choice) {
+  private static boolean isRetired(CompletableFuture<BuildChoice> choice) {
     LoadedBuild build = choice.state() == Future.State.SUCCESS ? choice.resultNow().build() : null;
-    return build != null && build.unloaded().getAsBoolean();
+    return build != null && build.isRetired();
   }
 
   private CompletionStage<CodeMessage> onAnnounced(PeerId from, CodeMessage request) {

@@ -53,6 +53,12 @@ final class ClassFolder extends SimpleFileVisitor<Path> {
     return root.relativize(path).toString().replace(root.getFileSystem().getSeparator(), "/");
   }
 
+  /** Tests if a directory holds a package that builds take from the node. */
+  static boolean isApiPackage(Path root, Path directory) {
+    String name = root.relativize(directory).toString();
+    return BuildClassLoader.isApi(name.replace(root.getFileSystem().getSeparator(), ".") + ".");
+  }
+
   private static boolean isHidden(Path path) {
     return String.valueOf(path.getFileName()).startsWith(".");
   }
@@ -61,7 +67,7 @@ final class ClassFolder extends SimpleFileVisitor<Path> {
   public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
     boolean skipped =
         isHidden(directory)
-            || BuildClassLoader.isApi(nameOf(directory).replace('/', '.') + ".")
+            || isApiPackage(root, directory)
             || Files.exists(directory.resolve("cluster.json"))
             || Files.exists(directory.resolve("node.lock"));
     return skipped && !directory.equals(root)

@@ -13,13 +13,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,10 +31,12 @@ import java.util.stream.Stream;
  * @param problem the reason why the entries are not all known; empty if they are
  * @param stamp a hash of the host and of the paths, sizes and modification times; never 0. Nodes
  *     with equal stamps use the same files, and need not compare their contents
+ * @param folders the {@link FolderStamp} of each folder when the entries were listed
  */
-public record ClassPath(String host, List<Path> entries, String problem, long stamp) {
+public record ClassPath(
+    String host, List<Path> entries, String problem, long stamp, Map<Path, Long> folders) {
 
-  /** Lists the entries of a class loader, without opening them. */
+  /** Lists the entries of a class loader, without reading their contents. Blocks. */
   public static ClassPath of(ClassLoader loader, String host) {
     var entries = new ArrayList<Path>();
     String problem = "";
@@ -47,7 +52,16 @@ public record ClassPath(String host, List<Path> entries, String problem, long st
                 .formatted(each.getClass().getName());
       }
     }
-    return new ClassPath(host, List.copyOf(entries), problem, stampOf(host + problem, entries));
+    var folders = new HashMap<Path, Long>();
+    entries.stream()
+        .filter(Files::isDirectory)
+        .forEach(each -> folders.put(each, FolderStamp.of(each)));
+    return new ClassPath(
+        host,
+        List.copyOf(entries),
+        problem,
+        stampOf(host + problem, entries, folders),
+        Map.copyOf(folders));
   }
 
   private static Optional<List<Path>> entriesOf(ClassLoader loader) {
@@ -83,11 +97,11 @@ public record ClassPath(String host, List<Path> entries, String problem, long st
     }
   }
 
-  private static long stampOf(String prefix, List<Path> entries) {
+  private static long stampOf(String prefix, List<Path> entries, Map<Path, Long> folders) {
     var text = new StringBuilder(prefix);
     for (Path entry : entries) {
       File file = entry.toFile();
-      text.append('\n').append(entry);
+      text.append('\n').append(entry).append(' ').append(folders.getOrDefault(entry, 0L));
       if (file.isFile()) {
         text.append(' ').append(file.length()).append(' ').append(file.lastModified());
       }
@@ -98,7 +112,15 @@ public record ClassPath(String host, List<Path> entries, String problem, long st
 
   /** Tests if a jar was replaced since the entries were listed. */
   boolean hasChanged() {
-    return stampOf(host + problem, entries) != stamp;
+    return stampOf(host + problem, entries, folders) != stamp;
+  }
+
+  /** Returns the folders whose classes were compiled again since they were listed. Blocks. */
+  Set<Path> findRecompiledFolders() {
+    return folders.entrySet().stream()
+        .filter(each -> FolderStamp.of(each.getKey()) != each.getValue())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   /** Returns the entries that exist, with those that the manifests of jars add. Blocks. */

@@ -1,20 +1,34 @@
 package io.cusinart.core.internal.code;
 
 import com.typesafe.config.Config;
+import java.util.List;
 
 /**
  * The settings {@code cusinart.code}. Immutable.
  *
  * @param shipping true if a worker loads the builds of clients
  * @param taskOutput true if a client prints the output of its tasks
+ * @param variables the names of the environment variables that a client passes to its tasks
+ * @param properties the names of the system properties that a client passes to its tasks
  */
 public record CodeSettings(
-    boolean shipping, long maxBuildBytes, long maxStoreBytes, boolean taskOutput) {
+    boolean shipping,
+    long maxBuildBytes,
+    long maxStoreBytes,
+    boolean taskOutput,
+    List<String> variables,
+    List<String> properties) {
   /** The key of {@link #shipping}. */
   public static final String SHIPPING = "cusinart.code.shipping";
 
   /** The key of {@link #taskOutput}. */
   public static final String TASK_OUTPUT = "cusinart.code.task-output";
+
+  /** The key of {@link #variables}. */
+  public static final String VARIABLES = "cusinart.code.environment-variables";
+
+  /** The key of {@link #properties}. */
+  public static final String PROPERTIES = "cusinart.code.system-properties";
 
   static final String MAX_BUILD_BYTES = "cusinart.code.max-build-bytes";
   static final String MAX_STORE_BYTES = "cusinart.code.max-store-bytes";
@@ -34,6 +48,8 @@ public record CodeSettings(
         config.getBoolean(SHIPPING),
         config.getBytes(MAX_BUILD_BYTES),
         config.getBytes(MAX_STORE_BYTES),
-        config.getBoolean(TASK_OUTPUT));
+        config.getBoolean(TASK_OUTPUT),
+        config.getStringList(VARIABLES),
+        config.getStringList(PROPERTIES));
   }
 }

@@ -1,29 +1,52 @@
 package io.cusinart.core.internal.code;
 
+import io.cusinart.api.PerWorker;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.serialization.TaskCodecs;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A shipped build with its class loader, and the count of the attempts that use it. Thread-safe.
+ * A shipped build as one run of a program uses it: its class loader, its values, and the count of
+ * the attempts that use it. Once it is retired, it takes no further attempts, and it is unloaded
+ * when the last one has ended. Thread-safe.
  */
 public final class LoadedBuild implements TaskScope.Build {
-  private static final int UNLOADED = -1;
 
+  private static final int MAX_CAUSES = 20;
+
+  private final long program;
   private final String id;
   private final List<CodeFile> files;
-  private final BuildClassLoader loader;
+  private final ShippedClassLoader loader;
   private final TaskCodecs codecs;
   private final LongSupplier clock;
-  private final AtomicInteger users = new AtomicInteger();
-  private final BooleanSupplier unloaded = unloadedTest(users);
+  private final WorkerValues values = new WorkerValues();
+
+  /** The running attempts, plus one until the build is retired. */
+  private final AtomicInteger references = new AtomicInteger(1);
+
+  private final AtomicBoolean retired = new AtomicBoolean();
+  private final CompletableFuture<Boolean> unused = new CompletableFuture<>();
+  private final BooleanSupplier unloaded = unused::isDone;
+  private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+  private volatile boolean interrupted;
   private volatile long lastUsedNanos;
 
   LoadedBuild(
-      List<CodeFile> files, BuildClassLoader loader, TaskCodecs codecs, LongSupplier clock) {
+      long program,
+      List<CodeFile> files,
+      ShippedClassLoader loader,
+      TaskCodecs codecs,
+      LongSupplier clock) {
+    this.program = program;
     this.id = CodeFile.idOf(files);
     this.files = List.copyOf(files);
     this.loader = loader;
@@ -32,9 +55,8 @@ public final class LoadedBuild implements TaskScope.Build {
     this.lastUsedNanos = clock.getAsLong();
   }
 
-  /** Static, so that the result does not refer to the build. */
-  private static BooleanSupplier unloadedTest(AtomicInteger users) {
-    return () -> users.get() == UNLOADED;
+  long program() {
+    return program;
   }
 
   String id() {
@@ -51,9 +73,22 @@ public final class LoadedBuild implements TaskScope.Build {
     return loader;
   }
 
+  ShippedClassLoader shippedLoader() {
+    return loader;
+  }
+
   @Override
   public TaskCodecs codecs() {
     return codecs;
+  }
+
+  WorkerValues values() {
+    return values;
+  }
+
+  @Override
+  public PerWorker.Store perWorkerValues() {
+    return values.storeOf(program);
   }
 
   @Override
@@ -61,27 +96,77 @@ public final class LoadedBuild implements TaskScope.Build {
     return unloaded;
   }
 
-  /** Begins a use of the build. Returns false if it was unloaded. */
+  @Override
+  public void onUnload(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Returns a stage that completes when the build is retired and no attempt uses it. */
+  CompletionStage<Boolean> whenUnused() {
+    return unused;
+  }
+
+  @Override
+  public void onInterrupt() {
+    interrupted = true;
+  }
+
+  @Override
+  public boolean retireIfBrokenBy(Throwable thrown) {
+    boolean broken = interrupted && isFailedClass(thrown);
+    if (broken) {
+      retire();
+    }
+    return broken;
+  }
+
+  /** Tests if an exception says that the static initializer of a class has failed earlier. */
+  private static boolean isFailedClass(Throwable thrown) {
+    Throwable each = thrown;
+    for (int i = 0; each != null && i < MAX_CAUSES; i++, each = each.getCause()) {
+      if (each instanceof NoClassDefFoundError
+          && each.getCause() instanceof ExceptionInInitializerError) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Begins a use of the build. Returns false if it was retired. */
   public boolean tryAcquire() {
-    return users.getAndUpdate(now -> now == UNLOADED ? now : now + 1) != UNLOADED;
+    return !retired.get() && references.getAndUpdate(now -> now == 0 ? 0 : now + 1) > 0;
   }
 
   @Override
   public void release() {
     touch();
-    users.decrementAndGet();
+    dropReference();
   }
 
   void touch() {
     lastUsedNanos = clock.getAsLong();
   }
 
+  /** Returns the time since the last use; negative while an attempt uses the build. */
   long idleNanos() {
-    return users.get() > 0 ? 0 : clock.getAsLong() - lastUsedNanos;
+    return references.get() > 1 ? -1 : clock.getAsLong() - lastUsedNanos;
   }
 
-  /** Prevents further uses. Returns false if the build is in use. */
-  boolean tryUnload() {
-    return users.compareAndSet(0, UNLOADED);
+  boolean isRetired() {
+    return retired.get();
+  }
+
+  /** Prevents further uses. Idempotent. */
+  void retire() {
+    if (retired.compareAndSet(false, true)) {
+      dropReference();
+    }
+  }
+
+  private void dropReference() {
+    if (references.decrementAndGet() == 0) {
+      unused.complete(true);
+      listeners.forEach(Runnable::run);
+    }
   }
 }

@@ -2,86 +2,72 @@ package io.cusinart.core.internal.code;
 
 import io.cusinart.api.Outcome;
 import io.cusinart.core.execution.TaskRefusedException;
-import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The builds that a worker has loaded. A build is unloaded after five idle minutes, or earlier to
- * make room for another. Thread-safe.
+ * The builds that a worker has loaded. Each run of a program has its own, so that it inherits no
+ * static state. An idle build is retired if another needs its place. Thread-safe.
  */
 final class LoadedBuilds {
-  static final int MAX_LOADED = 8;
-  static final Duration MAX_IDLE = Duration.ofMinutes(5);
 
-  private final Consumer<LoadedBuild> onUnloaded;
-  private final Map<String, LoadedBuild> builds = new HashMap<>();
+  static final int MAX_LOADED = 64;
 
-  LoadedBuilds(Consumer<LoadedBuild> onUnloaded) {
-    this.onUnloaded = onUnloaded;
-  }
+  private final List<LoadedBuild> builds = new ArrayList<>();
 
-  synchronized Optional<LoadedBuild> find(String id) {
-    Optional<LoadedBuild> found = Optional.ofNullable(builds.get(id));
+  /** Returns the build with this id that a program uses. */
+  synchronized Optional<LoadedBuild> find(long program, String id) {
+    Optional<LoadedBuild> found =
+        builds.stream()
+            .filter(build -> build.program() == program && build.id().equals(id))
+            .filter(build -> !build.isRetired())
+            .findFirst();
     found.ifPresent(LoadedBuild::touch);
     return found;
   }
 
   /**
-   * Returns the build with this id, which is created unless it is loaded.
+   * Returns a program's build with this id, which is created unless it is loaded.
    *
    * @throws TaskRefusedException if the maximum number of builds is in use
    */
-  synchronized LoadedBuild load(String id, Supplier<LoadedBuild> create) {
-    Optional<LoadedBuild> present = find(id);
+  synchronized LoadedBuild load(long program, String id, Supplier<LoadedBuild> create) {
+    Optional<LoadedBuild> present = find(program, id);
     if (present.isPresent()) {
       return present.get();
     }
-    if (builds.size() >= MAX_LOADED && !unloadLeastRecentlyUsed()) {
-      throw new TaskRefusedException(
-          Outcome.Reason.QUEUE_FULL,
-          "tasks of %s other builds are running, the limit; try again when one has ended"
-              .formatted(MAX_LOADED));
+    List<LoadedBuild> active = builds.stream().filter(build -> !build.isRetired()).toList();
+    if (active.size() >= MAX_LOADED) {
+      leastRecentlyUsed(active).retire();
     }
     LoadedBuild build = create.get();
-    builds.put(id, build);
+    builds.add(build);
     return build;
   }
 
-  private boolean unloadLeastRecentlyUsed() {
-    List<Map.Entry<LoadedBuild, Long>> byIdleTime =
-        builds.values().stream()
-            .map(build -> Map.entry(build, build.idleNanos()))
-            .sorted(Map.Entry.<LoadedBuild, Long>comparingByValue().reversed())
-            .toList();
-    for (Map.Entry<LoadedBuild, Long> each : byIdleTime) {
-      if (unload(each.getKey())) {
-        return true;
-      }
-    }
-    return false;
+  private static LoadedBuild leastRecentlyUsed(List<LoadedBuild> active) {
+    return active.stream()
+        .map(build -> Map.entry(build, build.idleNanos()))
+        .filter(each -> each.getValue() >= 0)
+        .max(Map.Entry.comparingByValue())
+        .orElseThrow(() ->
+            new TaskRefusedException(
+                Outcome.Reason.QUEUE_FULL,
+                "tasks of %s other programs are running, the limit; try again when one has ended"
+                    .formatted(MAX_LOADED)))
+        .getKey();
   }
 
-  /** Unloads the builds that were idle for this long. Returns the number of the others. */
-  synchronized int unloadIdle(Duration idle) {
-    for (LoadedBuild build : List.copyOf(builds.values())) {
-      if (build.idleNanos() >= idle.toNanos()) {
-        unload(build);
-      }
-    }
-    return builds.size();
+  /** Returns all builds, including those that are retired but still in use. */
+  synchronized List<LoadedBuild> all() {
+    return List.copyOf(builds);
   }
 
-  private boolean unload(LoadedBuild build) {
-    boolean unused = build.tryUnload();
-    if (unused) {
-      builds.remove(build.id());
-      onUnloaded.accept(build);
-    }
-    return unused;
+  /** Forgets a build that is unloaded. */
+  synchronized void remove(LoadedBuild build) {
+    builds.remove(build);
   }
 }

@@ -8,36 +8,28 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.function.Predicate;
-import java.util.zip.CRC32;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The build on this node's class path. It is read when a peer first asks for it, and hashed only if
  * it has to be shipped. Thread-safe; methods block.
  */
 final class LocalBuild {
-  /** The digest, the entry in which each of its keys was found first, and the entries to ship. */
-  private record Scan(
-      BuildDigest digest,
-      String sample,
-      Map<String, Path> sources,
-      Map<Path, Optional<Payload>> entries) {}
+  private static final Logger LOG = LoggerFactory.getLogger(LocalBuild.class);
 
   private final ClassPath classPath;
   private final long maxFolderBytes;
   private final boolean mayBeShipped;
   private final Map<String, Path> entriesByHash = new HashMap<>();
-  private @Nullable Scan scan;
+  private @Nullable BuildScan scan;
+  private Set<Path> recompiled = Set.of();
   private @Nullable List<CodeFile> files;
 
   /**
@@ -71,24 +63,37 @@ final class LocalBuild {
 
   /** Names the build of a package by its jar or folder and its checksum. */
   String describe(String key) {
-    Scan known = scan();
+    BuildScan known = scan();
     return "%s with checksum %s"
         .formatted(
             known.sources().get(key),
             HexFormat.of().toHexDigits(known.digest().sums().getOrDefault(key, 0L), 8));
   }
 
-  private synchronized Scan scan() {
+  /** Makes the next comparison consider the folders that were compiled again meanwhile. */
+  synchronized void checkFolders() {
+    Set<Path> now = classPath.findRecompiledFolders();
+    if (!now.equals(recompiled)) {
+      recompiled = now;
+      scan = null;
+    }
+  }
+
+  private synchronized BuildScan scan() {
     if (scan == null) {
       if (!classPath.problem().isEmpty()) {
         throw new RuntimeFailure.Invalid(classPath.problem());
       }
-      if (classPath.hasChanged()) {
+      if (classPath.hasChanged()
+          || (mayBeShipped && !classPath.findRecompiledFolders().isEmpty())) {
         throw new RuntimeFailure.Invalid(
-            "a jar on its class path has changed since it started; start the program again");
+            "a jar or class on its class path has changed since it started; start the program again");
       }
       try {
-        scan = readEntries();
+        scan =
+            BuildScan.read(
+                classPath.entries(),
+                new BuildScan.Options(maxFolderBytes, mayBeShipped, recompiled));
       } catch (IOException failed) {
         throw unreadable(failed);
       }
@@ -98,38 +103,6 @@ final class LocalBuild {
 
   private static RuntimeFailure unreadable(IOException failed) {
     return new RuntimeFailure.Invalid("its class path cannot be read: " + failed.getMessage());
-  }
-
-  private Scan readEntries() throws IOException {
-    var digest = new BuildDigest.Builder();
-    var sources = new HashMap<String, Path>();
-    var entries = new LinkedHashMap<Path, Optional<Payload>>();
-    for (Path entry : ClassPath.withManifestEntries(classPath.entries())) {
-      var keys = new HashSet<String>();
-      Optional<Payload> packed = Optional.empty();
-      if (Files.isDirectory(entry)) {
-        SortedMap<String, byte[]> contents = ClassFolder.read(entry, maxFolderBytes);
-        contents.forEach((name, bytes) -> digest.add(name, crcOf(bytes)).ifPresent(keys::add));
-        packed = mayBeShipped ? Optional.of(new Payload(ClassFolder.pack(contents))) : packed;
-      } else {
-        try (var jar = new ZipFile(entry.toFile())) {
-          jar.stream()
-              .filter(Predicate.not(ZipEntry::isDirectory))
-              .forEach(file -> digest.add(file.getName(), file.getCrc()).ifPresent(keys::add));
-        }
-      }
-      keys.forEach(key -> sources.putIfAbsent(key, entry));
-      if (!keys.isEmpty()) {
-        entries.put(entry, packed);
-      }
-    }
-    return new Scan(digest.build(), digest.sample(), sources, entries);
-  }
-
-  private static long crcOf(byte[] bytes) {
-    var crc = new CRC32();
-    crc.update(bytes);
-    return crc.getValue();
   }
 
   /** Returns the files to ship, in the order of the class path, without the runtime's own jars. */
@@ -144,6 +117,11 @@ final class LocalBuild {
             hashed.add(file);
           });
       files = List.copyOf(hashed);
+      if (!scan().privateKeys().isEmpty()) {
+        LOG.warn(
+            "Private keys on the class path are not shipped, so tasks cannot read them: {}",
+            scan().privateKeys());
+      }
     }
     return files;
   }

@@ -1,5 +1,7 @@
 package io.cusinart.core.internal.programs;
 
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
 import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.internal.code.BuildServer;
 import io.cusinart.core.internal.code.ClassPath;
@@ -8,16 +10,31 @@ import io.cusinart.core.internal.debug.OutputPrinter;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.shared.SharedValues;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The services of a client for the workers that run its tasks. Thread-safe. */
 public final class ClientSupport {
+  private static final Duration END_TIMEOUT = Duration.ofMillis(300);
+
   private final Submitters submitters;
   private final UserObjectCodec codec;
   private final SharedValues shared;
   private final String host;
   private final CodeSettings settings;
   private final BuildServer server;
+  private final PeerClient<ProgramMessage, ProgramMessage> workers;
 
   /** Starts the services, and marks the client's tasks with its build. */
   public ClientSupport(
@@ -28,8 +45,45 @@ public final class ClientSupport {
     this.host = classPath.host();
     this.settings = CodeSettings.from(kernel.config());
     this.server = new BuildServer(kernel, settings, classPath);
+    this.workers = kernel.peers().register(ProgramMessage.PROTOCOL, this::onRequest);
     OutputPrinter.start(kernel);
     submitters.setProgram(codec, originOf(classPath));
+  }
+
+  private CompletionStage<ProgramMessage> onRequest(PeerId from, ProgramMessage request) {
+    if (!(request instanceof ProgramMessage.GetEnvironment)) {
+      throw new RuntimeFailure.Invalid("a client does not answer this request");
+    }
+    return CompletableFuture.completedStage(
+        new ProgramMessage.Environment(
+            valuesOf(settings.variables(), System::getenv),
+            valuesOf(settings.properties(), System::getProperty)));
+  }
+
+  private static Map<String, String> valuesOf(
+      List<String> names, Function<String, @Nullable String> lookup) {
+    var values = new HashMap<String, String>();
+    for (String name : names) {
+      Optional.ofNullable(name.isEmpty() ? null : lookup.apply(name))
+          .ifPresent(value -> values.put(name, value));
+    }
+    return values;
+  }
+
+  /**
+   * Tells the workers that the program has ended, and waits briefly for their replies. A worker
+   * that misses this learns it from the membership.
+   */
+  public void announceEnd() {
+    CompletableFuture<?>[] replies =
+        workers.broadcast(new ProgramMessage.Ended()).values().stream()
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new);
+    var _ =
+        Stages.join(
+            CompletableFuture.allOf(replies)
+                .handle((_, _) -> true)
+                .completeOnTimeout(false, END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   private Origin originOf(ClassPath classPath) {

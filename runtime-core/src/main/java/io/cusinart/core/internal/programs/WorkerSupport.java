@@ -1,5 +1,7 @@
 package io.cusinart.core.internal.programs;
 
+import io.cusinart.api.PerWorker;
+import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.execution.TaskScope;
@@ -10,6 +12,7 @@ import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
 import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.code.WorkerValues;
 import io.cusinart.core.internal.debug.OutputSenders;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.StackCommands;
@@ -24,10 +27,13 @@ import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -37,12 +43,18 @@ import java.util.stream.LongStream;
 public final class WorkerSupport implements TaskScopes {
   private static final long MAX_RECORDED_BYTES = 64L << 20;
   private static final int HEAP_FRACTION = 32;
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final BuildLoader.Worker worker;
   private final BuildLoader builds;
   private final BuildSelector selector;
   private final OutputSenders outputs;
   private final TaskRecorder recorder;
+  private final ProgramLifecycle programs;
+
+  /** The values of the tasks that use the worker's own classes. */
+  private final WorkerValues values = new WorkerValues();
+
   private final AttemptHistory history = new AttemptHistory(System.nanoTime());
 
   /**
@@ -70,6 +82,7 @@ public final class WorkerSupport implements TaskScopes {
                 identities.orElse(_ -> Optional.empty()),
                 new AuditLog()),
             classPath);
+    this.programs = new ProgramLifecycle(kernel, this::endProgram);
     this.outputs = new OutputSenders(kernel);
     this.recorder =
         new TaskRecorder(
@@ -91,6 +104,27 @@ public final class WorkerSupport implements TaskScopes {
     TaskScope.Output output = origin.output() ? outputs.of(program) : null;
     BuildChoice choice = selector.acquire(program, origin.build(), body);
     return new TaskScope(choice.build(), choice.missingClassAdvice(), output);
+  }
+
+  @Override
+  public ProgramEnvironment environmentOf(Request.RunTask task) {
+    Origin origin = task.originOrNone();
+    return origin.build() == 0
+        ? ProgramEnvironment.EMPTY
+        : programs.environmentOf(origin.programOf(task.key().task()));
+  }
+
+  @Override
+  public PerWorker.Store perWorkerValuesOf(Request.RunTask task) {
+    return values.storeOf(task.originOrNone().programOf(task.key().task()));
+  }
+
+  private void endProgram(long program) {
+    builds.endProgram(program);
+    worker.shared().endProgram(program);
+    if (values.isUsedBy(program)) {
+      Thread.ofVirtual().name("cusinart-unload").start(() -> values.endProgram(program));
+    }
   }
 
   @Override
@@ -122,5 +156,15 @@ public final class WorkerSupport implements TaskScopes {
   /** Returns the shipped builds. */
   public BuildLoader builds() {
     return builds;
+  }
+
+  /** Closes the values and the builds of all programs. Blocks for some seconds at most. */
+  public void close() {
+    CompletableFuture<Boolean> closed =
+        CompletableFuture.runAsync(values::close, Thread::startVirtualThread)
+            .handle((_, _) -> true)
+            .completeOnTimeout(false, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    builds.close();
+    closed.join();
   }
 }

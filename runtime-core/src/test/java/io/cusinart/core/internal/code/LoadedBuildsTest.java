@@ -7,8 +7,8 @@ import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.settings.SerializationSettings;
-import java.util.ArrayList;
-import java.util.HexFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,20 +16,25 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class LoadedBuildsTest {
-  private final AtomicLong nanos = new AtomicLong();
-  private final List<LoadedBuild> unloaded = new ArrayList<>();
-  private final LoadedBuilds builds = new LoadedBuilds(unloaded::add);
 
-  private LoadedBuild load(int number) {
+  private static final List<CodeFile> FILES = List.of(new CodeFile("app.jar", "0".repeat(64), 1));
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final LoadedBuilds builds = new LoadedBuilds();
+
+  private LoadedBuild load(int program) {
     nanos.incrementAndGet();
-    List<CodeFile> files =
-        List.of(new CodeFile("app.jar", HexFormat.of().toHexDigits(number).repeat(8), 1));
-    var loader = new BuildClassLoader(List.of(), getClass().getClassLoader(), Set.of());
-    var codecs =
-        new TaskCodecs(
-            UserObjectCodec.create(new SerializationSettings(List.of(), 64, 1_024), loader));
-    return builds.load(
-        CodeFile.idOf(files), () -> new LoadedBuild(files, loader, codecs, nanos::get));
+    return builds.load(program, CodeFile.idOf(FILES), () -> create(program));
+  }
+
+  private LoadedBuild create(int program) {
+    try {
+      var loader = new ShippedClassLoader(List.of(), getClass().getClassLoader(), Set.of());
+      var codec = UserObjectCodec.create(new SerializationSettings(List.of(), 64, 1_024), loader);
+      return new LoadedBuild(program, FILES, loader, new TaskCodecs(codec), nanos::get);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 
   @Test
@@ -44,19 +49,21 @@ final class LoadedBuildsTest {
     all.get(1).release();
     var _ = load(100);
 
-    assertThat(unloaded).containsExactly(all.get(3));
+    assertThat(all).filteredOn(LoadedBuild::isRetired).containsExactly(all.get(3));
     assertThat(all.get(3).tryAcquire()).isFalse();
   }
 
   @Test
-  void anIdleBuildIsUnloadedButNotOneWithALongTask() {
-    LoadedBuild idle = load(1);
-    assertThat(load(2).tryAcquire()).isTrue();
-    assertThat(builds.unloadIdle(LoadedBuilds.MAX_IDLE)).isEqualTo(2);
+  void retiredBuildIsUnloadedAfterItsLastTaskAndLoadedAnew() {
+    LoadedBuild build = load(1);
+    assertThat(load(1)).isSameAs(build);
+    assertThat(build.tryAcquire()).isTrue();
 
-    nanos.addAndGet(LoadedBuilds.MAX_IDLE.toNanos());
+    build.retire();
+    assertThat(build.unloaded().getAsBoolean()).isFalse();
+    assertThat(load(1)).isNotSameAs(build);
 
-    assertThat(builds.unloadIdle(LoadedBuilds.MAX_IDLE)).isOne();
-    assertThat(unloaded).containsExactly(idle);
+    build.release();
+    assertThat(build.unloaded().getAsBoolean()).isTrue();
   }
 }

@@ -89,4 +89,53 @@ final class LocalBuildTest {
     assertThatThrownBy(buildOf(folder(directory, "big=" + "x".repeat(1_001)))::digest)
         .hasMessageContaining("max-build-bytes");
   }
+
+  @Test
+  void entriesWithoutClassesAreShipped(@TempDir Path directory) throws IOException {
+    LocalBuild build =
+        buildOf(
+            folder(directory, "application.conf=shop.vat=19"),
+            folder(directory, "logback.xml=1"),
+            jar(directory, "META-INF/native/libepoll.so=1"),
+            jar(directory, "ch/qos/logback/core/Appender.class=1"));
+
+    assertThat(build.files()).hasSize(4);
+  }
+
+  @Test
+  void settingsOfTheApplicationAreComparedButNotThoseOfTheRuntime(@TempDir Path directory)
+      throws IOException {
+    BuildDigest worker = buildOf(jar(directory, "application.conf=shop.vat=19")).digest();
+    Path otherPort = folder(directory, "application.conf=shop.vat=19\r\ncusinart.node.port=1");
+    Path otherRate = folder(directory, "application.conf=shop.vat=7");
+
+    assertThat(buildOf(otherPort).digest().isContainedIn(worker)).isTrue();
+    assertThat(buildOf(otherRate).digest().isContainedIn(worker)).isFalse();
+  }
+
+  @Test
+  void privateKeysAreNotShipped(@TempDir Path directory) throws IOException {
+    String certificate = "ca/authority.pem=-----BEGIN CERTIFICATE-----";
+    Path withKey = folder(directory, certificate, "ca/key.pem=-----BEGIN EC PRIVATE KEY-----");
+
+    assertThat(buildOf(withKey).files().getFirst().hash())
+        .isEqualTo(buildOf(folder(directory, certificate)).files().getFirst().hash());
+  }
+
+  @Test
+  void workerDoesNotTakeARecompiledFolderForItsOwnClasses(@TempDir Path directory)
+      throws IOException {
+    Path shared = folder(directory, "app/A.class=1");
+    try (var loader =
+        new BuildClassLoader(List.of(shared), ClassLoader.getSystemClassLoader(), Set.of())) {
+      var worker = new LocalBuild(ClassPath.of(loader, "host"), 1_000, false);
+      Files.writeString(shared.resolve("app/A.class"), "22");
+      LocalBuild program = buildOf(shared);
+
+      worker.checkFolders();
+
+      assertThat(program.stamp()).isNotEqualTo(worker.stamp());
+      assertThat(program.digest().findDifferentPackage(worker.digest())).contains("app.*");
+    }
+  }
 }

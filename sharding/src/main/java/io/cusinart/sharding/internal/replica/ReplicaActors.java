@@ -145,7 +145,7 @@ final class ReplicaActors implements ReplicaHost {
       ClassLoader own = ReplicaActors.class.getClassLoader();
       Config config =
           ConfigFactory.parseResources(own, "cusinart-replicas.conf")
-              .withFallback(ConfigFactory.defaultReference(loader))
+              .withFallback(PekkoClassLoader.defaultReference(loader))
               .resolve();
       system =
           ActorSystem.create(

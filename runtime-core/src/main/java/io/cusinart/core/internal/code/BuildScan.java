@@ -1,0 +1,153 @@
+package io.cusinart.core.internal.code;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cusinart.core.serialization.Payload;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/**
+ * The result of reading a class path. Immutable.
+ *
+ * @param sample the name of one file of the digest, or an empty one
+ * @param sources the entry in which each key of the digest was found first
+ * @param entries the entries to ship, which are all but those of the runtime; folders with their
+ *     packed contents
+ * @param privateKeys the files of folders that were left out because they hold a private key
+ */
+record BuildScan(
+    BuildDigest digest,
+    String sample,
+    Map<String, Path> sources,
+    Map<Path, Optional<Payload>> entries,
+    List<Path> privateKeys) {
+
+  private static final Pattern PRIVATE_KEY =
+      Pattern.compile("-----BEGIN [A-Z0-9 ]*PRIVATE KEY[A-Z ]*-----");
+
+  /** Larger files are data, and are not searched for keys. */
+  private static final int MAX_KEY_FILE_BYTES = 1 << 20;
+
+  /**
+   * The way in which folders are read.
+   *
+   * @param pack true to keep a packed copy of each folder
+   * @param recompiled folders whose classes this JVM may have loaded in an earlier version, so that
+   *     they must equal no others
+   */
+  record Options(long maxFolderBytes, boolean pack, Set<Path> recompiled) {}
+
+  /** Reads jars and folders, and those that the manifests of the jars name. Blocks. */
+  static BuildScan read(List<Path> classPath, Options options) throws IOException {
+    var reader = new EntryReader(options);
+    for (Path entry : ClassPath.withManifestEntries(classPath)) {
+      if (Files.isDirectory(entry)) {
+        reader.readFolder(entry);
+      } else {
+        reader.readJar(entry);
+      }
+    }
+    return new BuildScan(
+        reader.digest.build(),
+        reader.digest.sample(),
+        reader.sources,
+        reader.entries,
+        List.copyOf(reader.privateKeys));
+  }
+
+  private static final class EntryReader {
+    private final Options options;
+    private final BuildDigest.Builder digest = new BuildDigest.Builder();
+    private final Map<String, Path> sources = new HashMap<>();
+    private final Map<Path, Optional<Payload>> entries = new LinkedHashMap<>();
+    private final List<Path> privateKeys = new ArrayList<>();
+
+    EntryReader(Options options) {
+      this.options = options;
+    }
+
+    void readFolder(Path folder) throws IOException {
+      SortedMap<String, byte[]> contents = ClassFolder.read(folder, options.maxFolderBytes());
+      List<String> secret =
+          contents.entrySet().stream()
+              .filter(EntryReader::isPrivateKey)
+              .map(Map.Entry::getKey)
+              .toList();
+      secret.forEach(contents::remove);
+      secret.forEach(name -> privateKeys.add(folder.resolve(name)));
+      var keys = new HashSet<String>();
+      contents.forEach((name, bytes) -> {
+        boolean unknown = name.endsWith(".class") && options.recompiled().contains(folder);
+        Optional<String> key =
+            name.equals(BuildDigest.APPLICATION_CONF)
+                ? digest.addSettings(bytes)
+                : digest.add(name, crcOf(bytes) ^ (unknown ? 1 : 0));
+        key.ifPresent(keys::add);
+      });
+      boolean ofRuntime = contents.isEmpty() || Files.isDirectory(folder.resolve("io/cusinart"));
+      if (isShipped(folder, keys, ofRuntime)) {
+        entries.put(
+            folder,
+            options.pack()
+                ? Optional.of(new Payload(ClassFolder.pack(contents)))
+                : Optional.empty());
+      }
+    }
+
+    private static boolean isPrivateKey(Map.Entry<String, byte[]> file) {
+      return !file.getKey().endsWith(".class")
+          && file.getValue().length <= MAX_KEY_FILE_BYTES
+          && PRIVATE_KEY.matcher(new String(file.getValue(), ISO_8859_1)).find();
+    }
+
+    private static long crcOf(byte[] bytes) {
+      var crc = new CRC32();
+      crc.update(bytes);
+      return crc.getValue();
+    }
+
+    void readJar(Path file) throws IOException {
+      var keys = new HashSet<String>();
+      boolean ofRuntime;
+      try (var jar = new ZipFile(file.toFile())) {
+        ofRuntime = jar.size() == 0;
+        for (ZipEntry entry : Collections.list(jar.entries())) {
+          String name = entry.getName();
+          if (name.equals(BuildDigest.APPLICATION_CONF)) {
+            try (InputStream in = jar.getInputStream(entry)) {
+              digest.addSettings(in.readAllBytes()).ifPresent(keys::add);
+            }
+          } else if (!entry.isDirectory()) {
+            digest.add(name, entry.getCrc()).ifPresent(keys::add);
+            ofRuntime |= keys.isEmpty() && BuildClassLoader.isApi(name.replace('/', '.'));
+          }
+        }
+      }
+      if (isShipped(file, keys, ofRuntime)) {
+        entries.put(file, Optional.empty());
+      }
+    }
+
+    /** Records the keys of an entry. It is shipped unless it has only the runtime's own files. */
+    private boolean isShipped(Path entry, Set<String> keys, boolean ofRuntime) {
+      keys.forEach(key -> sources.putIfAbsent(key, entry));
+      return !keys.isEmpty() || !ofRuntime;
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.cusinart.core.internal.code;
+
+import java.io.File;
+
+/**
+ * The methods that the classes of a shipped build call after {@link CallSiteRewriter} has changed
+ * them. Each acts on the resources of its caller's build, on whichever thread it runs.
+ */
+public final class ProgramCalls {
+
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+  private ProgramCalls() {}
+
+  private static ShippedClassLoader loaderOf(Class<?> caller) {
+    return (ShippedClassLoader) caller.getClassLoader();
+  }
+
+  /** Records a new process, list of processes, temporary file or executor. */
+  public static void track(Object created) {
+    loaderOf(STACK.getCallerClass()).resources().track(created);
+  }
+
+  /** Replaces {@link File#deleteOnExit}. */
+  public static void deleteOnExit(File file) {
+    loaderOf(STACK.getCallerClass()).resources().deleteOnExit(file);
+  }
+
+  /** Replaces {@link Runtime#addShutdownHook}. */
+  public static void addShutdownHook(Runtime unused, Thread hook) {
+    loaderOf(STACK.getCallerClass()).resources().addHook(hook);
+  }
+
+  /** Replaces {@link Runtime#removeShutdownHook}. */
+  public static boolean removeShutdownHook(Runtime unused, Thread hook) {
+    return loaderOf(STACK.getCallerClass()).resources().removeHook(hook);
+  }
+
+  /** Returns the path from which the caller can load a native library. */
+  public static String nativeLibrary(String path) {
+    return NativeLibraries.pathFor(loaderOf(STACK.getCallerClass()), path);
+  }
+}
