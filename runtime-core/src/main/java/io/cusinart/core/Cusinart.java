@@ -35,7 +35,8 @@ public final class Cusinart implements AutoCloseable {
   }
 
   /**
-   * Starts a node and waits until it is a member. Blocks for about 2 s, at most 70 s.
+   * Starts a node and waits until it is a member. Blocks for about 2 s. It gives up after 70 s, or
+   * after three minutes if an overloaded cluster has accepted the node but not confirmed it.
    *
    * @throws RuntimeFailure.Invalid if the address cannot be bound or the name is taken
    * @throws RuntimeFailure.Unavailable if no seed admits the node

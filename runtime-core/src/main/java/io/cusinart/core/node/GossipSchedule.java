@@ -10,7 +10,9 @@ import java.time.Duration;
  *
  * <p>In a larger cluster a change goes to the leader, and from there to all members. This costs a
  * member one message and its reply, where gossip to random members costs it dozens, and connections
- * to all of them. Random gossip is the fallback if the membership makes no progress that way.
+ * to all of them. Random gossip is the fallback if the membership makes no progress that way, but
+ * not on a node that falls behind: there the cause is an overload, to which the new connections of
+ * all members would add.
  */
 final class GossipSchedule {
 
@@ -48,6 +50,7 @@ final class GossipSchedule {
   private int stableTicks;
   private int stalledTicks;
   private boolean large;
+  private boolean behind;
 
   /** The interval of the ticks, as a multiple of {@link #TICK}. */
   private int pace = 1;
@@ -60,6 +63,7 @@ final class GossipSchedule {
   boolean adapt(int members, int slowdown) {
     int before = pace;
     large = members > MEMBERS_PER_STEP;
+    behind = slowdown > 1;
     pace = Math.clamp(Math.ceilDiv(members, MEMBERS_PER_STEP), 1, MAX_STEPS) * slowdown;
     return pace != before;
   }
@@ -97,7 +101,7 @@ final class GossipSchedule {
    */
   Step onTick(boolean stable) {
     stableTicks = stable ? stableTicks + pace : 0;
-    stalledTicks = stable ? 0 : Math.min(stalledTicks + 1, STALLED_TICKS);
+    stalledTicks = stable || behind ? 0 : Math.min(stalledTicks + 1, STALLED_TICKS);
     if (stableTicks > STABLE_TICKS) {
       ticking = false;
       return Step.STOP;

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -92,7 +93,12 @@ final class Incarnation {
     ended.thenRun(() -> progress.ready().completeExceptionally(endedEarly(settings, system)));
     try {
       rejoinState.join(system, timeouts.discovery());
-      Components components = awaitMember(settings, progress.ready(), timeouts.admission());
+      Components components =
+          awaitMember(
+              settings,
+              progress.ready(),
+              timeouts,
+              () -> Cluster.get(system).state().members().size() > 1);
       requireFreeName(Cluster.get(system), components.self());
       return new Incarnation(system, components, ended);
     } catch (RuntimeException | Error failed) {
@@ -142,8 +148,10 @@ final class Incarnation {
    *
    * @param discovery for finding a cluster or forming one
    * @param admission for becoming a member of it
+   * @param joining further time for a node that the cluster has accepted but not yet marked as up,
+   *     which needs the agreement of all members
    */
-  record StartTimeouts(Duration discovery, Duration admission) {}
+  record StartTimeouts(Duration discovery, Duration admission, Duration joining) {}
 
   /**
    * Returns a stage that completes when the actor system has terminated, at the latest {@link
@@ -183,11 +191,27 @@ final class Incarnation {
   }
 
   private static Components awaitMember(
-      NodeSettings settings, CompletableFuture<Components> ready, Duration timeout) {
+      NodeSettings settings,
+      CompletableFuture<Components> ready,
+      StartTimeouts timeouts,
+      BooleanSupplier accepted) {
     try {
-      return ready.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      try {
+        return ready.get(timeouts.admission().toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException _) {
+        if (!accepted.getAsBoolean()) {
+          throw notAdmitted(settings, timeouts.admission());
+        }
+        return ready.get(timeouts.joining().toMillis(), TimeUnit.MILLISECONDS);
+      }
     } catch (TimeoutException _) {
-      throw notAdmitted(settings, timeout);
+      throw new RuntimeFailure.Unavailable(
+          "node %s could not join cluster %s within %s s, because not all members have confirmed it; look for suspected or overloaded nodes with `cusinart status`"
+              .formatted(
+                  settings.name(),
+                  settings.cluster(),
+                  timeouts.admission().plus(timeouts.joining()).toSeconds()),
+          RETRY_DELAY);
     } catch (ExecutionException broken) {
       throw broken.getCause() instanceof RuntimeFailure known
           ? known

@@ -32,7 +32,8 @@ final class RejoinLoop {
   private static final int MAX_DOUBLINGS = 5;
 
   private static final Incarnation.StartTimeouts TIMEOUTS =
-      new Incarnation.StartTimeouts(Duration.ofSeconds(Long.MAX_VALUE), Duration.ofSeconds(20));
+      new Incarnation.StartTimeouts(
+          Duration.ofSeconds(Long.MAX_VALUE), Duration.ofSeconds(20), Duration.ofSeconds(40));
 
   private final RejoinState rejoinState;
   private final CountDownLatch stopped = new CountDownLatch(1);

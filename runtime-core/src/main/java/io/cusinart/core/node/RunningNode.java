@@ -46,7 +46,8 @@ import org.slf4j.LoggerFactory;
 public final class RunningNode implements AutoCloseable {
 
   private static final Incarnation.StartTimeouts START_TIMEOUTS =
-      new Incarnation.StartTimeouts(Duration.ofSeconds(70), Duration.ofSeconds(70));
+      new Incarnation.StartTimeouts(
+          Duration.ofSeconds(70), Duration.ofSeconds(70), Duration.ofSeconds(110));
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration WORKERS_TIMEOUT = Duration.ofSeconds(10);

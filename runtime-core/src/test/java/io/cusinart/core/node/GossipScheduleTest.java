@@ -91,4 +91,14 @@ final class GossipScheduleTest {
     schedule.onProgress();
     assertThat(schedule.usesLeader()).isTrue();
   }
+
+  @Test
+  void overloadedNodeDoesNotFallBackToRandomGossip() {
+    schedule.adapt(24, 2);
+    schedule.onChange();
+
+    tick(2 * GossipSchedule.STALLED_TICKS, false);
+
+    assertThat(schedule.usesLeader()).isTrue();
+  }
 }
