@@ -1,7 +1,5 @@
 package io.cusinart.core.internal.code;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -117,23 +115,16 @@ public sealed class BuildClassLoader extends URLClassLoader permits ShippedClass
   @Override
   public Enumeration<URL> findResources(String name) throws IOException {
     var found = new ArrayList<URL>();
-    if (isDefaultConfig(name) || name.startsWith("META-INF/services/io.cusinart.")) {
-      found.addAll(Collections.list(node.getResources(name)));
-    }
     if (isDefaultConfig(name) && findResource(PEKKO_CLASS) != null) {
-      // The build's own Pekko refuses the defaults of another version, or of modules that it lacks.
-      found.removeIf(each -> !mentionsRuntime(each));
+      // The build's own Pekko refuses the settings of another version, and the node's serializers.
+      if (name.equals("reference.conf")) {
+        found.add(RuntimeDefaults.url());
+      }
+    } else if (isDefaultConfig(name) || name.startsWith("META-INF/services/io.cusinart.")) {
+      found.addAll(Collections.list(node.getResources(name)));
     }
     found.addAll(Collections.list(super.findResources(name)));
     return Collections.enumeration(found);
-  }
-
-  private static boolean mentionsRuntime(URL file) {
-    try (InputStream in = file.openStream()) {
-      return new String(in.readAllBytes(), UTF_8).contains("cusinart");
-    } catch (IOException _) {
-      return false;
-    }
   }
 
   private static boolean isDefaultConfig(String name) {

@@ -2,6 +2,8 @@ package io.cusinart.core.internal.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +43,7 @@ final class ShippedClassLoaderTest {
                 .run(null, null, null, "-proc:none", "-cp", "", "-d", "" + folder, "" + source))
         .isZero();
     Files.createDirectories(folder.resolve("META-INF/services"));
+    Files.createDirectories(folder.resolve("org/apache/pekko/actor"));
     for (String each : files) {
       Files.writeString(folder.resolve(each.split("=", 2)[0]), each.split("=", 2)[1]);
     }
@@ -133,6 +136,26 @@ final class ShippedClassLoaderTest {
       assertThat(appOf(first).call()).isEqualTo(true);
       assertThat(appOf(second).call()).isEqualTo(true);
       second.resources().deleteFiles();
+    }
+  }
+
+  @Test
+  void buildWithItsOwnPekkoGetsNoPekkoSettingsOfTheNode(@TempDir Path directory)
+      throws IOException {
+    Path jar =
+        jar(
+            directory,
+            "return 0;",
+            "org/apache/pekko/actor/ActorSystem.class=",
+            "reference.conf=pekko.version=1");
+
+    try (var build = load(jar)) {
+      Config defaults = ConfigFactory.defaultReference(build);
+
+      assertThat(defaults.getObject("pekko").unwrapped())
+          .containsEntry("version", 1)
+          .doesNotContainKey("actor");
+      assertThat(defaults.getString("cusinart.code.shipping")).isEqualTo("off");
     }
   }
 }
