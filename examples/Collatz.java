@@ -5,27 +5,31 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.state.*;
 import io.cusinart.core.Cusinart;
 
+static final int MIN_STEPS = 950;
+
 void main() {
   try (var cluster = Cusinart.connect()) {
+    String name = "found/" + UUID.randomUUID(); // state outlives a program, so each run has its own
     List<Integer> blocks = IntStream.range(0, 600).boxed().toList();
-    cluster.engine().mapAll((block, task) -> search(block, task), blocks);
-    var state = cluster.services().service(StateManager.class);
-    IO.println("950 steps or more: " + new TreeSet<>(found(state).get()));
+    cluster.engine().mapAll((block, task) -> search(block, name, task), blocks);
+    var found = found(cluster.services().service(StateManager.class), name);
+    IO.println(MIN_STEPS + " steps or more: " + new TreeSet<>(found.get()));
+    found.delete();
   }
 }
 
 // A task. It runs again elsewhere if its worker dies, which is safe because add is idempotent.
-static int search(int block, TaskContext task) {
+static int search(int block, String name, TaskContext task) {
   for (long start = block * 250_000L; start < (block + 1) * 250_000L; start++) {
     int steps = 0;
-    for (long n = start; n > 1; steps++) n = n % 2 == 0 ? n / 2 : 3 * n + 1;
-    if (steps >= 950) found(task.state()).add(start);
+    for (long n = start; n > 1; steps++) n = n % 2 == 0 ? n / 2 : Math.multiplyExact(n, 3) + 1;
+    if (steps >= MIN_STEPS) found(task.state(), name).add(start);
   }
   return block;
 }
 
 // A replicated set, whose reads and writes wait for a majority of the workers.
-static ORSet.Blocking<Long> found(StateManager state) {
-  return state.<Long>orSet("found").at(Consistency.majority(Duration.ofSeconds(20))).blocking();
+static ORSet.Blocking<Long> found(StateManager state, String name) {
+  return state.<Long>orSet(name).at(Consistency.majority(Duration.ofSeconds(20))).blocking();
 }
 // end::program
