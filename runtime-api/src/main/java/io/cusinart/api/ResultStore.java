@@ -58,4 +58,20 @@ public interface ResultStore {
    *     {@link RuntimeFailure.Unavailable} if the store cannot tell
    */
   CompletionStage<Optional<byte[]>> find(String key);
+
+  /**
+   * Deletes the results whose keys begin with a prefix, which frees these keys before their time to
+   * live has passed. Not atomic: a result that is stored meanwhile may remain.
+   *
+   * @param prefix empty for all results
+   * @return a stage that completes with the number of deleted results; exceptionally with {@link
+   *     RuntimeFailure.Unavailable} if nothing was deleted, or with {@link
+   *     RuntimeFailure.Indeterminate} if some results may remain
+   * @throws RuntimeFailure.Invalid if the store does not support deletion, as by default
+   */
+  default CompletionStage<Long> deleteByPrefix(String prefix) {
+    throw new RuntimeFailure.Invalid(
+        "the result store %s cannot delete results; use other keys"
+            .formatted(getClass().getName()));
+  }
 }

@@ -12,10 +12,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -30,18 +30,23 @@ final class ResultTable implements ReplicatedStateMachine {
   /** The first byte of a reply that continues with the result. Any other reply is empty. */
   private static final byte FOUND = 1;
 
+  /** The version of the commands that has introduced {@link Delete}. */
+  static final int DELETE_VERSION = 1;
+
   private static final int SNAPSHOT_VERSION = 1;
 
   /** Limits the work of one command, and with it the delay of the following ones. */
-  private static final int MAX_EXPIRED_AT_ONCE = 10_000;
+  private static final int MAX_REMOVED_AT_ONCE = 10_000;
 
   /** The expired results of an idle shard are removed together, after this delay. */
   private static final long EXPIRY_DELAY_MILLIS = 10_000;
 
   private static final RecordFormat<Put> PUT = new RecordFormat<>(Put.class);
+  private static final RecordFormat<Delete> DELETE = new RecordFormat<>(Delete.class);
+  private static final RecordFormat<Deleted> DELETED = new RecordFormat<>(Deleted.class);
 
   /**
-   * The only command. Without a time to live it stores nothing, and only removes expired results.
+   * Stores a result. Without a time to live it stores nothing, and only removes expired results.
    *
    * @param limitBytes the memory that the shard may use afterwards
    */
@@ -57,6 +62,29 @@ final class ResultTable implements ReplicatedStateMachine {
     }
   }
 
+  /** Removes the first results whose keys begin with a prefix. Its reply is a {@link Deleted}. */
+  record Delete(String deletePrefix) {
+    Delete {
+      requireNonNull(deletePrefix);
+    }
+
+    byte[] encode() {
+      return DELETE.encode(this).bytes();
+    }
+  }
+
+  /**
+   * The reply to a {@link Delete}.
+   *
+   * @param count number of removed results that had not expired
+   * @param more whether further results have the prefix
+   */
+  record Deleted(int count, boolean more) {
+    static Deleted decode(byte[] reply) {
+      return DELETED.decode(reply);
+    }
+  }
+
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Entry(String key, byte[] result, long expiresMillis) {
 
@@ -69,7 +97,7 @@ final class ResultTable implements ReplicatedStateMachine {
     }
   }
 
-  private final Map<String, Entry> byKey = new HashMap<>();
+  private final TreeMap<String, Entry> byKey = new TreeMap<>();
   private final TreeSet<Entry> byExpiry =
       new TreeSet<>(Comparator.comparingLong(Entry::expiresMillis).thenComparing(Entry::key));
   private long sizeBytes;
@@ -83,8 +111,27 @@ final class ResultTable implements ReplicatedStateMachine {
 
   @Override
   public byte[] apply(byte[] command, long timeMillis) {
-    Put put = PUT.decode(command);
-    for (int i = 0; i < MAX_EXPIRED_AT_ONCE && hasExpired(timeMillis); i++) {
+    Object fields = PUT.parse(command);
+    return fields instanceof Map<?, ?> names && names.containsKey("deletePrefix")
+        ? DELETED.encode(delete(DELETE.read(fields, null).deletePrefix(), timeMillis)).bytes()
+        : put(PUT.read(fields, null), timeMillis);
+  }
+
+  private Deleted delete(String prefix, long timeMillis) {
+    int count = 0;
+    for (int removed = 0; ; removed++) {
+      Map.Entry<String, Entry> first = byKey.ceilingEntry(prefix);
+      boolean more = first != null && first.getKey().startsWith(prefix);
+      if (first == null || !more || removed == MAX_REMOVED_AT_ONCE) {
+        return new Deleted(count, more);
+      }
+      count += first.getValue().expiresMillis() > timeMillis ? 1 : 0;
+      remove(first.getValue());
+    }
+  }
+
+  private byte[] put(Put put, long timeMillis) {
+    for (int i = 0; i < MAX_REMOVED_AT_ONCE && hasExpired(timeMillis); i++) {
       remove(byExpiry.first());
     }
     Entry present = byKey.get(put.key());

@@ -32,6 +32,11 @@ final class ShardedResultStore implements ResultStore {
   private static final int HEAP_DIVISOR = 16;
   private static final int SNAPSHOT_BYTES = 4 << 20;
 
+  static final ShardSettings LAYOUT =
+      ShardSettings.DEFAULT
+          .withSpace(new HashSpace(SHARDS, HashSpace.DEFAULT_REPLICAS))
+          .withSnapshotBytes(SNAPSHOT_BYTES);
+
   private final KernelServices node;
   private final NodeMemory memory;
   private final ReplicatedShards shards;
@@ -48,12 +53,10 @@ final class ShardedResultStore implements ResultStore {
 
   /** Opens the store on a node, which closes it. Blocks while its files are read. */
   static ShardedResultStore open(KernelServices node, Supplier<ResultSettings> settings) {
-    ShardSettings layout =
-        ShardSettings.DEFAULT
-            .withSpace(new HashSpace(SHARDS, HashSpace.DEFAULT_REPLICAS))
-            .withSnapshotBytes(SNAPSHOT_BYTES);
     return new ShardedResultStore(
-        node, RaftShards.openNamed(node, SERVICE, layout, ResultTable::new, 0), settings);
+        node,
+        RaftShards.openNamed(node, SERVICE, LAYOUT, ResultTable::new, ResultTable.DELETE_VERSION),
+        settings);
   }
 
   @Override
@@ -97,6 +100,52 @@ final class ShardedResultStore implements ResultStore {
               return ResultTable.resultOf(reply);
             },
             node.scheduler()::execute);
+  }
+
+  @Override
+  public CompletionStage<Long> deleteByPrefix(String prefix) {
+    Optional<String> problem = prefix.isEmpty() ? Optional.empty() : checkKey(prefix);
+    if (problem.isPresent()) {
+      return CompletableFuture.failedStage(new RuntimeFailure.Invalid(problem.get()));
+    }
+    byte[] command = new ResultTable.Delete(prefix).encode();
+    return shards
+        .supports(ResultTable.DELETE_VERSION)
+        .thenCompose(supported -> {
+          if (!supported) {
+            throw new RuntimeFailure.Unavailable(
+                "results can be deleted once all workers have been upgraded; use other keys until then",
+                Duration.ofSeconds(10));
+          }
+          return deleteFrom(0, command, 0);
+        });
+  }
+
+  /** Repeats the command on a shard until no result has the prefix, then on the next shards. */
+  private CompletionStage<Long> deleteFrom(int shard, byte[] command, long deleted) {
+    if (shard == SHARDS) {
+      return CompletableFuture.completedStage(deleted);
+    }
+    return shards
+        .execute(shard, command)
+        .handleAsync(
+            (reply, failure) -> {
+              if (failure != null) {
+                throw incomplete(PeerClient.causeOf(failure), deleted);
+              }
+              return ResultTable.Deleted.decode(reply);
+            },
+            node.scheduler()::execute)
+        .thenCompose(reply ->
+            deleteFrom(reply.more() ? shard : shard + 1, command, deleted + reply.count()));
+  }
+
+  private static RuntimeFailure incomplete(Throwable cause, long deleted) {
+    return deleted == 0 && cause instanceof RuntimeFailure.Unavailable unchanged
+        ? unchanged
+        : new RuntimeFailure.Indeterminate(
+            "the deletion has stopped after at least %s results (%s); repeat it"
+                .formatted(deleted, cause.getMessage()));
   }
 
   private static Optional<String> checkKey(String key) {
@@ -143,7 +192,7 @@ final class ShardedResultStore implements ResultStore {
     }
     return new RuntimeFailure.Invalid(
         ("the result store is full: %d more bytes do not fit into a shard's %d of %d bytes; raise"
-                + " cusinart.results.max-memory (live: Results::MaxMemory), or wait until results expire")
+                + " cusinart.results.max-memory (live: Results::MaxMemory), or run `cusinart results delete`")
             .formatted(result.length, limitBytes, limitBytes * SHARDS));
   }
 }

@@ -54,6 +54,8 @@ final class ResultFormatsTest {
         assertThat(Stages.join(store.putIfAbsent("v1/text/" + i, record, DAY))).isEqualTo(text);
       }
       assertThat(find(store, "v1/text/4")).isEmpty();
+      assertThat(Stages.join(store.deleteByPrefix("v1/text/"))).isEqualTo(3);
+      assertThat(find(store, "v1/record/1")).isPresent();
     }
   }
 
@@ -67,7 +69,7 @@ final class ResultFormatsTest {
 
     Fuzz.of(
             "result commands",
-            Stream.of(command),
+            Stream.of(command, new ResultTable.Delete("k").encode()),
             IllegalArgumentException.class,
             input -> new ResultTable().apply(input, 0))
         .repeatably(3_000);

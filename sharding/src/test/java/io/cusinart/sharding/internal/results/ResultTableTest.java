@@ -82,4 +82,26 @@ final class ResultTableTest {
     assertThat(find("b", 6)).isEmpty();
     assertThat(table.sizeBytes()).isEqualTo(ENTRY_BYTES);
   }
+
+  private ResultTable.Deleted delete(String prefix, long timeMillis) {
+    return ResultTable.Deleted.decode(
+        table.apply(new ResultTable.Delete(prefix).encode(), timeMillis));
+  }
+
+  @Test
+  void deletionFreesTheKeysWithAPrefixInSteps() {
+    for (int i = 0; i < 10_002; i++) {
+      var _ = table.apply(new ResultTable.Put("b" + i, new byte[0], 100, 1 << 30).encode(), 0);
+    }
+    var _ = table.apply(new ResultTable.Put("c", new byte[1], 100, 1 << 30).encode(), 0);
+
+    assertThat(delete("a", 1)).isEqualTo(new ResultTable.Deleted(0, false));
+    assertThat(delete("b", 1)).isEqualTo(new ResultTable.Deleted(10_000, true));
+    assertThat(delete("b", 1)).isEqualTo(new ResultTable.Deleted(2, false));
+    assertThat(table.sizeBytes()).isEqualTo(ENTRY_BYTES);
+    assertThat(delete("", 100))
+        .as("an expired result")
+        .isEqualTo(new ResultTable.Deleted(0, false));
+    assertThat(table.sizeBytes()).isZero();
+  }
 }

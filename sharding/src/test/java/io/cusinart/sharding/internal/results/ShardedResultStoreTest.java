@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.sharding.replication.RaftShards;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
@@ -121,5 +122,30 @@ final class ShardedResultStoreTest {
             })
         .hasCauseInstanceOf(RuntimeFailure.Invalid.class)
         .hasMessageContaining("cusinart.results.max-memory");
+  }
+
+  @Test
+  void resultsAreDeletedOnlyAfterTheLastNodeWasUpgraded() {
+    var cluster = new SimulatedCluster(3, 1);
+    ResultStore store = open(cluster.node(1).services());
+    var _ = open(cluster.node(2).services());
+    var _ =
+        RaftShards.openNamed(
+            cluster.node(3).services(), "results", ShardedResultStore.LAYOUT, ResultTable::new, 0);
+    cluster.advance(Duration.ofSeconds(5));
+    for (int i = 0; i < 40; i++) {
+      var _ = cluster.await(store.putIfAbsent(i % 2 + "/" + i, new byte[1], DAY));
+    }
+    assertThatThrownBy(() -> cluster.await(store.deleteByPrefix("0/")))
+        .hasCauseInstanceOf(RuntimeFailure.Unavailable.class)
+        .hasMessageContaining("upgraded");
+
+    cluster.node(3).kill();
+    ResultStore upgraded = open(cluster.node(3).start());
+    cluster.advance(Duration.ofSeconds(15));
+
+    assertThat(cluster.await(store.deleteByPrefix("0/"))).isEqualTo(20);
+    assertThat(cluster.await(upgraded.find("0/0"))).isEmpty();
+    assertThat(cluster.await(upgraded.deleteByPrefix(""))).isEqualTo(20);
   }
 }
