@@ -9,6 +9,7 @@ import io.cusinart.cli.admin.FilesCommand;
 import io.cusinart.cli.admin.HealCommand;
 import io.cusinart.cli.admin.JobsCommand;
 import io.cusinart.cli.admin.ReplayCommand;
+import io.cusinart.cli.admin.ResultsCommand;
 import io.cusinart.cli.admin.RunCommand;
 import io.cusinart.cli.admin.ShardsCommand;
 import io.cusinart.cli.admin.StackCommand;
@@ -72,6 +73,7 @@ public final class Main implements Runnable {
           EventsCommand.class,
           TasksCommand.class,
           JobsCommand.class,
+          ResultsCommand.class,
           WhyCommand.class,
           StackCommand.class,
           ReplayCommand.class,

@@ -79,7 +79,7 @@ public record Options(
 
   /**
    * Returns a copy that also retries the task when its body throws an exception. The failed attempt
-   * may have had side effects.
+   * may have had side effects. A {@link RuntimeFailure.Unavailable} is retried without this option.
    */
   public Options withRetryOfFailures() {
     return new Options(target, delivery, timeout, priority, hedged, true);

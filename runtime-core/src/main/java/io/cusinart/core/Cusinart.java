@@ -210,7 +210,8 @@ public final class Cusinart implements AutoCloseable {
    * shutdown waits for that task.
    *
    * <p>A JVM that is stopped (SIGTERM, Ctrl-C, {@code System.exit}) closes the node by itself,
-   * unless {@code cusinart.cluster.leave-on-exit} is off.
+   * unless {@code cusinart.cluster.leave-on-exit} is off. After a signal, a client cancels its
+   * tasks at once.
    */
   @Override
   public void close() {

@@ -61,7 +61,7 @@ final class HouseRulesTest {
           "NodeWatchdog.close",
           "NodeShutdown.awaitDone",
           "NodeShutdown.leave",
-          "ClusterExecutionEngine.awaitEmpty",
+          "EngineShutdown.awaitEmpty",
           "ClusterExecutorService.awaitTermination",
           "ClusterExecutorService.invokeAny",
           "WorkerPools.drain",

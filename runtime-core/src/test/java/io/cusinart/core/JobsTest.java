@@ -13,9 +13,13 @@ import io.cusinart.api.Shared;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.settings.NodeSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -24,6 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests jobs and shared values with two workers and a client. */
 @Timeout(120)
@@ -31,6 +37,7 @@ final class JobsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final AtomicInteger TABLES = new AtomicInteger();
   private static final AtomicInteger RUNS = new AtomicInteger();
+  private static final Map<Integer, Integer> RUNS_BY_INPUT = new ConcurrentHashMap<>();
 
   // Initialized before all tests, which NullAway does not recognize.
   @SuppressWarnings("NullAway.Init")
@@ -198,5 +205,48 @@ final class JobsTest {
     gate.open();
 
     assertThat(job.join()).isEqualTo(numbers(1_500));
+  }
+
+  /**
+   * Counts the runs of each input. A multiple of 1,000 fails in its first {@code failures} runs.
+   */
+  record Unreliable(int failures) implements DistributedComputation<Integer, Integer> {
+    @Override
+    public Integer execute(Integer input, TaskContext task) {
+      if (RUNS_BY_INPUT.merge(input, 1, Integer::sum) <= failures && input % 1_000 == 0) {
+        var cause = new RuntimeFailure.Unavailable("no shard for " + input, Duration.ZERO);
+        throw new UncheckedIOException(new IOException(cause));
+      }
+      return input;
+    }
+  }
+
+  @Test
+  void anUnavailableServiceIsRetriedUnlessTheTaskIsAtMostOnce() {
+    RUNS_BY_INPUT.clear();
+    Options once = Options.DEFAULT.withDelivery(Delivery.atMostOnce());
+
+    assertThat(client.engine().submit(new Unreliable(2), 0).join()).isZero();
+    assertThatThrownBy(client.engine().submit(new Unreliable(2), 1_000, once)::join)
+        .hasMessageContaining("no shard for 1000");
+    assertThat(RUNS_BY_INPUT).isEqualTo(Map.of(0, 3, 1_000, 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void onlyTheUnavailableInputsOfAJobRunAgain(int failures) {
+    RUNS_BY_INPUT.clear();
+
+    try (var outcomes = client.engine().stream(new Unreliable(failures), numbers(10_000))) {
+      assertThat(outcomes.filter(each -> !each.isCompleted()))
+          .hasSize(failures < 3 ? 0 : 10)
+          .allSatisfy(each ->
+              assertThatThrownBy(each::orThrow)
+                  .isInstanceOf(RuntimeFailure.ComputationFailed.class)
+                  .hasMessageContaining("no shard for " + each.input() + " "));
+    }
+    assertThat(RUNS_BY_INPUT)
+        .hasSize(10_000)
+        .allSatisfy((input, runs) -> assertThat(runs).isEqualTo(input % 1_000 == 0 ? 3 : 1));
   }
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
     description = "Lists running and recent jobs with their progress.")
 public final class JobsCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final String ROW = "%-9s %9s %7s %9s %11s %9s %9s  %-12s %s%n";
+  private static final String ROW = "%-9s %9s %7s %9s %11s %9s %9s %9s  %-12s %s%n";
 
   @Mixin private Endpoint endpoint = new Endpoint();
 
@@ -54,7 +54,17 @@ public final class JobsCommand implements Callable<Integer> {
       return;
     }
     out.printf(
-        ROW, "STATE", "DONE", "FAILED", "TOTAL", "RATE", "ELAPSED", "LEFT", "SUBMITTER", "NAME");
+        ROW,
+        "STATE",
+        "DONE",
+        "FAILED",
+        "TOTAL",
+        "RATE",
+        "ELAPSED",
+        "LEFT",
+        "REUSED",
+        "SUBMITTER",
+        "NAME");
     for (JobStatus job : jobs) {
       JobStatus.Inputs inputs = job.inputs();
       out.printf(
@@ -66,6 +76,7 @@ public final class JobsCommand implements Callable<Integer> {
           String.format(Locale.ROOT, "%.2f/s", job.perSecond()),
           JobStatus.formatMillis(job.elapsedMillis()),
           JobStatus.formatMillis(job.remainingMillis()),
+          inputs.reused(),
           job.submitter(),
           job.name());
     }

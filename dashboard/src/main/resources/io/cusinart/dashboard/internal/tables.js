@@ -83,6 +83,7 @@ export function jobs(list) {
     ["Rate", (job) => rate(job.perSecond), "number"],
     ["Elapsed", (job) => duration(job.elapsedMillis), "number"],
     ["Time left", (job) => (job.state === "running" ? duration(job.remainingMillis) : ""), "number"],
+    ["Reused", (job) => (job.inputs.reused > 0 ? count(job.inputs.reused) : ""), "number"],
     ["Submitter", (job) => job.submitter, "text"],
   ], list, "There are no jobs yet. Start one with: cusinart submit FILE");
 }

@@ -42,6 +42,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   private final Shape<I, O, R> shape;
   private Optional<JobProgress> progress = Optional.empty();
   private Optional<SharedHandle<?>> handle = Optional.empty();
+  private Optional<ResultHeapGuard> guard = Optional.empty();
   private long nextIndex;
 
   MapJob(JobSubmitter submitter, MapBatcher.Work<I, O> work, Shape<I, O, R> shape) {
@@ -59,9 +60,13 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   }
 
   private MapBatcher<I, R> open(Iterable<? extends I> inputs, JobOptions options) {
+    long total = inputs instanceof Collection<?> all ? all.size() : -1;
+    // The heap of a task is watched by its worker, which knows the other tasks that use it.
+    if (submitter.parent == null && submitter.group.kind() == TaskGroup.Kind.MAP_ALL) {
+      guard = Optional.of(new ResultHeapGuard(ResultHeapGuard.Heap.ofThisJvm(), total));
+    }
     // The maps of tasks would crowd the jobs of programs out of the list.
     if (submitter.parent == null || options.name().isPresent() || options.progressBar()) {
-      long total = inputs instanceof Collection<?> all ? all.size() : -1;
       progress =
           Optional.of(
               services
@@ -96,8 +101,12 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
     nextIndex += Math.max(1, task.elements());
     Optional<JobProgress> counter = progress;
     JobTask.Sink<O> convert =
-        (firstSequence, outcomes) -> {
-          counter.ifPresent(each -> each.count(outcomes));
+        (firstSequence, received) -> {
+          List<Outcome<O>> outcomes = failIfHeapIsFull(received);
+          counter.ifPresent(each -> {
+            each.setReused(submitter.group.reusedResults());
+            each.count(outcomes);
+          });
           var shaped = new ArrayList<R>(outcomes.size());
           for (Outcome<O> outcome : outcomes) {
             int offset = (int) (outcome.receipt().task().sequence() - firstSequence);
@@ -110,13 +119,34 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
     return new JobTask<>(submitter, task, work.encoded(), convert).submit(holders);
   }
 
+  /** Replaces the first outcome by a failure if the heap has no room for further results. */
+  private List<Outcome<O>> failIfHeapIsFull(List<Outcome<O>> outcomes) {
+    if (guard.isEmpty() || outcomes.isEmpty()) {
+      return outcomes;
+    }
+    TaskGroup group = submitter.group;
+    return guard
+        .get()
+        .add(outcomes.size(), group.receivedBytes(), group.largestResultBytes())
+        .<List<Outcome<O>>>map(full -> {
+          var failed = new ArrayList<>(outcomes);
+          failed.set(0, new Outcome.Failed<>(full, outcomes.getFirst().receipt()));
+          return failed;
+        })
+        .orElse(outcomes);
+  }
+
   @Override
   public void end(JobReporter.End end) {
     handle.ifPresent(SharedHandle::close);
-    progress.ifPresent(job -> {
-      boolean stoppedByFailure =
-          submitter.group.kind() == TaskGroup.Kind.MAP_ALL && job.hasFailures();
-      services.reporter().end(job, stoppedByFailure ? JobReporter.End.FAILED : end);
-    });
+    progress.ifPresent(job -> services.reporter().end(job, reasonOf(job, end)));
+  }
+
+  private JobReporter.End reasonOf(JobProgress job, JobReporter.End end) {
+    if (submitter.group.kind() == TaskGroup.Kind.MAP_ALL && job.hasFailures()) {
+      return JobReporter.End.FAILED;
+    }
+    boolean cutShort = end == JobReporter.End.FAILED && submitter.engine().shutdown.hasStarted();
+    return cutShort ? JobReporter.End.CANCELLED : end;
   }
 }

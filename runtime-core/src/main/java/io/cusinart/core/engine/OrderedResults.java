@@ -49,6 +49,8 @@ final class OrderedResults<O> implements Flow.Subscriber<OrderedResults.Indexed<
       }
       results.set((int) next.index(), value);
     } else {
+      // Frees the heap before the caller continues, in case the results have filled it.
+      results.clear();
       firstFailure.complete(Optional.of(next));
     }
   }

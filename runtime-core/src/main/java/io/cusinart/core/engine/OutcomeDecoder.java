@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutcomeDecoder {
 
+  private static final String OUT_OF_MEMORY =
+      "the result does not fit into the submitter's heap (OutOfMemoryError); use engine.stream"
+          + " instead of keeping all results, or raise -Xmx";
+
   private final UserObjectCodec codec;
 
   OutcomeDecoder(UserObjectCodec codec) {
@@ -109,6 +113,8 @@ final class OutcomeDecoder {
     } catch (IncompatibleClassException foreign) {
       String what = "the result cannot be decoded: " + foreign.getMessage();
       return new Outcome.Failed<>(new RuntimeFailure.Invalid(what), receipt);
+    } catch (OutOfMemoryError _) {
+      return new Outcome.Failed<>(new RuntimeFailure.Invalid(OUT_OF_MEMORY), receipt);
     } catch (Throwable thrown) { // the constructor is user code, and the stage must complete
       String what = "the result cannot be decoded: its class threw " + thrown.getClass().getName();
       return new Outcome.Failed<>(new RuntimeFailure.Invalid(what), receipt);

@@ -208,13 +208,14 @@ final class AttemptBody {
   private Reply completed(@Nullable Object result) {
     Payload encoded;
     try {
-      encoded = codec().pack(result);
+      encoded = codec().pack(ReusedResult.unwrap(result));
     } catch (RuntimeFailure.Invalid unsendable) {
       return new Reply.Unusable(
           task.key(),
           "the result cannot travel: " + ThrowableFormatter.shorten(unsendable.getMessage()));
     }
-    return new Reply.Completed(task.key(), encoded, attempt.timing(), null);
+    return new Reply.Completed(
+        task.key(), encoded, attempt.timing(), null, result instanceof ReusedResult);
   }
 
   // The cast is safe, because the submitter's compiler has checked that the computation accepts the
@@ -230,6 +231,8 @@ final class AttemptBody {
         task.elements() == null
             ? recordFailure(attempt.id(), task.input(), thrown)
             : ThrowableFormatter.of(thrown);
-    return new Reply.Threw(task.key(), flaw.type(), flaw.message(), flaw.stack(), attempt.timing());
+    long retryAfter = TransientFailures.retryAfterNanos(thrown);
+    return new Reply.Threw(
+        task.key(), flaw.type(), flaw.message(), flaw.stack(), attempt.timing(), retryAfter);
   }
 }

@@ -39,6 +39,7 @@ final class BatchAttempt {
   private final BatchDecoder inputs;
   private final BatchEncoder results;
   private final List<Flaw> flaws = new ArrayList<>();
+  private final List<Integer> reused = new ArrayList<>();
   private int flawBytes;
   private int sent;
   private long sentNanos;
@@ -127,10 +128,15 @@ final class BatchAttempt {
         return false;
       }
       TaskId id = Request.Elements.idOf(attempt.id(), elements.indexOf(position));
-      addFlaw(attempt.body().recordFailure(id, inputs.encoded(), thrown));
+      Flaw flaw = attempt.body().recordFailure(id, inputs.encoded(), thrown);
+      long retryAfter = TransientFailures.retryAfterNanos(thrown);
+      addFlaw(
+          retryAfter == 0
+              ? flaw
+              : new Flaw(flaw.type(), flaw.message(), flaw.stack(), retryAfter, position));
       return true;
     }
-    addResult(result);
+    addResult(result, position);
     return true;
   }
 
@@ -143,9 +149,9 @@ final class BatchAttempt {
     return computation.execute((I) input, new ElementContext(attempt, element));
   }
 
-  private void addResult(@Nullable Object result) {
+  private void addResult(@Nullable Object result, int position) {
     try {
-      results.add(result);
+      results.add(ReusedResult.unwrap(result));
     } catch (RuntimeFailure.Invalid unsendable) {
       addFlaw(
           unusable(
@@ -154,6 +160,9 @@ final class BatchAttempt {
     } catch (Throwable thrown) { // an error in a user's accessor
       addFlaw(ThrowableFormatter.of(thrown));
       return;
+    }
+    if (result instanceof ReusedResult) {
+      reused.add(position);
     }
     if (results.size() + flawBytes >= MAX_MESSAGE_BYTES) {
       if (results.count() > 1) {
@@ -204,7 +213,11 @@ final class BatchAttempt {
    */
   private Results takeResults(int count) {
     boolean all = count == results.count();
-    var taken = new Results(sent, count, all ? results.take() : results.takeAllButLast(), flaws);
+    boolean keepsLast = !reused.isEmpty() && reused.getLast() == sent + count;
+    List<Integer> positions = reused.subList(0, reused.size() - (keepsLast ? 1 : 0));
+    var taken =
+        new Results(sent, count, all ? results.take() : results.takeAllButLast(), flaws, positions);
+    positions.clear();
     sent += count;
     flaws.clear();
     flawBytes = 0;

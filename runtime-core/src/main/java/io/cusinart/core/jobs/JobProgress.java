@@ -21,6 +21,7 @@ public final class JobProgress {
   private Mark newer;
   private long done;
   private long failed;
+  private long reused;
 
   JobProgress(String id, String name, String submitter, long total, long nowNanos) {
     this.id = id;
@@ -43,6 +44,11 @@ public final class JobProgress {
     }
   }
 
+  /** Sets the number of results that were read from the result store. */
+  public synchronized void setReused(long count) {
+    reused = Math.max(reused, count);
+  }
+
   synchronized JobStatus status(String state, long nowNanos) {
     long outcomes = done + failed;
     if (nowNanos - newer.nanos() >= PERIOD_NANOS
@@ -62,7 +68,7 @@ public final class JobProgress {
         name,
         submitter,
         state,
-        new JobStatus.Inputs(done, failed, total),
+        new JobStatus.Inputs(done, failed, total, Math.min(done, reused)),
         (nowNanos - start.nanos()) / 1_000_000,
         perSecond,
         remaining);

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reports the jobs of this node to all workers twice a second, and lists those of all nodes for
@@ -30,6 +33,11 @@ public final class JobReporter {
   /** Name of the protocol between nodes and of the service that {@code cusinart jobs} asks. */
   public static final String SERVICE = "cusinart-jobs";
 
+  /** The advice at the end of a notice about reused results. */
+  public static final String RECOMPUTE_ADVICE =
+      "to compute them again, change their keys or run `cusinart results delete --prefix PREFIX`";
+
+  private static final Logger LOG = LoggerFactory.getLogger(JobReporter.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -39,11 +47,12 @@ public final class JobReporter {
     FINISHED,
     /** A failure has stopped the job. */
     FAILED,
-    /** The caller has stopped the job. */
+    /** The caller has stopped the job, or its program has ended first. */
     CANCELLED
   }
 
   private final KernelServices kernel;
+  private final Consumer<String> notices;
   private final JobList known = new JobList();
   private final PeerClient<List<JobStatus>, List<JobStatus>> client;
   private final Map<JobProgress, Optional<ProgressBar>> running = new ConcurrentHashMap<>();
@@ -54,8 +63,9 @@ public final class JobReporter {
   private boolean scheduled;
 
   /** Starts the service of a node, which lasts as long as the node. */
-  public JobReporter(KernelServices kernel) {
+  public JobReporter(KernelServices kernel, boolean worker) {
     this.kernel = kernel;
+    this.notices = worker ? LOG::info : text -> System.err.println("cusinart: " + text);
     var codec = new JobStatusCodec();
     this.client =
         kernel
@@ -67,7 +77,21 @@ public final class JobReporter {
                   return CompletableFuture.completedStage(List.of());
                 });
     var _ = kernel.admin().register(SERVICE, new ListCommand());
-    var _ = kernel.beforeLeaving(() -> Stages.join(report()));
+    var _ =
+        kernel.beforeLeaving(() -> {
+          cancelRunning();
+          Stages.join(report());
+        });
+  }
+
+  /** Tells the user of the program: on a client on standard error, on a worker in its log. */
+  public void notice(String text) {
+    notices.accept(text);
+  }
+
+  /** Ends all running jobs as cancelled, because their engine is about to cancel their tasks. */
+  public void cancelRunning() {
+    running.keySet().forEach(job -> end(job, End.CANCELLED));
   }
 
   private long now() {
@@ -105,6 +129,12 @@ public final class JobReporter {
     }
     schedule();
     bar.ifPresent(each -> each.show(last));
+    if (last.inputs().reused() > 0) {
+      notice(
+          "job [%s] reused %s of its %s results from the result store; %s"
+              .formatted(
+                  last.name(), last.inputs().reused(), last.inputs().done(), RECOMPUTE_ADVICE));
+    }
   }
 
   private synchronized void schedule() {

@@ -23,6 +23,7 @@ final class JobStatusCodec implements MessageCodec<List<JobStatus>> {
   private static final int ELAPSED = 8;
   private static final int REMAINING = 9;
   private static final int RATE = 10;
+  private static final int REUSED = 11;
 
   private static final int JOB_BYTES = 512;
 
@@ -46,7 +47,8 @@ final class JobStatusCodec implements MessageCodec<List<JobStatus>> {
                   .fixed(TOTAL, job.inputs().total())
                   .fixed(ELAPSED, job.elapsedMillis())
                   .fixed(REMAINING, job.remainingMillis())
-                  .real(RATE, job.perSecond()));
+                  .real(RATE, job.perSecond())
+                  .fixed(REUSED, job.inputs().reused()));
     }
   }
 
@@ -65,17 +67,18 @@ final class JobStatusCodec implements MessageCodec<List<JobStatus>> {
 
   private static JobStatus readJob(ProtobufReader in) {
     String[] texts = {"", "", "", "", ""};
-    long[] numbers = new long[REMAINING + 1];
+    long[] numbers = new long[REUSED + 1];
     double rate = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
         case ID, NAME, SUBMITTER, STATE -> texts[field] = in.text();
-        case DONE, FAILED, TOTAL, ELAPSED, REMAINING -> numbers[field] = in.fixed();
+        case DONE, FAILED, TOTAL, ELAPSED, REMAINING, REUSED -> numbers[field] = in.fixed();
         case RATE -> rate = in.real();
         default -> in.skip();
       }
     }
-    var inputs = new JobStatus.Inputs(numbers[DONE], numbers[FAILED], numbers[TOTAL]);
+    var inputs =
+        new JobStatus.Inputs(numbers[DONE], numbers[FAILED], numbers[TOTAL], numbers[REUSED]);
     return new JobStatus(
         texts[ID],
         texts[NAME],

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When the JVM is stopped, by a signal or by its program, the node is closed as well, unless
  * {@code cusinart.cluster.leave-on-exit} is off. When a task has called {@code System.exit}, its
- * submitter is told first, and the remaining steps get shorter timeouts.
+ * submitter is told first, and the remaining steps get shorter timeouts. A client that is stopped
+ * by a signal cancels its tasks instead of waiting for them.
  */
 final class NodeShutdown {
 
@@ -146,6 +147,7 @@ final class NodeShutdown {
    * System.exit} again would otherwise block the hook forever.
    */
   private void leaveOnExit() {
+    abortIfSignalled();
     if (!requested.getAndSet(true)) {
       LOG.info("Node [{}] leaves its cluster because its JVM is stopping", name());
       Thread.ofPlatform().daemon().name("cusinart-exit").start(this::shutDown);
@@ -153,8 +155,15 @@ final class NodeShutdown {
     Duration work =
         components().settings().kernel().execution().drainTimeout().plus(ENGINE_TIMEOUT);
     Duration rest = SERVICES_TIMEOUT.plus(LEAVE_TIMEOUT).plus(HOOK_TIMEOUT);
-    if (!awaitDone(done, work.plus(rest))) {
+    // A signal may still arrive while a program that has called System.exit waits for its tasks.
+    if (!awaitDone(done, work.plus(rest), this::abortIfSignalled)) {
       LOG.warn("Node [{}] could not leave its cluster before its JVM ended", name());
+    }
+  }
+
+  private void abortIfSignalled() {
+    if (!components().settings().worker() && ExitSignal.wasReceived()) {
+      components().engine().abort();
     }
   }
 
@@ -275,9 +284,14 @@ final class NodeShutdown {
    * {@code System.exit}, the timeout is {@link #HOOK_TIMEOUT}.
    */
   private boolean awaitDone(CountDownLatch latch, Duration timeout) {
+    return awaitDone(latch, timeout, () -> {});
+  }
+
+  private boolean awaitDone(CountDownLatch latch, Duration timeout, Runnable onEachPoll) {
     long startNanos = System.nanoTime();
     try {
       while (!latch.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+        onEachPoll.run();
         long limitNanos = exitCalled() ? HOOK_TIMEOUT.toNanos() : timeout.toNanos();
         if (System.nanoTime() - startNanos > limitNanos) {
           return false;

@@ -60,8 +60,17 @@ public sealed interface Reply extends WireMessage {
     }
   }
 
-  /** The body returned a result. {@code load} is null in most replies. */
-  record Completed(AttemptKey key, Payload result, Timing timing, @Nullable LoadReport load)
+  /**
+   * The body returned a result. {@code load} is null in most replies.
+   *
+   * @param reused whether the result was read from the result store
+   */
+  record Completed(
+      AttemptKey key,
+      Payload result,
+      Timing timing,
+      @Nullable LoadReport load,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean reused)
       implements Reply {
 
     public Completed {
@@ -70,9 +79,14 @@ public sealed interface Reply extends WireMessage {
       requireNonNull(timing, "timing");
     }
 
+    /** Creates a reply with a result that the body has computed. */
+    public Completed(AttemptKey key, Payload result, Timing timing, @Nullable LoadReport load) {
+      this(key, result, timing, load, false);
+    }
+
     /** Returns a copy with this load report. */
     public Completed withLoad(@Nullable LoadReport newLoad) {
-      return new Completed(key, result, timing, newLoad);
+      return new Completed(key, result, timing, newLoad, reused);
     }
   }
 
@@ -84,12 +98,24 @@ public sealed interface Reply extends WireMessage {
    * @param values their results as a {@code BatchEncoder} writes them, with an empty value for each
    *     failed element
    * @param flaws the errors of the failed elements, in order
+   * @param reused positions of the elements whose results were read from the result store
    */
-  record Results(int first, int count, Payload values, List<Flaw> flaws) {
+  record Results(
+      int first,
+      int count,
+      Payload values,
+      List<Flaw> flaws,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> reused) {
 
     public Results {
       requireNonNull(values, "values");
       flaws = List.copyOf(requireNonNull(flaws, "flaws"));
+      reused = List.copyOf(requireNonNullElse(reused, List.of()));
+    }
+
+    /** Creates outcomes without a result from the result store. */
+    public Results(int first, int count, Payload values, List<Flaw> flaws) {
+      this(first, count, values, flaws, List.of());
     }
   }
 
@@ -100,13 +126,25 @@ public sealed interface Reply extends WireMessage {
    *     result cannot be sent
    * @param message message of the exception, or a description of the error
    * @param stack stack trace of the exception, or empty
+   * @param retryAfterNanos as in {@link Threw}
+   * @param position of a transient error, the element's position among those of the attempt
    */
-  record Flaw(String type, String message, String stack) {
+  record Flaw(
+      String type,
+      String message,
+      String stack,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long retryAfterNanos,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int position) {
 
     public Flaw {
       requireNonNull(type, "type");
       requireNonNull(message, "message");
       requireNonNull(stack, "stack");
+    }
+
+    /** Creates an error that is not transient. */
+    public Flaw(String type, String message, String stack) {
+      this(type, message, stack, 0, 0);
     }
   }
 
@@ -139,8 +177,18 @@ public sealed interface Reply extends WireMessage {
     }
   }
 
-  /** The body threw an exception. */
-  record Threw(AttemptKey key, String type, String message, String stack, Timing timing)
+  /**
+   * The body threw an exception.
+   *
+   * @param retryAfterNanos above 0 if the failure is transient: the delay before another attempt
+   */
+  record Threw(
+      AttemptKey key,
+      String type,
+      String message,
+      String stack,
+      Timing timing,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long retryAfterNanos)
       implements Reply {
 
     public Threw {
@@ -149,6 +197,11 @@ public sealed interface Reply extends WireMessage {
       requireNonNull(message, "message");
       requireNonNull(stack, "stack");
       requireNonNull(timing, "timing");
+    }
+
+    /** Creates the reply for a failure that is not transient. */
+    public Threw(AttemptKey key, String type, String message, String stack, Timing timing) {
+      this(key, type, message, stack, timing, 0);
     }
   }
 

@@ -29,7 +29,8 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   private static final int HEAP_WARNING = 13;
 
   private static final int KEY_BYTES = 40;
-  private static final int FLAW_BYTES = 16;
+  private static final int FLAW_BYTES = 32;
+  private static final int POSITION_BYTES = 3;
 
   @Override
   public int weigh(Reply reply) {
@@ -50,7 +51,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   }
 
   private static int bytes(Reply.Results results) {
-    int bytes = results.values().size();
+    int bytes = results.values().size() + POSITION_BYTES * results.reused().size();
     for (Reply.Flaw flaw : results.flaws()) {
       bytes += FLAW_BYTES + bytes(flaw.type()) + bytes(flaw.message()) + bytes(flaw.stack());
     }
@@ -106,7 +107,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
     var out = TaskCodec.startMessage(target, COMPLETED, completed.key());
     TaskCodec.writeTiming(out, completed.timing());
     TaskCodec.writeBytes(out, completed.result(), Payload.EMPTY);
-    TaskCodec.writeLoad(out, completed.load());
+    TaskCodec.writeLoad(TaskCodec.writeFlag(out, completed.reused()), completed.load());
   }
 
   private static ProtobufWriter writeResults(
@@ -123,6 +124,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
     var out = TaskCodec.startMessage(target, THREW, threw.key());
     TaskCodec.writeTiming(out, threw.timing());
     TaskCodec.writeTexts(out, threw.type(), threw.message(), threw.stack());
+    TaskCodec.writeRetryAfter(out, threw.retryAfterNanos());
   }
 
   private static void writeRefused(Reply.Refused refused, ByteBuf target) {
@@ -135,9 +137,10 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   public @Nullable Reply read(ProtobufReader source) {
     TaskCodec in = TaskCodec.read(source);
     return switch (in.kind) {
-      case COMPLETED -> new Reply.Completed(in.key(), in.firstBytes, in.timing(), in.load);
+      case COMPLETED -> new Reply.Completed(in.key(), in.firstBytes, in.timing(), in.load, in.flag);
       case THREW ->
-          new Reply.Threw(in.key(), in.firstText, in.secondText, in.thirdText, in.timing());
+          new Reply.Threw(
+              in.key(), in.firstText, in.secondText, in.thirdText, in.timing(), in.retryAfterNanos);
       case UNUSABLE -> new Reply.Unusable(in.key(), in.firstText);
       case FOREIGN -> new Reply.Foreign(in.key(), in.identity, in.firstText);
       case REFUSED -> new Reply.Refused(in.key(), in.outcomeReason(), in.firstText, in.duration());

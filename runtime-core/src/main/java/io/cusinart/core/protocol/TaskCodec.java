@@ -54,6 +54,7 @@ final class TaskCodec {
   private static final int OUTPUT = 32;
   private static final int PARENT = 33;
   private static final int MEMORY = 34;
+  private static final int RETRY_AFTER = 35;
 
   /** Field numbers of a load report, which is a nested message. */
   private static final class LoadField {
@@ -82,6 +83,7 @@ final class TaskCodec {
   int reason;
   int depth;
   long memoryBytes;
+  long retryAfterNanos;
   long identity;
   double fraction;
   int count;
@@ -130,6 +132,7 @@ final class TaskCodec {
       case IDENTITY -> identity = in.fixed();
       case DEPTH -> depth = in.smallNumber();
       case MEMORY -> memoryBytes = in.number();
+      case RETRY_AFTER -> retryAfterNanos = in.number();
       case FRACTION -> fraction = in.real();
       case KEYS -> keys = append(keys, readKey(in.nested()));
       case COUNT -> count = in.smallNumber();
@@ -217,7 +220,7 @@ final class TaskCodec {
       throw new ProtocolFailure(
           "the reply claims %d results in %d bytes".formatted(count, firstBytes.size()));
     }
-    return new Reply.Results(first, count, firstBytes, flaws);
+    return new Reply.Results(first, count, firstBytes, flaws, indexes);
   }
 
   Reply.Timing timing() {
@@ -317,6 +320,10 @@ final class TaskCodec {
     out.number(MEMORY, bytes);
   }
 
+  static ProtobufWriter writeRetryAfter(ProtobufWriter out, long nanos) {
+    return out.number(RETRY_AFTER, nanos);
+  }
+
   static void writeOrigin(ProtobufWriter out, Origin origin) {
     out.fixed(PROGRAM, origin.program()).fixed(BUILD, origin.build()).flag(OUTPUT, origin.output());
     TaskId parent = origin.parent();
@@ -376,9 +383,14 @@ final class TaskCodec {
     out.number(FIRST, results.first()).number(COUNT, results.count());
     writeBytes(out, results.values(), Payload.EMPTY);
     for (Reply.Flaw flaw : results.flaws()) {
-      out.nested(FLAWS, in -> writeTexts(in, flaw.type(), flaw.message(), flaw.stack()));
+      out.nested(FLAWS, nested -> writeFlaw(nested, flaw));
     }
-    return out;
+    return out.numbers(INDEXES, results.reused());
+  }
+
+  private static void writeFlaw(ProtobufWriter out, Reply.Flaw flaw) {
+    writeTexts(out, flaw.type(), flaw.message(), flaw.stack());
+    writeRetryAfter(out, flaw.retryAfterNanos()).number(FIRST, flaw.position());
   }
 
   static void writeLoad(ProtobufWriter out, @Nullable LoadReport load) {
@@ -437,12 +449,16 @@ final class TaskCodec {
 
   private static Reply.Flaw readFlaw(ProtobufReader in) {
     String[] texts = {"", "", ""};
+    long retryAfter = 0;
+    int position = 0;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
         case FIRST_TEXT, SECOND_TEXT, THIRD_TEXT -> texts[field - FIRST_TEXT] = in.text();
+        case RETRY_AFTER -> retryAfter = in.number();
+        case FIRST -> position = in.smallNumber();
         default -> in.skip();
       }
     }
-    return new Reply.Flaw(texts[0], texts[1], texts[2]);
+    return new Reply.Flaw(texts[0], texts[1], texts[2], retryAfter, position);
   }
 }

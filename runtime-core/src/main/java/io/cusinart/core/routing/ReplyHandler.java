@@ -77,7 +77,7 @@ final class ReplyHandler {
     return switch (reply) {
       case Reply.Completed done -> {
         submissions.attemptEnded(
-            done.key(), new AttemptResult.Returned(), done.timing(), done.result());
+            done.key(), new AttemptResult.Returned(done.reused()), done.timing(), done.result());
         yield reportLoad(loads, done.load());
       }
       case Reply.Partial(AttemptKey key, Reply.Results results, Reply.Timing timing) -> {
@@ -143,7 +143,8 @@ final class ReplyHandler {
   private AttemptResult computationFailed(Reply.Threw threw) {
     NodeId node = views.nameOf(threw.key().incarnation());
     return new AttemptResult.Failed(
-        new RuntimeFailure.ComputationFailed(node, threw.type(), threw.message(), threw.stack()));
+        new RuntimeFailure.ComputationFailed(node, threw.type(), threw.message(), threw.stack()),
+        threw.retryAfterNanos());
   }
 
   private void attemptEnded(AttemptKey key, AttemptResult result) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
@@ -11,8 +12,11 @@ import io.cusinart.core.protocol.Reply.Timing;
 import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskAction;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +32,7 @@ final class AttemptResultHandler {
   private final WorkerWindows windows;
   private final ResultSizes resultSizes;
   private final CostRecorder costs;
+  private final AtomicLong reusedBySingleTasks = new AtomicLong();
 
   AttemptResultHandler(
       PendingTasks.Dependencies dependencies,
@@ -66,13 +71,42 @@ final class AttemptResultHandler {
       entry.releaseCharge(key.number(), dependencies.outstanding());
       TaskAction action =
           entry.machine.attemptEnded(
-              key.number(), key.incarnation(), outcome, timing.queuedNanos(), timing.ranNanos());
-      if (action instanceof TaskAction.End && outcome instanceof AttemptResult.Returned) {
+              key.number(),
+              key.incarnation(),
+              withinDeadline(entry, outcome),
+              timing.queuedNanos(),
+              timing.ranNanos());
+      if (action instanceof TaskAction.End
+          && outcome instanceof AttemptResult.Returned(boolean reused)) {
+        recordReused(entry, reused ? 1 : 0);
         recordUnread(entry, 1, result);
         recordRun(entry, key, timing, 1);
       }
       driver.perform(entry, action, result);
     }
+  }
+
+  /** Makes a transient failure final if the task's deadline would pass during the delay. */
+  private static AttemptResult withinDeadline(PendingTask entry, AttemptResult outcome) {
+    return outcome instanceof AttemptResult.Failed(RuntimeFailure cause, long retryAfterNanos)
+            && !hasTimeFor(entry, retryAfterNanos)
+        ? new AttemptResult.Failed(cause)
+        : outcome;
+  }
+
+  private static boolean hasTimeFor(PendingTask entry, long delayNanos) {
+    return delayNanos < entry.deadline.leftNanos(System.nanoTime());
+  }
+
+  private void recordReused(PendingTask entry, int count) {
+    if (count > 0) {
+      (entry.group == null ? reusedBySingleTasks : entry.group.reused).addAndGet(count);
+    }
+  }
+
+  /** Returns how many tasks outside jobs got a result from the result store since the last call. */
+  long takeReusedCount() {
+    return reusedBySingleTasks.getAndSet(0);
   }
 
   /** Handles results of elements of a batch; see {@link PendingTasks#elementsEnded}. */
@@ -96,14 +130,47 @@ final class AttemptResultHandler {
         // The results of repeated attempts may be duplicates, which the caller will never read.
         recordUnread(entry, results.count(), results.values());
       }
-      driver.countDropped(batch.deliver(key.number(), results, timing, node, receipts));
+      int[] elements = batch.pending().openIndexes(key.number(), results.first(), results.count());
+      var reply = new TaskBatch.ElementResults(results, elements, node);
+      int deferred = deferTransientFailures(entry, key, reply);
+      recordReused(entry, reply.countReused());
+      int accepted = batch.deliver(key.number(), reply, timing, receipts);
+      driver.countDropped(results.count() - accepted - deferred);
       if (batch.pending().count() == 0) {
         finishBatch(entry, key, results, timing, last);
-      } else if (last) {
+      } else if (last && !endWithDeferredFailures(entry, key, timing)) {
         // An earlier reply was lost in transit, together with the results in it.
         onLostResults.accept(new Reply.Missing(key));
       }
     }
+  }
+
+  /** Removes the elements that will be retried from a reply, and returns their number. */
+  private static int deferTransientFailures(
+      PendingTask entry, AttemptKey key, TaskBatch.ElementResults reply) {
+    int count = 0;
+    for (Reply.Flaw flaw : reply.results().flaws()) {
+      int element = reply.elementAt(flaw.position());
+      if (flaw.retryAfterNanos() > 0
+          && element != PendingElements.LATE
+          && entry.machine.mayStart()
+          && !entry.machine.isCancelled()
+          && hasTimeFor(entry, flaw.retryAfterNanos())) {
+        requireNonNull(entry.batch).deferred().add(element, key.number(), reply.node(), flaw);
+        reply.elements()[flaw.position() - reply.results().first()] = PendingElements.LATE;
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Fails an attempt of which only deferred failures remain. Returns false for any other. */
+  private boolean endWithDeferredFailures(PendingTask entry, AttemptKey key, Timing timing) {
+    TaskBatch batch = requireNonNull(entry.batch);
+    Optional<AttemptResult> failed =
+        batch.deferred().resultOf(key.number(), batch.pending().pendingIndexes());
+    failed.ifPresent(result -> attemptEnded(entry, key, result, timing, Payload.EMPTY));
+    return failed.isPresent();
   }
 
   /** Checks the deadline, and records the round trip. */
@@ -123,6 +190,7 @@ final class AttemptResultHandler {
       resultSizes.observe(entry.task.name(), results.size() / count);
     }
     if (entry.group != null && count > 0) {
+      entry.group.recordReceived(count, results.size());
       entry.group.recordResult(
           results.size() + (long) entry.task.input().size() * count / entry.task.outcomes());
     }
@@ -157,6 +225,8 @@ final class AttemptResultHandler {
             machine ->
                 machine.attemptEnded(
                     key.number(), key.incarnation(), new AttemptResult.Returned(), 0, 0));
+      } else {
+        var _ = endWithDeferredFailures(entry, key, new Timing(0, 0));
       }
       return parts;
     }

@@ -115,12 +115,7 @@ public final class PendingTask {
       TaskId id, EncodedTask task, TaskStateMachine machine, TaskBatch batch, long nowNanos) {
     Sink rest =
         (outcome, _, receipt) ->
-            batch
-                .sink()
-                .ended(
-                    outcome,
-                    batch.pending().pendingIndexes(),
-                    new TaskBatch.Receipts(id, receipt.attempts(), receipt.elapsed()));
+            batch.end(outcome, new TaskBatch.Receipts(id, receipt.attempts(), receipt.elapsed()));
     return new PendingTask(id, task, machine, rest, batch, nowNanos);
   }
 
@@ -321,7 +316,8 @@ public final class PendingTask {
   }
 
   synchronized void startPause(TaskAction.Pause pause) {
-    long nanos = Backoff.nanosAfter(pause.failures(), ThreadLocalRandom.current());
+    long nanos =
+        pause.minNanos() + Backoff.nanosAfter(pause.failures(), ThreadLocalRandom.current());
     waitFor(
         String.format(
             Locale.ROOT,

@@ -174,6 +174,11 @@ public final class PendingTasks {
     return driver.redispatched();
   }
 
+  /** Returns how many tasks outside jobs got a result from the result store since the last call. */
+  public long takeReusedCount() {
+    return results.takeReusedCount();
+  }
+
   /** Returns the number of hedges started. */
   public long hedges() {
     return hedges.started();

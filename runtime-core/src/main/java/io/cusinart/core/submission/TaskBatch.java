@@ -2,6 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Receipt;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.Reply.Results;
 import io.cusinart.core.protocol.Reply.Timing;
@@ -20,8 +21,14 @@ import java.util.List;
  *
  * @param pending the elements without an outcome
  * @param sink receives the outcome of each element once
+ * @param deferred the failures of the elements that wait for another attempt
  */
-public record TaskBatch(PendingElements pending, Sink sink) {
+public record TaskBatch(PendingElements pending, Sink sink, DeferredFailures deferred) {
+
+  /** Creates a batch without failures. */
+  public TaskBatch(PendingElements pending, Sink sink) {
+    this(pending, sink, new DeferredFailures());
+  }
 
   /** Receives the outcomes of elements. It must run user code on another thread. */
   public interface Sink {
@@ -45,11 +52,29 @@ public record TaskBatch(PendingElements pending, Sink sink) {
    *
    * @param results as received
    * @param elements indexes in the batch; {@link PendingElements#LATE} for a result that arrived
-   *     too late
+   *     too late, or an element that will be retried
    * @param node the node on which they ran
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared, and created for every reply.
-  public record ElementResults(Results results, int[] elements, NodeId node) {}
+  public record ElementResults(Results results, int[] elements, NodeId node) {
+
+    /** Returns the index of the element at a position of its attempt, or {@code LATE}. */
+    int elementAt(int position) {
+      long offset = (long) position - results.first();
+      return offset >= 0 && offset < elements.length
+          ? elements[(int) offset]
+          : PendingElements.LATE;
+    }
+
+    /** Returns the number of results from the result store that did not arrive too late. */
+    int countReused() {
+      int count = 0;
+      for (int position : results.reused()) {
+        count += elementAt(position) == PendingElements.LATE ? 0 : 1;
+      }
+      return count;
+    }
+  }
 
   /**
    * Makes the receipts of elements. Immutable.
@@ -92,10 +117,15 @@ public record TaskBatch(PendingElements pending, Sink sink) {
     }
   }
 
-  /** Completes the elements of these results; returns the number of results that came too late. */
-  int deliver(int attempt, Results results, Timing timing, NodeId node, Receipts receipts) {
+  /**
+   * Completes the elements in {@code reply}; returns their number.
+   *
+   * @param attempt number of the attempt that has sent the reply
+   */
+  int deliver(int attempt, ElementResults reply, Timing timing, Receipts receipts) {
+    Results results = reply.results();
     int before = pending.count();
-    int[] elements = pending.complete(attempt, results.first(), results.count());
+    pending.complete(reply.elements());
     int accepted = before - pending.count();
     if (!results.flaws().isEmpty()) {
       pending.recordFailure();
@@ -104,11 +134,25 @@ public record TaskBatch(PendingElements pending, Sink sink) {
       long ranNanos = timing.ranNanos() / (results.first() + results.count());
       var share = new Timing(timing.queuedNanos(), ranNanos);
       sink.elementsEnded(
-          new ElementResults(results, elements, node),
+          reply,
           receipts.with(attempt, Receipt.End.COMPLETED, share),
           receipts.with(attempt, Receipt.End.FAILED, share));
     }
-    return results.count() - accepted;
+    return accepted;
+  }
+
+  /** Ends the elements without an outcome. One with a deferred failure fails with its own. */
+  void end(TaskOutcome outcome, Receipts receipts) {
+    int[] elements = pending.pendingIndexes();
+    if (deferred.isEmpty()
+        || !(outcome instanceof TaskOutcome.Failed(RuntimeFailure.ComputationFailed common))) {
+      sink.ended(outcome, elements, receipts);
+      return;
+    }
+    for (int element : elements) {
+      var own = new TaskOutcome.Failed(deferred.of(element).orElse(common));
+      sink.ended(own, new int[] {element}, receipts);
+    }
   }
 
   /** Assigns the pending elements to a new attempt and returns them. */

@@ -21,7 +21,12 @@ public final class TaskGroup {
     EXECUTOR
   }
 
+  /** Number of results that workers have read from the result store. */
+  final AtomicLong reused = new AtomicLong();
+
   private final Kind kind;
+  private final AtomicLong receivedBytes = new AtomicLong();
+  private final AtomicLong largestResultBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private volatile boolean dispatched;
   private volatile boolean hasResult;
@@ -48,6 +53,28 @@ public final class TaskGroup {
   /** Returns whether a map has had a worker, so that it waits if all its workers are gone. */
   boolean isUnderWay() {
     return dispatched && kind != Kind.EXECUTOR;
+  }
+
+  /** Returns the number of results that workers have read from the result store. */
+  public long reusedResults() {
+    return reused.get();
+  }
+
+  void recordReceived(int results, long bytes) {
+    if (kind == Kind.MAP_ALL) {
+      receivedBytes.addAndGet(bytes);
+      largestResultBytes.accumulateAndGet(bytes / results, Math::max);
+    }
+  }
+
+  /** Returns the encoded size of the results that a {@code mapAll} has received. */
+  public long receivedBytes() {
+    return receivedBytes.get();
+  }
+
+  /** Returns the encoded size of the largest result of a {@code mapAll}; batches count by mean. */
+  public long largestResultBytes() {
+    return largestResultBytes.get();
   }
 
   void recordResult(long bytes) {

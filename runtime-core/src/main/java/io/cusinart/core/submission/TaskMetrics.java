@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.Receipt;
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskOutcome;
@@ -94,7 +95,12 @@ final class TaskMetrics {
       accepted += element == PendingElements.LATE ? 0 : 1;
     }
     // An upper bound if some results are late: only decoding would tell which of them failed.
-    int failures = Math.min(accepted, results.results().flaws().size());
+    int failures = 0;
+    for (Reply.Flaw flaw : results.results().flaws()) {
+      boolean retried =
+          flaw.retryAfterNanos() > 0 && results.elementAt(flaw.position()) == PendingElements.LATE;
+      failures += retried || failures == accepted ? 0 : 1;
+    }
     failed.tasks().add(failures);
     completed.tasks().add(accepted - failures);
   }

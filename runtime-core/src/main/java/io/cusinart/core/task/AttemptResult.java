@@ -1,5 +1,7 @@
 package io.cusinart.core.task;
 
+import io.cusinart.api.Delivery;
+import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import java.time.Duration;
@@ -7,11 +9,38 @@ import java.time.Duration;
 /** The result of one attempt as its node reported it. Immutable. */
 public sealed interface AttemptResult {
 
-  /** The body ran and returned. */
-  record Returned() implements AttemptResult {}
+  /**
+   * The body ran and returned.
+   *
+   * @param reused whether the result was read from the result store
+   */
+  record Returned(boolean reused) implements AttemptResult {
 
-  /** The body threw, or the task could not be decoded, or its result could not be sent. */
-  record Failed(RuntimeFailure cause) implements AttemptResult {}
+    /** Creates the result of a body that has computed its value. */
+    public Returned() {
+      this(false);
+    }
+  }
+
+  /**
+   * The body threw, or the task could not be decoded, or its result could not be sent.
+   *
+   * @param retryAfterNanos above 0 if the failure is transient: the delay before another attempt
+   */
+  record Failed(RuntimeFailure cause, long retryAfterNanos) implements AttemptResult {
+
+    /** Creates a failure that is not transient. */
+    public Failed(RuntimeFailure cause) {
+      this(cause, 0);
+    }
+
+    /** Returns whether a task with these options is retried, if it has an attempt left. */
+    boolean isRetriedWith(Options options) {
+      return (options.retryFailures() || retryAfterNanos > 0)
+          && options.delivery() instanceof Delivery.AtLeastOnce
+          && cause instanceof RuntimeFailure.ComputationFailed;
+    }
+  }
 
   /** The node did not start the attempt. */
   record Refused(Outcome.Reason reason, String detail, Duration retryAfter)

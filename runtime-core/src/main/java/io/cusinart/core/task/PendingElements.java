@@ -79,14 +79,29 @@ public class PendingElements {
    * @return for each position, the index of the element that has just completed, or {@link #LATE}
    */
   public final int[] complete(int attempt, int first, int count) {
+    int[] indexes = openIndexes(attempt, first, count);
+    complete(indexes);
+    return indexes;
+  }
+
+  /** Completes the elements with these indexes, among which {@link #LATE} may occur. */
+  public final void complete(int[] indexes) {
+    for (int index : indexes) {
+      if (index != LATE && !ended[index]) {
+        pendingCount--;
+        ended[index] = true;
+      }
+    }
+  }
+
+  /** Returns the indexes that {@link #complete(int, int, int)} would, and changes nothing. */
+  public final int[] openIndexes(int attempt, int first, int count) {
     int[] places = assigned.getOrDefault(attempt, new int[0]);
     var indexes = new int[count];
     Arrays.fill(indexes, LATE);
     for (int i = Math.max(0, -first); i < count && first + i < places.length; i++) {
       int index = places[first + i];
       if (isOpen(index)) {
-        pendingCount -= ended[index] ? 0 : 1;
-        ended[index] = true;
         indexes[i] = index;
       }
     }

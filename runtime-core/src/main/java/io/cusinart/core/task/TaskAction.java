@@ -29,8 +29,15 @@ public sealed interface TaskAction {
    *
    * @param failures number of attempts whose body threw, at least 1
    * @param why message of the latest failure
+   * @param minNanos the delay that the latest failure asks for, or 0
    */
-  record Pause(int failures, String why) implements TaskAction {}
+  record Pause(int failures, String why, long minNanos) implements TaskAction {
+
+    /** Creates a pause that depends only on the number of failures. */
+    public Pause(int failures, String why) {
+      this(failures, why, 0);
+    }
+  }
 
   /** Send the attempt that was just placed. */
   record Send() implements TaskAction {}

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *       failure or as a hedge. A rejected attempt was not started.
  *   <li>With at-most-once delivery a task is never started twice; with at-least-once delivery it is
  *       moved to another node as soon as its node is suspected.
- *   <li>A failed task is retried only if its options say so and its body threw, and only after a
- *       {@link TaskAction.Pause}. A task that cannot be decoded or whose result cannot be sent
- *       would fail again.
+ *   <li>A failed task is retried only if its body threw, and the failure is transient or the
+ *       options say so, and only after a {@link TaskAction.Pause}. A task that cannot be decoded or
+ *       whose result cannot be sent would fail again.
  *   <li>There is at most one hedge, on a node that has not had the task, and only while exactly one
  *       attempt is outstanding and its node is trusted.
  *   <li>A task is not started again after {@value #MAX_NODE_DEATHS} nodes have died while running
@@ -234,33 +234,28 @@ public class TaskStateMachine {
         attempts.replace(attempt.ended(End.COMPLETED, queuedNanos, ranNanos));
         yield end(new TaskOutcome.Completed());
       }
-      case AttemptResult.Failed(var cause) -> {
+      case AttemptResult.Failed failed -> {
         attempts.replace(attempt.ended(End.FAILED, queuedNanos, ranNanos));
-        yield onFailed(cause);
+        yield onFailed(failed);
       }
       case AttemptResult.Refused refused -> onRefused(attempt, refused);
       case AttemptResult.GivenUp(boolean started) -> onGivenUp(attempt, started);
     };
   }
 
-  private TaskAction onFailed(RuntimeFailure cause) {
+  private TaskAction onFailed(AttemptResult.Failed failed) {
     startedSomewhere = true;
-    boolean again =
-        options.retryFailures()
-            && options.delivery() instanceof Delivery.AtLeastOnce
-            && cause instanceof RuntimeFailure.ComputationFailed
-            && cancelledBy == null;
-    if (!again) {
-      return end(new TaskOutcome.Failed(cause));
+    if (!failed.isRetriedWith(options) || cancelledBy != null) {
+      return end(new TaskOutcome.Failed(failed.cause()));
     }
-    lastFailure = cause;
+    lastFailure = failed.cause();
     failures++;
     if (!attempts.open().isEmpty() || !mayStart()) {
       return continueTask();
     }
     parked = false;
     pausing = true;
-    return new TaskAction.Pause(failures, cause.getMessage());
+    return new TaskAction.Pause(failures, failed.cause().getMessage(), failed.retryAfterNanos());
   }
 
   /**
@@ -480,7 +475,7 @@ public class TaskStateMachine {
   }
 
   /** Returns whether one more attempt may be started. */
-  private boolean mayStart() {
+  public final boolean mayStart() {
     return attempts.startedOrLost() < maxAttempts()
         && !poisonGuard.isConvicted()
         && poisonGuard.countPossibleDeaths(attempts.outstanding()) < maxNodeDeaths();

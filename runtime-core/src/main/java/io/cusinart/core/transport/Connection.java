@@ -386,6 +386,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
           owner.reportFault(
               "Connection with %s refused: %s"
                   .formatted(peer(), ChannelBootstraps.reason(refused)));
+      case OutOfMemoryError full ->
+          owner.reportFault(
+              "Connection with %s closed: this JVM is out of memory (%s)"
+                  .formatted(peer(), full.getMessage()));
       case IOException broken -> LOG.debug("Connection with {} broken", peer(), broken);
       default -> LOG.error("Connection with {} closed", peer(), cause);
     }

@@ -66,6 +66,7 @@ final class JobProgressTest {
 
   @Test
   void reportsReadBackEqual() {
+    job.setReused(5);
     List<JobStatus> jobs =
         List.of(completeUntil(3, 7), new JobProgress("b", "c", "d", -1, 0).status("failed", 0));
     ByteBuf bytes = Unpooled.buffer();

@@ -113,10 +113,11 @@ record TaskMessages(RandomGenerator random) {
   private Reply.Results results() {
     List<Reply.Flaw> flaws = new ArrayList<>();
     for (int i = random.nextInt(3); i > 0; i--) {
-      flaws.add(new Reply.Flaw(text(), text(), text()));
+      flaws.add(new Reply.Flaw(text(), text(), text(), natural(), count()));
     }
     Payload values = payload();
-    return new Reply.Results(count(), random.nextInt(values.size() + 1), values, flaws);
+    List<Integer> reused = random.ints(random.nextInt(300), 0, 1_024).boxed().toList();
+    return new Reply.Results(count(), random.nextInt(values.size() + 1), values, flaws, reused);
   }
 
   Request request(int kind) {
@@ -149,8 +150,8 @@ record TaskMessages(RandomGenerator random) {
 
   Reply reply(int kind) {
     return switch (kind) {
-      case 0 -> new Reply.Completed(key(), payload(), timing(), load());
-      case 1 -> new Reply.Threw(key(), text(), text(), text(), timing());
+      case 0 -> new Reply.Completed(key(), payload(), timing(), load(), random.nextBoolean());
+      case 1 -> new Reply.Threw(key(), text(), text(), text(), timing(), natural());
       case 2 -> new Reply.Unusable(key(), text());
       case 3 -> new Reply.Refused(key(), reason(), text(), Duration.ofNanos(natural()));
       case 4 -> new Reply.GivenUp(key(), random.nextBoolean());

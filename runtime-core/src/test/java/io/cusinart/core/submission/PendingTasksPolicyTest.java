@@ -14,6 +14,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Timing;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.CostModel;
@@ -22,11 +23,13 @@ import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskOutcome;
 import io.cusinart.core.task.TaskStateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -307,5 +310,80 @@ final class PendingTasksPolicyTest {
     assertThat(outcomes)
         .containsExactly(
             new TaskOutcome.Rejected(Outcome.Reason.QUEUE_FULL, "full", Duration.ofMillis(30)));
+  }
+
+  private static AttemptResult.Failed unavailableFor(Duration delay) {
+    var thrown = new RuntimeFailure.ComputationFailed(new NodeId("a"), "T", "no", "");
+    return new AttemptResult.Failed(thrown, delay.toNanos());
+  }
+
+  @Test
+  void transientFailureIsRetriedAfterItsDelayIfTheDeadlineAllowsIt() {
+    submit(ComputationCost.UNKNOWN, Options.DEFAULT.withTimeout(Duration.ofDays(1)));
+
+    answer(sentAs(0), unavailableFor(Duration.ofHours(1)));
+    sweepLater();
+    assertThat(sent).hasSize(1);
+    submissions.sweep(System.nanoTime() + Duration.ofHours(2).toNanos());
+
+    AttemptResult.Failed tooLong = unavailableFor(Duration.ofDays(2));
+    answer(sentAs(1), tooLong);
+    assertThat(outcomes).containsExactly(new TaskOutcome.Failed(tooLong.cause()));
+  }
+
+  /** Notes the index of each element that ends, with the message of a failure of the batch. */
+  private record ElementLog(List<String> lines) implements TaskBatch.Sink {
+    @Override
+    public void elementsEnded(
+        TaskBatch.ElementResults results, TaskBatch.Receipts completed, TaskBatch.Receipts failed) {
+      Arrays.stream(results.elements()).filter(i -> i >= 0).forEach(i -> lines.add("" + i));
+    }
+
+    @Override
+    public void ended(TaskOutcome outcome, int[] elements, TaskBatch.Receipts receipts) {
+      String why = outcome instanceof TaskOutcome.Failed(var cause) ? cause.getMessage() : "";
+      Arrays.stream(elements).forEach(i -> lines.add(i + " " + why));
+    }
+  }
+
+  /** Submits a batch of three elements, of which the last two fail with a transient error. */
+  private List<String> batchWithTransientFailures() {
+    var log = new ElementLog(new ArrayList<>());
+    var inputs = new Payload(new byte[] {1, 7, 1, 8, 1, 9});
+    var batch =
+        new EncodedTask("x", Payload.EMPTY, inputs, ComputationCost.UNKNOWN, Options.DEFAULT, 3);
+    submissions.submit(submissions.createBatch(batch, new TaskBatch(new PendingElements(3), log)));
+    var flaws = List.of(new Reply.Flaw("T", "one", "", 1, 1), new Reply.Flaw("T", "two", "", 1, 2));
+    submissions.elementsEnded(
+        sentAs(0),
+        new Reply.Results(0, 3, Payload.EMPTY, flaws),
+        TIMING,
+        true,
+        _ -> log.lines().add("lost"));
+    return log.lines();
+  }
+
+  @Test
+  void batchIsRetriedWithOnlyItsTransientFailures() {
+    List<String> ended = batchWithTransientFailures();
+    sweepLater();
+
+    assertThat(((Request.RunTask) sent.get(1)).elements())
+        .isEqualTo(new Request.Elements(2, List.of(1, 2)));
+    assertThat(sentAs(1).task()).isEqualTo(sentAs(0).task());
+    assertThat(ended).containsExactly("0");
+    assertThat(submissions.droppedReplies()).isZero();
+  }
+
+  @Test
+  void elementsThatAwaitARetryAtTheDeadlineFailWithTheirOwnErrors() {
+    List<String> ended = batchWithTransientFailures();
+    submissions.sweep(System.nanoTime() + Duration.ofDays(1).toNanos());
+
+    assertThat(ended)
+        .satisfiesExactly(
+            first -> assertThat(first).isEqualTo("0"),
+            second -> assertThat(second).matches("1 T on node .: one"),
+            third -> assertThat(third).matches("2 T on node .: two"));
   }
 }

@@ -309,7 +309,7 @@ final class SubmitterSimulationTest {
       trace.add("%d: task %d %s -> %s".formatted(now, task.id(), event, step));
       switch (step) {
         case TaskAction.Wait _, TaskAction.Drop _, TaskAction.Send _ -> {}
-        case TaskAction.Pause(int failures, _) -> {
+        case TaskAction.Pause(int failures, _, _) -> {
           pauses++;
           at(30 * MILLI * failures, () -> act(task, "resume", task.machine().resumeAfterPause()));
         }

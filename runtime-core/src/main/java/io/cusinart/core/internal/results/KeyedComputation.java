@@ -7,6 +7,7 @@ import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
+import io.cusinart.core.execution.ReusedResult;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.services.KernelServices;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a computation unless its key has a stored result, and returns the one result that the store
@@ -87,12 +87,12 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     return config.hasPath(TIME_TO_LIVE) ? config.getDuration(TIME_TO_LIVE) : DEFAULT_TIME_TO_LIVE;
   }
 
-  private static @Nullable Object decode(KernelServices node, String key, byte[] stored) {
+  private static ReusedResult decode(KernelServices node, String key, byte[] stored) {
     try {
-      return node.objects().decode(stored);
+      return new ReusedResult(node.objects().decode(stored));
     } catch (RuntimeFailure.Invalid unreadable) {
       throw new RuntimeFailure.Invalid(
-          "its stored result cannot be read (%s); if the result's class has changed, use another key than [%s]"
+          "its stored result cannot be read (%s); if the result's class has changed, use another key than [%s], or run `cusinart results delete`"
               .formatted(unreadable.getMessage(), key));
     }
   }

@@ -1,0 +1,108 @@
+package io.cusinart.core.engine;
+
+import io.cusinart.api.Outcome;
+import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.submission.PendingTasks;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+
+/** Closes an engine: waits for its tasks, and cancels those that remain. Thread-safe. */
+final class EngineShutdown {
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+  /** Time for which an aborted engine waits until the workers confirm its cancellations. */
+  private static final Duration ABORT_TIMEOUT = Duration.ofMillis(300);
+
+  private final PendingTasks pendingTasks;
+  private final CompletableFuture<JobReporter> reporter;
+  private final Duration cancelGrace;
+  private volatile boolean started;
+
+  /** Completes with the time of the abort. */
+  private final CompletableFuture<Long> abortedNanos = new CompletableFuture<>();
+
+  /**
+   * Creates the shutdown of an open engine.
+   *
+   * @param reporter completes when the node's services have started
+   */
+  EngineShutdown(
+      PendingTasks pendingTasks, CompletableFuture<JobReporter> reporter, Duration cancelGrace) {
+    this.pendingTasks = pendingTasks;
+    this.reporter = reporter;
+    this.cancelGrace = cancelGrace;
+  }
+
+  /** Returns whether the engine rejects new tasks. */
+  boolean hasStarted() {
+    return started;
+  }
+
+  /** Closes the engine. Blocks, except on a thread that runs a task. */
+  void close(Duration timeout) {
+    started = true;
+    if (BodyThreads.isCurrent()) {
+      // Closes on another thread, because a task body that blocked here might wait for itself.
+      Thread.ofVirtual().name("cusinart-close-engine").start(() -> closeWithin(timeout));
+    } else {
+      closeWithin(timeout);
+    }
+  }
+
+  /** Cancels all tasks now, and shortens the waits of {@link #close}. Idempotent. */
+  void abort() {
+    if (abortedNanos.complete(System.nanoTime())) {
+      int open = pendingTasks.tasksOut();
+      // The jobs end before the engine rejects their tasks, which would count as failures.
+      var _ = reporter.thenAccept(JobReporter::cancelRunning);
+      started = true;
+      cancelAll();
+      if (open > 0) {
+        notice("the program was stopped; tasks cancelled: " + open);
+      }
+    }
+  }
+
+  private void closeWithin(Duration timeout) {
+    if (!awaitEmpty(timeout)) {
+      cancelAll();
+      awaitEmpty(cancelGrace.multipliedBy(2));
+    }
+    long reused = pendingTasks.takeReusedCount();
+    if (reused > 0) {
+      notice(
+          "results of single tasks reused from the result store: %s; %s"
+              .formatted(reused, JobReporter.RECOMPUTE_ADVICE));
+    }
+  }
+
+  /** Ends the jobs first, which would otherwise count their cancelled tasks as failures. */
+  private void cancelAll() {
+    var _ = reporter.thenAccept(JobReporter::cancelRunning);
+    pendingTasks.cancelAll(Outcome.Cause.SUBMITTER_CLOSED);
+  }
+
+  private void notice(String text) {
+    var _ = reporter.thenAccept(each -> each.notice(text));
+  }
+
+  private boolean awaitEmpty(Duration timeout) {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    while (pendingTasks.tasksOut() > 0 && System.nanoTime() - deadlineNanos < 0 && !isAbortOver()) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      if (Thread.interrupted()) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+    return pendingTasks.tasksOut() == 0;
+  }
+
+  private boolean isAbortOver() {
+    return abortedNanos.isDone()
+        && System.nanoTime() - abortedNanos.resultNow() > ABORT_TIMEOUT.toNanos();
+  }
+}
