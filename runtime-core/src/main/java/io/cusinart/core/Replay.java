@@ -69,6 +69,7 @@ public final class Replay {
   public @Nullable Object run() throws Exception {
     UserObjectCodec codec =
         UserObjectCodec.create(recording.code().serialization(), ProgramClassLoader.ofCaller());
+    codec.allowBuildClassesWhen(() -> true);
     var values = new HashMap<Long, Object>();
     codec.useStore((_, id) -> sharedValue(id, codec, values));
     Object computation;

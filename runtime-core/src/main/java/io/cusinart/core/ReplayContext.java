@@ -1,11 +1,17 @@
 package io.cusinart.core;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.debug.TaskSummary;
+import io.cusinart.core.node.Extensions;
+import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ReferenceConf;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +66,16 @@ final class ReplayContext implements TaskContext, AutoCloseable {
 
   private synchronized LocalCluster cluster() {
     if (cluster == null) {
+      // Nested tasks may use the ordinary classes of a shipped build.
+      Config config =
+          ReferenceConf.load("cusinart")
+              .withValue(CodeSettings.SHIPPING, ConfigValueFactory.fromAnyRef(true));
       // The configured data directory may belong to a real node.
-      cluster = LocalCluster.start(1, NodeSettings.defaults().withData(""));
+      cluster =
+          LocalCluster.start(
+              1,
+              NodeSettings.defaults().withData(""),
+              Extensions.NONE.withPlugins(PluginOptions.DEFAULT.withConfig(config)));
     }
     return cluster;
   }

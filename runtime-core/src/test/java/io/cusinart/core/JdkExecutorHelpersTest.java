@@ -172,11 +172,11 @@ final class JdkExecutorHelpersTest {
   void taskWithANonSerializableResultTypeIsRejectedBeforeItRuns() {
     assertThatThrownBy(() -> cluster.engine().submit(new Lines(), "a", Options.DEFAULT))
         .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContaining("Lines cannot travel: class java.util.stream.Stream")
+        .hasMessageContaining("Lines is not serializable: class java.util.stream.Stream")
         .hasMessageEndingWith("send a list, made by its toList()");
     assertThatThrownBy(() -> cluster.engine().submit(new Counts(), "a", Options.DEFAULT))
         .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContaining("Counted may not travel; make it a record");
+        .hasMessageContaining("Counted may not travel: it is not serializable; make it a record");
     assertThat(RAN).hasValue(0);
   }
 }

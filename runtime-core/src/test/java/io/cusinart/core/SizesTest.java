@@ -143,10 +143,12 @@ final class SizesTest {
     assertThat(violations(main.publicTypes, MAX_PUBLIC_TYPES, LARGE_PACKAGES)).isEmpty();
   }
 
+  /** The three files call the serialization methods of users' classes, and parse no stream. */
   @Test
   void noModuleUsesJavaSerialization() {
-    assertThat(main.names)
-        .doesNotContain("ObjectInputStream", "ObjectOutputStream", "Externalizable");
+    assertThat(main.names.get("ObjectInputStream")).containsExactly("SerialInput.java");
+    assertThat(main.names.get("ObjectOutputStream")).containsExactly("SerialOutput.java");
+    assertThat(main.names.get("Externalizable")).containsExactly("SerialMethods.java");
   }
 
   @Test
@@ -191,6 +193,6 @@ final class SizesTest {
         .containsEntry("p.Big.three", 3);
     assertThat(measure.parameters).containsOnly(Map.entry("p.Big.three", 3));
     assertThat(measure.publicTypes).containsEntry("p.", 1);
-    assertThat(measure.names).contains("ObjectInputStream");
+    assertThat(measure.names).containsKey("ObjectInputStream");
   }
 }

@@ -49,8 +49,8 @@ final class SourceMeasure {
   /** Number of public top-level types in each package. */
   final Map<String, Integer> publicTypes = new TreeMap<>();
 
-  /** Every identifier in the code. */
-  final Set<String> names = new TreeSet<>();
+  /** Every identifier in the code, with the names of the files that contain it. */
+  final Map<String, Set<String>> names = new TreeMap<>();
 
   /** Measures all source files below these directories. */
   static SourceMeasure of(List<Path> directories) throws IOException {
@@ -141,15 +141,20 @@ final class SourceMeasure {
       return super.visitMethod(method, null);
     }
 
+    private void addName(String name) {
+      String file = String.valueOf(Path.of(unit.getSourceFile().getName()).getFileName());
+      names.computeIfAbsent(name, _ -> new TreeSet<>()).add(file);
+    }
+
     @Override
     public @Nullable Void visitIdentifier(IdentifierTree identifier, @Nullable Void nothing) {
-      names.add(identifier.getName().toString());
+      addName(identifier.getName().toString());
       return super.visitIdentifier(identifier, null);
     }
 
     @Override
     public @Nullable Void visitMemberSelect(MemberSelectTree select, @Nullable Void nothing) {
-      names.add(select.getIdentifier().toString());
+      addName(select.getIdentifier().toString());
       return super.visitMemberSelect(select, null);
     }
 

@@ -20,6 +20,9 @@ public final class MemberRoles {
   /** Role of members that answer health checks over the service layer, unlike earlier releases. */
   public static final String HEALTH_CALLS = "cusinart-health-calls";
 
+  /** Role of workers that load the builds of clients, and accept their ordinary classes. */
+  public static final String SHIPPING = "cusinart-shipping";
+
   private static final String NAME = "cusinart-name-";
   private static final String LABEL = "cusinart-label-";
   private static final String PORT = "cusinart-port-";

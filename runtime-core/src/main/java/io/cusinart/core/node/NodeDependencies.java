@@ -60,16 +60,17 @@ record NodeDependencies(
     ClassLoader ofCaller = Thread.currentThread().getContextClassLoader();
     ClassLoader loader = ofCaller == null ? NodeGuardian.class.getClassLoader() : ofCaller;
     NodeSettings settings = live.now();
+    Optional<TlsIdentity> identity = NodeIdentity.of(settings);
     var keyOwners = new KeyOwnerRegistry(extensions.owners());
     return new NodeDependencies(
         new Registries(
             keyOwners, new ServiceRegistry(extensions.readyAfter()), extensions.plugins()),
         liveScheduler(live, extensions, keyOwners),
-        new ProgramServices(settings, loader),
+        new ProgramServices(settings, loader, extensions.plugins(), identity.isPresent()),
         budget,
         stateMachines,
         loader,
-        NodeIdentity.of(settings),
+        identity,
         live);
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.core.node;
 
+import com.typesafe.config.Config;
 import io.cusinart.api.Stages;
 import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.execution.TaskScopes;
@@ -7,6 +8,7 @@ import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
+import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.history.TimelineCommand;
 import io.cusinart.core.internal.history.TraceService;
 import io.cusinart.core.internal.programs.ClientSupport;
@@ -14,8 +16,10 @@ import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
+import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.shared.SharedValues;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +33,27 @@ final class ProgramServices {
   private final UserObjectCodec codec;
   private final Submitters submitters;
   private final ClassPath classPath;
+  private final boolean shipping;
   private final CompletableFuture<TaskScopes> scopes = new CompletableFuture<>();
 
-  ProgramServices(NodeSettings settings, ClassLoader loader) {
+  ProgramServices(NodeSettings settings, ClassLoader loader, PluginOptions options, boolean tls) {
     this.loader = loader;
     this.codec = UserObjectCodec.create(settings.kernel().serialization(), loader);
     this.submitters = new Submitters(codec);
     this.classPath = ClassPath.of(ProgramClassLoader.of(loader), settings.host());
+    this.shipping =
+        settings.worker()
+            && CodeSettings.from(options.config().orElseGet(() -> ReferenceConf.load("cusinart")))
+                .shipping();
+    // With TLS, only the role deploy may ship code, but this codec reads the bytes of all members.
+    if (shipping && !tls) {
+      codec.allowBuildClassesWhen(() -> true);
+    }
+  }
+
+  /** Adds the member roles of these services to the configuration of an actor system. */
+  Config withRoles(Config config) {
+    return shipping ? ShippingRole.addTo(config) : config;
   }
 
   UserObjectCodec codec() {
@@ -59,6 +77,7 @@ final class ProgramServices {
       Supplier<Incarnation> current) {
     var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
+      codec.allowBuildClassesWhen(new ShippingRole(() -> current.get().actors())::wasSeen);
       var _ = services.beforeLeaving(() -> Stages.join(traces.handOver()));
       state
           .services()

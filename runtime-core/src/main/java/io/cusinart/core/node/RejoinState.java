@@ -346,7 +346,8 @@ final class RejoinState {
                   this::onStarted,
                   progress),
               settings.cluster(),
-              ArteryTls.setup(dependencies.identity(), streams.audit(), config));
+              ArteryTls.setup(
+                  dependencies.identity(), streams.audit(), programs().withRoles(config)));
       diagnostics.setPing(() -> NodeGuardian.echo(system));
       systemTerminated = system.getWhenTerminated().toCompletableFuture();
       return system;

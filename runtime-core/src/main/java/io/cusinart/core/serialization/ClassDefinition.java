@@ -51,14 +51,14 @@ final class ClassDefinition {
     try (InputStream in = type.getResourceAsStream(file)) {
       if (in == null) {
         throw new UnsupportedTypeException(
-            "lambdas of %s cannot travel: its class file was not found".formatted(name));
+            "lambdas of %s are not serializable: its class file was not found".formatted(name));
       }
       var definition = new ClassDefinition();
       definition.definitions.put(name, Long.toHexString(firstOfSha256(in.readAllBytes())));
       return definition;
     } catch (IOException e) {
       throw UnsupportedTypeException.withCause(
-          "lambdas of %s cannot travel: its class file cannot be read".formatted(name), e);
+          "lambdas of %s are not serializable: its class file cannot be read".formatted(name), e);
     }
   }
 

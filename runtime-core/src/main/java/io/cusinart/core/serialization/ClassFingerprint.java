@@ -25,7 +25,7 @@ final class ClassFingerprint {
       new ClassValue<>() {
         @Override
         protected Long computeValue(Class<?> type) {
-          return ClassDefinition.closureOf(type).hash();
+          return isNumbered(type) ? ofNumbered(type) : ClassDefinition.closureOf(type).hash();
         }
       };
 
@@ -38,6 +38,18 @@ final class ClassFingerprint {
       };
 
   private ClassFingerprint() {}
+
+  /** Tests if the name of an ordinary class may belong to other code in the next build. */
+  private static boolean isNumbered(Class<?> type) {
+    return (type.isAnonymousClass() || type.isLocalClass())
+        && !type.isRecord()
+        && !Enum.class.isAssignableFrom(type)
+        && !Modifier.isAbstract(type.getModifiers());
+  }
+
+  private static long ofNumbered(Class<?> type) {
+    return 31 * ClassDefinition.closureOf(type).hash() + ofFile(type);
+  }
 
   /** Returns the fingerprint of a class whose values are encoded. */
   static long of(Class<?> type) {

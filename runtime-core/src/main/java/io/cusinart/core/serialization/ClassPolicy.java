@@ -21,6 +21,9 @@ import java.util.Optional;
  * denied, because the known deserialization gadgets are found there; the JDK's value classes have
  * numeric ids and are not checked here. The runtime's own packages are treated like an
  * application's, since their records carry only values.
+ *
+ * <p>The policy {@link #forShippedBuild} also allows the ordinary classes of the program and its
+ * libraries, because a worker that loads a build runs any of its code anyway.
  */
 final class ClassPolicy {
 
@@ -48,9 +51,13 @@ final class ClassPolicy {
       List.of("java.lang.", "java.util.", "java.time.", "java.math.", "java.net.");
 
   private final List<String> allow;
+  private final boolean shippedBuild;
+  private final List<String> deniedPrefixes;
 
-  private ClassPolicy(List<String> allow) {
+  private ClassPolicy(List<String> allow, boolean shippedBuild) {
     this.allow = allow;
+    this.shippedBuild = shippedBuild;
+    this.deniedPrefixes = shippedBuild ? BuildClasses.PLATFORM_PREFIXES : DENIED_PREFIXES;
   }
 
   /**
@@ -75,7 +82,16 @@ final class ClassPolicy {
                 + "], of the platform; send a value it can be made from");
       }
     }
-    return new ClassPolicy(List.copyOf(allow));
+    return new ClassPolicy(List.copyOf(allow), false);
+  }
+
+  /** Returns the policy that also allows the classes of a build. */
+  ClassPolicy forShippedBuild() {
+    return new ClassPolicy(allow, true);
+  }
+
+  boolean isForShippedBuild() {
+    return shippedBuild;
   }
 
   /** The encoding of an allowed class. */
@@ -86,8 +102,10 @@ final class ClassPolicy {
     ENUM,
     /** A lambda, encoded in the serialized form that the compiler generates. */
     LAMBDA,
-    /** Any other object, encoded as its fields. */
-    OBJECT
+    /** A computation or a listed class, encoded as its fields. */
+    OBJECT,
+    /** Any other object, which only a graph can contain. */
+    BUILD_OBJECT
   }
 
   /** The decision about a class. */
@@ -105,12 +123,15 @@ final class ClassPolicy {
       return checkLambda(type);
     }
     String name = type.getName();
-    if (startsWithAny(name, DENIED_PREFIXES)) {
+    if (allowsJdkData(name)) {
+      return new Decision.Allowed(Kind.BUILD_OBJECT);
+    }
+    if (shippedBuild ? BuildClasses.isPlatform(type) : startsWithAny(name, DENIED_PREFIXES)) {
       return new Decision.Denied(platformMessage("class " + name, AllowListHint.ofPlatform(type)));
     }
     if (type.isHidden() || type.isInterface() || type.isArray() || isAbstractObject(type)) {
       return new Decision.Denied(
-          "class %s is hidden or abstract and cannot travel; send a record".formatted(name));
+          "class %s is hidden or abstract and not serializable; send a record".formatted(name));
     }
     if (type.isRecord()) {
       return new Decision.Allowed(Kind.RECORD);
@@ -120,9 +141,38 @@ final class ClassPolicy {
     }
     if (Throwable.class.isAssignableFrom(type)) {
       return new Decision.Denied(
-          "class %s is an exception, whose trace and causes cannot travel; %s"
+          "class %s is an exception, whose trace and causes are not serializable; %s"
               .formatted(name, AllowListHint.ofException()));
     }
+    return shippedBuild ? checkBuildClass(type) : checkOrdinaryClass(type);
+  }
+
+  /** Tests if this is a JDK class without an id that may nevertheless be encoded. */
+  boolean allowsJdkData(String name) {
+    return shippedBuild && BuildClasses.isJdkData(name);
+  }
+
+  private Decision checkBuildClass(Class<?> type) {
+    Decision ordinary = checkOrdinaryClass(type);
+    if (ordinary instanceof Decision.Denied && BuildClasses.isRuntime(type)) {
+      return new Decision.Denied(
+          "class %s belongs to the runtime and is not serializable; in a task, use the TaskContext"
+              .formatted(type.getName()));
+    }
+    Optional<Class<?>> parent = BuildClasses.unsupportedSuperclass(type);
+    if (parent.isPresent()) {
+      return new Decision.Denied(
+          platformMessage(
+              "class %s extends %s, which".formatted(type.getName(), parent.get().getName()),
+              AllowListHint.ofPlatform(type)));
+    }
+    return ordinary instanceof Decision.Allowed
+        ? ordinary
+        : new Decision.Allowed(Kind.BUILD_OBJECT);
+  }
+
+  private Decision checkOrdinaryClass(Class<?> type) {
+    String name = type.getName();
     if (DistributedComputation.class.isAssignableFrom(type) || isListed(name)) {
       return checkNesting(type);
     }
@@ -132,7 +182,7 @@ final class ClassPolicy {
               .formatted(name, AllowListHint.ofPlatform(type)));
     }
     return new Decision.Denied(
-        ("class %s may not travel; make it a record, or give it a no-argument constructor and"
+        ("class %s may not travel: it is not serializable; make it a record, or give it a no-argument constructor and"
                 + " add \"%s\" to cusinart.serialization.allow")
             .formatted(name, name));
   }
@@ -158,11 +208,16 @@ final class ClassPolicy {
     return new Decision.Allowed(Kind.OBJECT);
   }
 
-  private static Decision checkLambda(Class<?> type) {
+  private Decision checkLambda(Class<?> type) {
     String host = type.getName().substring(0, type.getName().indexOf("$$Lambda"));
-    if (startsWithAny(host, DENIED_PREFIXES)) {
+    if (startsWithAny(host, deniedPrefixes)) {
       return new Decision.Denied(
           platformMessage("a lambda of " + host, AllowListHint.ofPlatform(type)));
+    }
+    if (!Serializable.class.isAssignableFrom(type) && interfaceName(type).startsWith("kotlin.")) {
+      return new Decision.Denied(
+          "a lambda at %s is not Serializable; annotate it with @JvmSerializableLambda"
+              .formatted(host));
     }
     if (!Serializable.class.isAssignableFrom(type)) {
       return new Decision.Denied(
@@ -184,6 +239,15 @@ final class ClassPolicy {
 
   /** Returns why a class of this name must not be loaded; empty if it may be. */
   Optional<String> checkName(String name) {
+    Optional<String> malformed = checkSyntax(name);
+    if (malformed.isPresent() || allowsJdkData(name) || !startsWithAny(name, deniedPrefixes)) {
+      return malformed;
+    }
+    return Optional.of(platformMessage("class " + name, AllowListHint.ofPlatform(Object.class)));
+  }
+
+  /** Returns why this is not the name of a class; empty if it is one. */
+  Optional<String> checkSyntax(String name) {
     if (name.length() > MAX_NAME_LENGTH) {
       return Optional.of(
           String.format(
@@ -192,13 +256,12 @@ final class ClassPolicy {
               name.length(),
               MAX_NAME_LENGTH));
     }
-    if (!isName(name)) {
+    // Kotlin generates class names with hyphens.
+    if (!isName(shippedBuild ? name.replace('-', '_') : name)) {
       return Optional.of(
           "[%s] is not a class name".formatted(UnsupportedTypeException.oneLine(name)));
     }
-    return startsWithAny(name, DENIED_PREFIXES)
-        ? Optional.of(platformMessage("class " + name, AllowListHint.ofPlatform(Object.class)))
-        : Optional.empty();
+    return Optional.empty();
   }
 
   /** Like {@link #checkName}, for the element type of an array. */

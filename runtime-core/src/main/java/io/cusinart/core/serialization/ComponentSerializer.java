@@ -26,7 +26,7 @@ final class ComponentSerializer {
     return name;
   }
 
-  void write(Kryo kryo, Output output, Object value) {
+  void write(Kryo kryo, Output output, @Nullable Object value) {
     if (primitive == null) {
       kryo.writeClassAndObject(output, value);
     } else {

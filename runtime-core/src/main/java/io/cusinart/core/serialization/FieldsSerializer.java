@@ -6,8 +6,8 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.lang.reflect.InvocationTargetException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serializes an ordinary object by its fields, except static and transient ones. Objects are
@@ -56,7 +56,7 @@ final class FieldsSerializer extends Serializer<Object> {
 
   @Override
   public Object read(Kryo kryo, Input input, Class<? extends Object> type) {
-    Object value = construct();
+    Object value = SerialReflection.construct(constructor, constructor.getDeclaringClass());
     for (int i = 0; i < fields.length; i++) {
       path.enter(serializers[i].name());
       set(fields[i], value, serializers[i].read(kryo, input));
@@ -65,7 +65,7 @@ final class FieldsSerializer extends Serializer<Object> {
     return value;
   }
 
-  private static Object get(Field field, Object value) {
+  static @Nullable Object get(Field field, @Nullable Object value) {
     try {
       return field.get(value);
     } catch (IllegalAccessException e) {
@@ -73,24 +73,11 @@ final class FieldsSerializer extends Serializer<Object> {
     }
   }
 
-  private static void set(Field field, Object value, Object part) {
+  static void set(Field field, Object value, @Nullable Object part) {
     try {
       field.set(value, part);
     } catch (IllegalArgumentException | IllegalAccessException e) {
       throw UnsupportedTypeException.withCause("the field cannot be set", e);
-    }
-  }
-
-  private Object construct() {
-    String name = constructor.getDeclaringClass().getName();
-    try {
-      return constructor.newInstance();
-    } catch (InvocationTargetException e) {
-      throw UnsupportedTypeException.withCause(
-          "the constructor of class %s threw".formatted(name), e.getTargetException());
-    } catch (ReflectiveOperationException e) {
-      throw UnsupportedTypeException.withCause(
-          "class %s cannot be instantiated".formatted(name), e);
     }
   }
 }

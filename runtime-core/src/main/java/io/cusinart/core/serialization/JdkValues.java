@@ -61,6 +61,7 @@ final class JdkValues {
     kryo.register(BitSet.class, new DefaultSerializers.BitSetSerializer(), 49);
     addTimes(kryo);
     JdkTextValues.register(kryo);
+    JdkSqlValues.register(kryo);
     addEnum(kryo, DayOfWeek.class, 44);
     addEnum(kryo, Month.class, 45);
     addEnum(kryo, ChronoUnit.class, 46);

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.core.settings.SerializationSettings;
 import java.io.OutputStream;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>References are disabled: values are trees, as records naturally are, and a cycle ends at the
  * depth limit with an error that shows its path. An object that is referenced twice is encoded
- * twice.
+ * twice. Where the classes of a shipped build are allowed, a value that is refused as a tree is
+ * encoded by a {@link GraphCodec} instead.
  */
 final class KryoSession {
 
@@ -23,20 +25,42 @@ final class KryoSession {
   private final WireClasses classes;
   private final Kryo kryo;
   private final int maxBytes;
+  private final ClassPolicy policy;
+  private final ValueSerializers serializers;
+  private final BooleanSupplier allowsGraphs;
+  private @Nullable GraphCodec graphs;
+  private boolean wroteGraph;
   private AsciiOutput output;
   private @Nullable Output batchOutput;
   private final GuardedInput input = new GuardedInput();
 
-  KryoSession(SerializationSettings settings, ClassPolicy policy, ClassLoader loader) {
+  /**
+   * Creates a session.
+   *
+   * @param allowsGraphs tells if the classes of a shipped build are allowed; asked for each graph
+   */
+  KryoSession(
+      SerializationSettings settings,
+      ClassPolicy policy,
+      ValueSerializers serializers,
+      BooleanSupplier allowsGraphs) {
+    this.policy = policy;
+    this.serializers = serializers;
+    this.allowsGraphs = allowsGraphs;
     this.path = new ObjectPath(settings.maxDepth());
-    this.classes = new WireClasses(policy, loader, path);
+    this.classes = new WireClasses(policy, serializers, path);
     this.kryo = new Kryo(classes, null);
     this.maxBytes = settings.maxBytes();
     this.output = newOutput();
+    configure(kryo, path);
+    kryo.setMaxDepth(settings.maxDepth() * 2);
+  }
+
+  /** Sets the options of a new Kryo instance, and registers the JDK's classes. */
+  static void configure(Kryo kryo, ObjectPath path) {
     kryo.setOptimizedGenerics(false);
     // Automatic resets are not needed, because startValue() resets Kryo once for each value.
     kryo.setAutoReset(false);
-    kryo.setMaxDepth(settings.maxDepth() * 2);
     kryo.setRegistrationRequired(false);
     JdkValues.register(kryo, path);
     JdkCollections.register(kryo, path);
@@ -84,31 +108,41 @@ final class KryoSession {
   Payload write(@Nullable Object value) {
     output.reset();
     writeTo(output, value);
-    return output.takePayload(classes.fingerprints().toArray());
+    return output.takePayload(fingerprints().toArray());
   }
 
   /**
    * Returns the encoded size of a value, or {@code limit} if it is larger. The limit is needed
    * because a small value that contains the same object many times can have an enormous encoding.
+   * If a later part of the value is refused, returns the negated size up to that part.
    */
   long encodedSize(@Nullable Object value, long limit) {
     var counted = new AsciiOutput(new CountingStream(limit), 4_096);
     try {
-      writeTo(counted, value);
+      if (value != null && wroteGraph) {
+        writeGraph(counted, value);
+      } else {
+        writeTree(counted, value);
+      }
     } catch (CountingStream.LimitExceededException reached) {
       return limit;
+    } catch (UnsupportedTypeException _) {
+      return -counted.total();
     }
     return counted.total();
   }
 
   /** Returns why no value of this declared type can be encoded; empty if some may be. */
   Optional<String> checkDeclaredType(Class<?> type) {
-    return classes.checkDeclaredType(type);
+    Optional<String> problem = classes.checkDeclaredType(type);
+    return problem.isPresent() && allowsGraphs.getAsBoolean()
+        ? graphs().classes().checkDeclaredType(type)
+        : problem;
   }
 
   /** Returns the fingerprints of the application classes in the value that was written last. */
   SmallLongSet fingerprints() {
-    return classes.fingerprints();
+    return (wroteGraph ? graphs().classes() : classes).fingerprints();
   }
 
   /** Returns the output for batches, which is created on first use. */
@@ -123,6 +157,9 @@ final class KryoSession {
   @Nullable Object read(byte[] bytes, int offset, int length) {
     startValue("value");
     input.setMessage(bytes, offset, length);
+    if (length > 0 && bytes[offset] == GraphCodec.MARKER) {
+      return readGraph();
+    }
     Object value = kryo.readClassAndObject(input);
     if (input.remaining() > 0) {
       throw new UnsupportedTypeException("%d bytes are left over".formatted(input.remaining()));
@@ -130,8 +167,45 @@ final class KryoSession {
     return value;
   }
 
-  /** Encodes a value into {@code target}. */
+  private @Nullable Object readGraph() {
+    if (allowsGraphs.getAsBoolean()) {
+      return graphs().read(input);
+    }
+    // Reading the table names the first class that this node lacks or does not allow.
+    var _ = GraphNode.readAll(input, classes);
+    throw new UnsupportedTypeException(
+        "is nested too deeply or has a cycle, which only nodes with cusinart.code.shipping accept; flatten it");
+  }
+
+  /** Encodes a value into {@code target}, which must keep its bytes in memory. */
   void writeTo(Output target, @Nullable Object value) {
+    int start = target.position();
+    try {
+      writeTree(target, value);
+    } catch (UnsupportedTypeException refused) {
+      if (value == null || !allowsGraphs.getAsBoolean()) {
+        throw refused;
+      }
+      target.setPosition(start);
+      writeGraph(target, value);
+    }
+  }
+
+  private void writeGraph(Output target, Object value) {
+    wroteGraph = true;
+    path.reset(rootName(value.getClass()));
+    graphs().write(target, value);
+  }
+
+  private GraphCodec graphs() {
+    if (graphs == null) {
+      graphs = new GraphCodec(policy, serializers, path, kryo);
+    }
+    return graphs;
+  }
+
+  private void writeTree(Output target, @Nullable Object value) {
+    wroteGraph = false;
     startValue(value == null ? "null" : rootName(value.getClass()));
     kryo.writeClassAndObject(target, value);
   }

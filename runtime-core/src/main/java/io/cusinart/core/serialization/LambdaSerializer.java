@@ -154,7 +154,9 @@ final class LambdaSerializer extends Serializer<Object> {
    * that a cast can make Serializable. Its declaring class can create it only if that is the case.
    */
   private void checkInterface(String internalName) {
-    if (internalName.startsWith("java/util/function/") || JDK_INTERFACES.contains(internalName)) {
+    if (policy.isForShippedBuild()
+        || internalName.startsWith("java/util/function/")
+        || JDK_INTERFACES.contains(internalName)) {
       return;
     }
     Class<?> type = classes.loadClass(classNameOf(internalName));

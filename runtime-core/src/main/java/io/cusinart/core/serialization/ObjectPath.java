@@ -1,5 +1,6 @@
 package io.cusinart.core.serialization;
 
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,14 @@ final class ObjectPath {
 
   private static final int MAX_SHOWN = 10;
   private static final int NO_INDEX = -1;
+
+  /** A field, an element or one of several parts with the same name. */
+  record Step(@Nullable String name, int index) {
+    @Override
+    public String toString() {
+      return (name == null ? "" : "." + name) + (index == NO_INDEX ? "" : "[" + index + "]");
+    }
+  }
 
   private final int maxDepth;
   private final @Nullable String[] names;
@@ -53,6 +62,18 @@ final class ObjectPath {
     depth--;
   }
 
+  /** Returns the last step; null at the root. */
+  @Nullable Step lastStep() {
+    return depth == 0 ? null : new Step(names[depth - 1], indices[depth - 1]);
+  }
+
+  /** Makes the path begin with these steps, of which only the first are shown. */
+  void insertAfterRoot(Collection<Step> steps) {
+    var text = new StringBuilder(root);
+    steps.stream().limit(MAX_SHOWN).forEach(text::append);
+    root = steps.size() > MAX_SHOWN ? text + "..." : text.toString();
+  }
+
   private void push(@Nullable String name, int index) {
     if (depth == maxDepth) {
       throw new UnsupportedTypeException(
@@ -68,12 +89,7 @@ final class ObjectPath {
   public String toString() {
     var text = new StringBuilder(root);
     for (int i = 0; i < Math.min(depth, MAX_SHOWN); i++) {
-      if (names[i] != null) {
-        text.append('.').append(names[i]);
-      }
-      if (indices[i] != NO_INDEX) {
-        text.append('[').append(indices[i]).append(']');
-      }
+      text.append(new Step(names[i], indices[i]));
     }
     return depth > MAX_SHOWN ? text.append("...").toString() : text.toString();
   }

@@ -92,7 +92,8 @@ public final class StatelessComputations {
     Optional<String> problem = DeclaredResult.of(body).flatMap(codec::checkDeclaredType);
     if (problem.isPresent()) {
       throw new RuntimeFailure.Invalid(
-          "the result of %s cannot travel: %s".formatted(describe(body.getClass()), problem.get()));
+          "the result of %s is not serializable: %s"
+              .formatted(describe(body.getClass()), problem.get()));
     }
     type.checked = true;
   }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +33,16 @@ public final class UserObjectCodec {
 
   private final SerializationSettings settings;
   private final ClassPolicy policy;
-  private final ClassLoader loader;
+  private final ValueSerializers serializers;
   private final SessionPool idleSessions;
   private final CompletableFuture<SharedHandle.Store> store = new CompletableFuture<>();
+  private volatile BooleanSupplier allowsBuildClasses = () -> false;
 
   private UserObjectCodec(
       SerializationSettings settings, ClassPolicy policy, ClassLoader loader, int pooled) {
     this.settings = settings;
     this.policy = policy;
-    this.loader = loader;
+    this.serializers = new ValueSerializers(loader);
     this.idleSessions = new SessionPool(pooled);
   }
 
@@ -57,9 +59,22 @@ public final class UserObjectCodec {
         settings, ClassPolicy.of(settings.allow()), ProgramClassLoader.of(loader), pooled);
   }
 
-  /** Returns a codec with the same settings for the classes of another loader, without a store. */
+  /**
+   * Returns a codec with the same settings for a shipped build, without a store. It allows the
+   * ordinary classes of the build.
+   */
   public UserObjectCodec forLoader(ClassLoader other) {
-    return create(settings, other);
+    UserObjectCodec codec = create(settings, other);
+    codec.allowBuildClassesWhen(() -> true);
+    return codec;
+  }
+
+  /**
+   * Allows the ordinary classes of the loader without the allow-list, whenever a condition holds.
+   * The condition must not block. It is tested only for values that would otherwise be refused.
+   */
+  public void allowBuildClassesWhen(BooleanSupplier condition) {
+    allowsBuildClasses = condition;
   }
 
   /** Returns the settings of this codec. */
@@ -164,7 +179,8 @@ public final class UserObjectCodec {
   private KryoSession acquireSession() {
     KryoSession session = idleSessions.poll();
     if (session == null) {
-      session = new KryoSession(settings, policy, loader);
+      session =
+          new KryoSession(settings, policy, serializers, () -> allowsBuildClasses.getAsBoolean());
       session.useStore(this::sharedValue);
     }
     return session;
@@ -214,8 +230,8 @@ public final class UserObjectCodec {
         "%s: is %s%d bytes encoded, more than cusinart.serialization.max-bytes %d; send less, or"
             + " raise it to at most 1 GiB",
         value == null ? "null" : value.getClass().getSimpleName(),
-        bytes >= most ? "at least " : "",
-        bytes,
+        bytes >= most || bytes < 0 ? "at least " : "",
+        Math.abs(bytes),
         settings.maxBytes());
   }
 }

@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *          | 1 name                     an application class, see {@link ClassNames}
  *          | 2                          a lambda; its value is its serialized form
  *          | 3 dimensions class         an array with the class of its innermost elements
+ *          | 92 name                    a class with a {@link io.cusinart.api.ValueSerializer}
  *          | id + 4                     a JDK class
  * </pre>
  *
@@ -43,6 +45,8 @@ final class WireClasses implements ClassResolver {
   private static final int LAMBDA = 2;
   private static final int ARRAY = 3;
   private static final int FIRST_ID = 4;
+  private static final int LAST_PRIMITIVE_ID = 8;
+  private static final int CUSTOM = 92;
   private static final int NO_ID = -1;
   private static final int IDS = 128;
   private static final int CACHE_SIZE = 64;
@@ -53,7 +57,11 @@ final class WireClasses implements ClassResolver {
     private final ClassNames.Name name;
 
     Named(Class<?> type, Serializer<Object> serializer, ClassNames.Name name) {
-      super(type, serializer, -NAMED);
+      this(type, serializer, name, NAMED);
+    }
+
+    Named(Class<?> type, Serializer<Object> serializer, ClassNames.Name name, int code) {
+      super(type, serializer, -code);
       this.name = name;
     }
   }
@@ -62,19 +70,28 @@ final class WireClasses implements ClassResolver {
   private record CacheEntry(Class<?> type, Registration registration) {}
 
   private final ClassPolicy policy;
+  private final ValueSerializers serializers;
   private final ApplicationClasses classes;
   private final ClassNames names;
   private final ClassNames capturingClasses;
   private final ObjectPath path;
   private final Map<Class<?>, Registration> byClass = new HashMap<>();
+
+  /** The registrations for values that were written before their class had a serializer. */
+  private final Map<Class<?>, Registration> withoutSerializer = new HashMap<>();
+
+  /** The refusals so far. They are frequent, because each graph is first tried as a tree. */
+  private final Map<Class<?>, UnsupportedTypeException> refusals = new HashMap<>();
+
   private final @Nullable Registration[] byId = new @Nullable Registration[IDS];
   private final SmallLongSet fingerprints = new SmallLongSet();
   private final Registration lambdas;
   private final @Nullable CacheEntry[] cache = new @Nullable CacheEntry[CACHE_SIZE];
 
-  WireClasses(ClassPolicy policy, ClassLoader loader, ObjectPath path) {
+  WireClasses(ClassPolicy policy, ValueSerializers serializers, ObjectPath path) {
     this.policy = policy;
-    this.classes = new ApplicationClasses(loader);
+    this.serializers = serializers;
+    this.classes = new ApplicationClasses(serializers.loader());
     this.names = new ClassNames(classes, ClassFingerprint::of);
     this.capturingClasses = new ClassNames(classes, ClassFingerprint::ofFile);
     this.path = path;
@@ -149,7 +166,7 @@ final class WireClasses implements ClassResolver {
     }
     output.writeVarInt(-id, true);
     switch (-id) {
-      case NAMED -> names.write(output, ((Named) registration).name, fingerprints);
+      case NAMED, CUSTOM -> names.write(output, ((Named) registration).name, fingerprints);
       case ARRAY -> writeArrayClass(output, type);
       default -> {} // the class of a lambda has no name that other nodes know
     }
@@ -161,7 +178,8 @@ final class WireClasses implements ClassResolver {
     int code = input.readVarInt(true);
     return switch (code) {
       case NULL -> null;
-      case NAMED -> registrationOf(names.read((GuardedInput) input, policy::checkName));
+      case NAMED -> readNamed((GuardedInput) input);
+      case CUSTOM -> readCustom((GuardedInput) input);
       case LAMBDA -> lambdas;
       case ARRAY -> registrationOf(readArrayClass(input));
       default -> {
@@ -172,6 +190,40 @@ final class WireClasses implements ClassResolver {
         yield registration;
       }
     };
+  }
+
+  private Registration readNamed(GuardedInput input) {
+    Class<?> type = names.read(input, policy::checkName);
+    Registration registration = registrationOf(type);
+    return registration.getId() == -CUSTOM
+        ? withoutSerializer.computeIfAbsent(type, this::registrationByPolicy)
+        : registration;
+  }
+
+  private Registration readCustom(GuardedInput input) {
+    Class<?> type =
+        names.read(input, serializers.isEmpty() ? policy::checkName : policy::checkSyntax);
+    Registration known = byClass.get(type);
+    if (known != null && known.getId() == -CUSTOM) {
+      return known;
+    }
+    if (serializers.find(type).isPresent() && registrationOf(type).getId() == -CUSTOM) {
+      return registrationOf(type);
+    }
+    throw new IncompatibleClassException(
+        ClassFingerprint.of(type),
+        "class %s has a ValueSerializer on the sender but not on this node; run one version on every node"
+            .formatted(type.getName()));
+  }
+
+  /** Tests if a class code is that of null, a primitive type or {@code String}. */
+  static boolean isCodeOfPrimitive(int code) {
+    return code == NULL || (code >= FIRST_ID && code <= FIRST_ID + LAST_PRIMITIVE_ID);
+  }
+
+  /** Makes the next lambda independent of earlier ones, so that it can be read before them. */
+  void resetCapturingClasses() {
+    capturingClasses.reset();
   }
 
   /** Writes the class that declares a lambda. Its class file must be identical on both nodes. */
@@ -196,10 +248,14 @@ final class WireClasses implements ClassResolver {
       return Optional.empty();
     }
     boolean ofPlatform = policy.checkName(type.getName()).isPresent();
-    if (!ofPlatform && !Modifier.isFinal(type.getModifiers()) && policy.allowsByName()) {
+    boolean extensible = !Modifier.isFinal(type.getModifiers());
+    if (!ofPlatform && extensible && policy.allowsByName()) {
       return Optional.empty();
     }
     try {
+      if (extensible && serializers.coversSubtypeOf(type)) {
+        return Optional.empty();
+      }
       registrationOf(type);
       return Optional.empty();
     } catch (UnsupportedTypeException refused) {
@@ -221,7 +277,16 @@ final class WireClasses implements ClassResolver {
    * @throws UnsupportedTypeException if the class must not be loaded or this node does not have it
    */
   Class<?> loadClass(String name) {
-    Class<?> type = classes.find(name, policy::checkName);
+    return load(name, policy::checkName);
+  }
+
+  /** Like {@link #loadClass}, but also loads the JDK classes that may be elements of arrays. */
+  Class<?> loadElementClass(String name) {
+    return load(name, policy::checkElementName);
+  }
+
+  private Class<?> load(String name, Function<String, Optional<String>> check) {
+    Class<?> type = classes.find(name, check);
     if (type == null) {
       throw new UnsupportedTypeException(ApplicationClasses.notFoundMessage(name));
     }
@@ -269,7 +334,9 @@ final class WireClasses implements ClassResolver {
     }
     Class<?> type =
         registration == null
-            ? names.read((GuardedInput) input, policy::checkElementName)
+            ? names.read(
+                (GuardedInput) input,
+                serializers.isEmpty() ? policy::checkElementName : policy::checkSyntax)
             : registration.getType();
     for (int i = 0; i < dimensions; i++) {
       type = type.arrayType();
@@ -294,9 +361,18 @@ final class WireClasses implements ClassResolver {
   }
 
   private Registration createRegistration(Class<?> type) {
-    Registration made = type.isArray() ? registrationOfArray(type) : registrationOfUser(type);
-    byClass.put(type, made);
-    return made;
+    UnsupportedTypeException refusal = refusals.get(type);
+    if (refusal != null) {
+      throw refusal;
+    }
+    try {
+      Registration made = type.isArray() ? registrationOfArray(type) : registrationOfUser(type);
+      byClass.put(type, made);
+      return made;
+    } catch (UnsupportedTypeException refused) {
+      refusals.put(type, refused);
+      throw refused;
+    }
   }
 
   private Registration registrationOfArray(Class<?> array) {
@@ -310,7 +386,10 @@ final class WireClasses implements ClassResolver {
       throw new UnsupportedTypeException(
           "an array has more than %d dimensions".formatted(MAX_DIMENSIONS));
     }
-    if (!leaf.isPrimitive() && policy.checkElement(leaf) instanceof Decision.Denied(String why)) {
+    if (!leaf.isPrimitive()
+        && idOf(leaf) == NO_ID
+        && policy.checkElement(leaf) instanceof Decision.Denied(String why)
+        && serializers.find(leaf).isEmpty()) {
       throw new UnsupportedTypeException(why);
     }
     return new Registration(array, new ArraySerializer(path, array), -ARRAY);
@@ -320,10 +399,17 @@ final class WireClasses implements ClassResolver {
     if (type == SharedHandle.class) {
       return new Named(type, new SharedHandle.HandleSerializer(), names.of(type));
     }
-    Class<?> canonical = canonical(type);
+    Class<?> canonical = policy.allowsJdkData(type.getName()) ? type : canonical(type);
     if (canonical != type) {
       return registrationOf(canonical);
     }
+    return serializers
+        .find(type)
+        .<Registration>map(custom -> new Named(type, custom, names.of(type), CUSTOM))
+        .orElseGet(() -> registrationByPolicy(type));
+  }
+
+  private Registration registrationByPolicy(Class<?> type) {
     return switch (policy.check(type)) {
       case Decision.Denied(String why) -> throw new UnsupportedTypeException(why);
       case Decision.Allowed(Kind kind) ->
@@ -335,7 +421,11 @@ final class WireClasses implements ClassResolver {
     return switch (kind) {
       case RECORD -> new RecordSerializer(this, path, type);
       case ENUM -> new EnumSerializer(type);
-      case OBJECT -> new FieldsSerializer(this, path, type);
+      case OBJECT ->
+          policy.isForShippedBuild()
+              ? new ObjectSerializer(this, path, type, true)
+              : new FieldsSerializer(this, path, type);
+      case BUILD_OBJECT -> new ObjectSerializer(this, path, type, false);
       case LAMBDA -> throw new IllegalArgumentException("a lambda has no class of its own");
     };
   }

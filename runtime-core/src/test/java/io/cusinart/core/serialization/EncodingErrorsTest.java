@@ -35,7 +35,7 @@ class EncodingErrorsTest {
 
     assertRejected(
         sale,
-        "Sale.customer.socket: class com.acme.Shop$Account may not travel; make it a record, or"
+        "Sale.customer.socket: class com.acme.Shop$Account may not travel: it is not serializable; make it a record, or"
             + " give it a no-argument constructor and add \"com.acme.Shop$Account\" to"
             + " cusinart.serialization.allow");
   }
@@ -111,8 +111,8 @@ class EncodingErrorsTest {
     assertRejected(
         Codecs.allowing("com.acme.*"),
         new Shop.Chain(new Shop.SoldOut()),
-        "Chain.next: class com.acme.Shop$SoldOut is an exception, whose trace and causes cannot"
-            + " travel; throw it, or send its message");
+        "Chain.next: class com.acme.Shop$SoldOut is an exception, whose trace and causes are not"
+            + " serializable; throw it, or send its message");
   }
 
   /**
@@ -267,7 +267,8 @@ class EncodingErrorsTest {
         new KryoSession(
             new SerializationSettings(List.of(), 64, 64 * 1_024 * 1_024),
             ClassPolicy.of(List.of()),
-            getClass().getClassLoader());
+            new ValueSerializers(getClass().getClassLoader()),
+            () -> false);
     // Small arrays, because the buffer of a single large one becomes the payload.
     var large = new ArrayList<>(Collections.nCopies(8 * 1_024, new byte[1_024]));
     session.write(large);
@@ -348,7 +349,7 @@ class EncodingErrorsTest {
           .hasMessage(
               "cannot decode %d bytes at value: has more than 1000 keys with one hash code; give"
                       .formatted(bytes.length)
-                  + " their class a better hashCode");
+                  + " their class a better hashCode, or use keys of one Comparable class");
     }
   }
 

@@ -41,6 +41,9 @@ class SessionPoolTest {
 
   private static KryoSession session() {
     return new KryoSession(
-        SETTINGS, ClassPolicy.of(SETTINGS.allow()), SessionPoolTest.class.getClassLoader());
+        SETTINGS,
+        ClassPolicy.of(SETTINGS.allow()),
+        new ValueSerializers(SessionPoolTest.class.getClassLoader()),
+        () -> false);
   }
 }

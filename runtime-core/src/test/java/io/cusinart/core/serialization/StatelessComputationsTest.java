@@ -133,7 +133,7 @@ final class StatelessComputationsTest {
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> computations.encode(new Calls(new Words("a"))))
           .isInstanceOf(RuntimeFailure.Invalid.class)
-          .hasMessageContaining("Words cannot travel: class java.util.stream.Stream");
+          .hasMessageContaining("Words is not serializable: class java.util.stream.Stream");
     }
   }
 }

@@ -3,9 +3,11 @@ package io.cusinart.testkit.computation;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.settings.SerializationSettings;
 import java.time.Instant;
 import java.util.List;
@@ -153,6 +155,7 @@ public final class TaskHarness<I, O> {
   private TaskRun<O> run(I input, HarnessServices ofRun) throws Exception {
     var codec =
         UserObjectCodec.create(serialization, Thread.currentThread().getContextClassLoader());
+    codec.allowBuildClassesWhen(() -> CodeSettings.from(ReferenceConf.load("cusinart")).shipping());
     byte[] body = codec.encode(computation);
     byte[] encodedInput = codec.encode(input);
     var context = new HarnessContext(attempt, deadline, cancelAtCheck, services.engine(), ofRun);

@@ -384,7 +384,7 @@ class GuideTest {
             )
         .isInstanceOf(RuntimeFailure.Invalid.class)
         .hasMessage(
-            "Order.customer: class io.cusinart.samples.guide.GuideTest$Customer may not travel;"
+            "Order.customer: class io.cusinart.samples.guide.GuideTest$Customer may not travel: it is not serializable;"
                 + " make it a record, or give it a no-argument constructor and add"
                 + " \"io.cusinart.samples.guide.GuideTest$Customer\" to"
                 + " cusinart.serialization.allow");

@@ -1,0 +1,34 @@
+package io.cusinart.api;
+
+/**
+ * Converts the values of a foreign type, such as protobuf messages, to bytes and back. It applies
+ * to {@link #type} and all its subtypes, except lambdas and the JDK types that are serializable
+ * anyway. If several serializers apply, the one with the most specific type is used.
+ * Implementations must be thread-safe.
+ *
+ * <p>An implementation needs a no-argument constructor. It is registered by its class name in the
+ * resource {@code META-INF/services/io.cusinart.api.ValueSerializer}, which {@code cusinart submit}
+ * writes for the source files that it compiles.
+ *
+ * @param <T> type of the values
+ */
+public interface ValueSerializer<T> {
+
+  /** Returns the class or interface of the values. */
+  Class<T> type();
+
+  /**
+   * Returns the bytes of a value.
+   *
+   * @throws Exception if the value cannot be serialized
+   */
+  byte[] serialize(T value) throws Exception;
+
+  /**
+   * Returns a value equal to the one from which {@link #serialize} has made these bytes.
+   *
+   * @param type the class of the original value
+   * @throws Exception if the bytes are invalid
+   */
+  T deserialize(Class<? extends T> type, byte[] bytes) throws Exception;
+}

@@ -1,0 +1,150 @@
+package io.cusinart.core.serialization;
+
+import static java.util.Objects.requireNonNull;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.Serializer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encoding of values that contain the ordinary classes of a shipped build. Such objects have an
+ * identity, may form cycles and may be linked to any depth, so the value is encoded as a flat table
+ * of nodes. Each node is written by its usual serializer, whose calls for the node's parts are
+ * intercepted. The format is described in {@code docs/protocols/values.md}. Not thread-safe.
+ */
+final class GraphCodec {
+
+  /** The first byte of a graph. It is the code of class id 119, which no class has. */
+  static final byte MARKER = 123;
+
+  /** The code of a part that is another node. It is that of a class name, which no part has. */
+  static final byte REFERENCE = 1;
+
+  /** Longer strings are nodes, so that each is encoded only once. */
+  private static final int MAX_INLINE_CHARS = 64;
+
+  private static final int CLASS_ID = 89;
+
+  /**
+   * The ids of {@code EnumMap} and the unmodifiable views. A graph has their own serialized forms,
+   * which keep the key type of an empty map, and the link from a view to its collection.
+   */
+  private static final List<Integer> REPLACED_IDS = List.of(82, 100, 101, 102, 103, 104);
+
+  private final ObjectPath path;
+  private final WireClasses classes;
+  private final Kryo kryo;
+  private @Nullable GraphWriter writer;
+  private @Nullable GraphReader reader;
+
+  /**
+   * Creates a codec.
+   *
+   * @param context the entries of Kryo's context are copied from this instance
+   */
+  @SuppressWarnings("unchecked") // Kryo's context is a raw map.
+  GraphCodec(ClassPolicy policy, ValueSerializers serializers, ObjectPath path, Kryo context) {
+    this.path = path;
+    this.classes = new WireClasses(policy.forShippedBuild(), serializers, path);
+    this.kryo = new InterceptingKryo(classes);
+    KryoSession.configure(kryo, path);
+    kryo.getContext().putAll(context.getContext());
+    REPLACED_IDS.forEach(classes::unregister);
+    kryo.register(Class.class, new ClassSerializer(), CLASS_ID);
+  }
+
+  WireClasses classes() {
+    return classes;
+  }
+
+  /** Tests if a value is written in the node that refers to it. */
+  static boolean isInline(@Nullable Object value) {
+    return switch (value) {
+      case null -> true;
+      case String text -> text.length() <= MAX_INLINE_CHARS;
+      case Integer _, Long _, Double _, Boolean _, Float _, Character _, Short _, Byte _ -> true;
+      default -> false;
+    };
+  }
+
+  void write(Output output, Object value) {
+    kryo.reset();
+    writer = new GraphWriter(kryo, classes, path);
+    try {
+      writer.write(output, value);
+    } finally {
+      writer = null;
+    }
+  }
+
+  /** Decodes the graph that fills the input. */
+  @Nullable Object read(GuardedInput input) {
+    kryo.reset();
+    reader = new GraphReader(kryo, classes, path, input);
+    try {
+      return reader.read(GraphNode.readAll(input, classes));
+    } catch (StackOverflowError _) {
+      throw new UnsupportedTypeException(
+          "a hashCode, compareTo or serialization method overflowed the stack; break its recursion");
+    } finally {
+      reader = null;
+    }
+  }
+
+  private final class InterceptingKryo extends Kryo {
+    InterceptingKryo(WireClasses classes) {
+      super(classes, null);
+    }
+
+    @Override
+    public void writeClassAndObject(Output output, @Nullable Object part) {
+      if (part == null || isInline(part)) {
+        super.writeClassAndObject(output, part);
+      } else {
+        requireNonNull(writer).addReference(part);
+        output.writeByte(REFERENCE);
+      }
+    }
+
+    @Override
+    public @Nullable Object readClassAndObject(Input input) {
+      int code = input.readByte();
+      if (code == REFERENCE) {
+        return requireNonNull(reader).nextPart();
+      }
+      if (!WireClasses.isCodeOfPrimitive(code)) {
+        throw new UnsupportedTypeException("a part has the unknown code " + code);
+      }
+      input.setPosition(input.position() - 1);
+      return super.readClassAndObject(input);
+    }
+  }
+
+  /** Serializes the classes of the build, which serialized forms often contain, by their names. */
+  private final class ClassSerializer extends Serializer<Class<?>> {
+    @Override
+    public void write(Kryo kryo, Output output, Class<?> type) {
+      output.writeString(requireOfBuild(type).getName());
+    }
+
+    @Override
+    public Class<?> read(Kryo kryo, Input input, Class<? extends Class<?>> ignored) {
+      String name = String.valueOf(input.readString());
+      return requireOfBuild(classes.loadElementClass(name));
+    }
+
+    /** Also accepts the JDK's enums that have an id, which may be the keys of an EnumMap. */
+    private Class<?> requireOfBuild(Class<?> type) {
+      boolean knownEnum = type.isEnum() && classes.getRegistration(type) != null;
+      if (type.isArray() || type.isHidden() || (BuildClasses.isPlatform(type) && !knownEnum)) {
+        throw new UnsupportedTypeException(
+            "is the class object of %s, which belongs to the platform and cannot be allowed; send its name"
+                .formatted(type.getTypeName()));
+      }
+      return type;
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.cusinart.core.serialization;
+
+import static java.util.Objects.requireNonNull;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.Registration;
+import com.esotericsoftware.kryo.io.Output;
+import com.esotericsoftware.kryo.util.IntArray;
+import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** Writes one value as a graph, in breadth-first order. Not thread-safe. */
+final class GraphWriter {
+  private static final int MAX_REPLACEMENTS = 16;
+  private static final int INITIAL_TABLE_BYTES = 256;
+
+  /** An object with the first path by which it was reached. */
+  private record Reached(Object value, @Nullable Reached parent, ObjectPath.@Nullable Step step) {}
+
+  private final Kryo kryo;
+  private final WireClasses classes;
+  private final ObjectPath path;
+  private final IdentityHashMap<Object, Integer> ids = new IdentityHashMap<>();
+  private final Queue<Reached> unwritten = new ArrayDeque<>();
+  private final IntArray references = new IntArray();
+  private @Nullable Reached current;
+  private int count;
+
+  GraphWriter(Kryo kryo, WireClasses classes, ObjectPath path) {
+    this.kryo = kryo;
+    this.classes = classes;
+    this.path = path;
+  }
+
+  void write(Output output, Object root) {
+    output.writeByte(GraphCodec.MARKER);
+    var table = new Output(INITIAL_TABLE_BYTES, -1);
+    try {
+      addReference(root);
+      for (Reached next = unwritten.poll(); next != null; next = unwritten.poll()) {
+        current = next;
+        writeNode(output, table, next.value());
+      }
+    } catch (RuntimeException | LinkageError failed) {
+      showPathOfCurrent();
+      throw failed;
+    }
+    output.writeBytes(table.getBuffer(), 0, table.position());
+    output.writeInt(table.position());
+  }
+
+  @SuppressWarnings("unchecked") // The serializer is that of the value's class.
+  private void writeNode(Output output, Output table, Object value) {
+    Registration registration = requireNonNull(classes.writeClass(table, value.getClass()));
+    references.clear();
+    classes.resetCapturingClasses();
+    long start = output.total();
+    registration.getSerializer().write(kryo, output, value);
+    table.writeVarInt((int) (output.total() - start), true);
+    table.writeVarInt(references.size, true);
+    for (int i = 0; i < references.size; i++) {
+      table.writeVarInt(references.get(i), true);
+    }
+  }
+
+  /** Records that the node being written refers to an object. */
+  void addReference(Object value) {
+    Integer id = ids.get(value);
+    if (id == null) {
+      Object replacement = replace(value);
+      id = ids.get(replacement);
+      if (id == null) {
+        id = count++;
+        ids.put(replacement, id);
+        unwritten.add(new Reached(replacement, current, path.lastStep()));
+      }
+      ids.put(value, id);
+    }
+    references.add(id);
+  }
+
+  /** Applies {@code writeReplace} until the class stays the same, and checks each class. */
+  private Object replace(Object original) {
+    if (original.getClass() == Object.class) {
+      checkNoSentinel(original);
+    }
+    Object value = original;
+    for (int i = 0; i < MAX_REPLACEMENTS; i++) {
+      ObjectSerializer serializer = objectSerializerOf(value);
+      Object replacement = serializer == null ? value : serializer.replace(value);
+      if (replacement.getClass() == value.getClass()) {
+        return replacement;
+      }
+      value = replacement;
+    }
+    throw new UnsupportedTypeException(
+        "is replaced more than %d times by writeReplace".formatted(MAX_REPLACEMENTS));
+  }
+
+  /** Checks a mere {@code Object} against the constants of the nearest object that contains it. */
+  private void checkNoSentinel(Object value) {
+    for (Reached each = current; each != null; each = each.parent()) {
+      ObjectSerializer owner = objectSerializerOf(each.value());
+      if (owner != null) {
+        owner.checkNoSentinel(value);
+        return;
+      }
+    }
+  }
+
+  private @Nullable ObjectSerializer objectSerializerOf(Object value) {
+    return classes.registerImplicit(value.getClass()).getSerializer()
+            instanceof ObjectSerializer serializer
+        ? serializer
+        : null;
+  }
+
+  private void showPathOfCurrent() {
+    var steps = new ArrayDeque<ObjectPath.Step>();
+    for (Reached each = current; each != null; each = each.parent()) {
+      if (each.step() != null) {
+        steps.addFirst(each.step());
+      }
+    }
+    path.insertAfterRoot(steps);
+  }
+}
