@@ -161,6 +161,9 @@ final class HouseRulesTest {
 
   private static final ArchRule NO_JAVA_SERIALIZATION =
       noClasses()
+          // These call the serialization methods of users' classes, and parse no stream.
+          .that()
+          .haveNameNotMatching(".*\\.serialization\\.Serial(Input|Output|Methods)(\\$.*)?")
           .should()
           .dependOnClassesThat(
               DescribedPredicate.describe(
