@@ -39,6 +39,8 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Error Prone needs exports that Maven's own JVM lacks, unless it is started as in .ci/functions.sh. -->
+    <maven.compiler.fork>true</maven.compiler.fork>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
@@ -75,7 +77,11 @@
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
     <!-- What the JVMs of tests need to be quiet on JDK 25 -->
-    <test.jvm.args>${test.leak.detection} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>${test.leak.detection} ${test.jvm.memory} ${test.jvm.pages} -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <!-- With the default sizes, loading and compiling classes causes full collections of up to a second. -->
+    <test.jvm.memory>-XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m</test.jvm.memory>
+    <!-- Set by the profile huge-pages. -->
+    <test.jvm.pages/>
     <!-- Options for the leak detector of Netty, in the module whose tests ask it. -->
     <test.leak.detection/>
     <!-- JVMs for the unit tests of a module, side by side. -->
@@ -290,8 +296,7 @@
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
-          <!-- Forked into the toolchain's JDK, which is why Error Prone's exports carry -J. -->
-          <fork>true</fork>
+          <!-- The arguments with -J apply only to a forked compiler. -->
           <compilerArgs>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
@@ -544,6 +549,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Saves a few percent of the tests' processor time. Only JVMs for Linux know the option. -->
+      <id>huge-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.jvm.pages>-XX:+UseTransparentHugePages</test.jvm.pages>
+      </properties>
     </profile>
     <profile>
       <!-- Also the long fault runs. -->

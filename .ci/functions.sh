@@ -55,31 +55,69 @@ step() {
   printf '\n== %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
 }
 
-# Checks the format and runs the static analysis, at the lowest priority.
-analyze() {
-  # Only the formatter needs Maven itself on the JDK 25; otherwise the toolchain finds it.
-  JAVA_HOME=$jdk nice -n 19 mvn -B -ntp -q -Ppeers spotless:check &&
-    # The muted logger warns once per module that the toolchains plugin is not marked as thread-safe.
-    nice -n 19 mvn -B -ntp -T2 -Plong,peers -DskipTests package \
-      -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error
+# Runs Maven without the optimizing JIT compiler, whose work would compete with the tests.
+maven() { # ARGUMENT...
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -ntp "$@"
 }
 
-# Runs the given long tests, or all, on classes that are already compiled. Failsafe only records
-# failures and crashed JVMs until its verify goal runs, so a failure does not stop later modules.
-run_long_tests() { # [CLASS[#METHOD]]...
-  local maven=(mvn -B -ntp -Plong,long-only,no-compile) status=0 selected patterns=()
+# Compiles in Maven's own JVM, so that the compiler warms up once and not twice per module.
+build() { # ARGUMENT...
+  local options=(-Xms512m -XX:ReservedCodeCacheSize=240m) name
+  # What Error Prone needs; the pom gives the same to a forked compiler.
+  for name in api file main model parser processing tree util; do
+    options+=("--add-exports=jdk.compiler/com.sun.tools.javac.$name=ALL-UNNAMED")
+  done
+  for name in code comp; do
+    options+=("--add-opens=jdk.compiler/com.sun.tools.javac.$name=ALL-UNNAMED")
+  done
+  # The muted logger warns once per module that the toolchains plugin is not marked as thread-safe.
+  JAVA_HOME=$jdk MAVEN_OPTS="${options[*]} ${MAVEN_OPTS:-}" maven -T2 -DskipTests \
+    -Dmaven.compiler.fork=false "$@" package \
+    -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error
+}
+
+# Checks the format and runs the static analysis. Lowers the priority of the calling shell for good.
+analyze() {
+  renice -n 19 -p "$BASHPID" >/dev/null
+  # The formatter needs Maven itself on the JDK 25.
+  JAVA_HOME=$jdk mvn -B -ntp -q -Ppeers spotless:check && build -Plong,peers
+}
+
+# Prints the value of -Dtest or -Dit.test that selects the given tests.
+test_patterns() { # CLASS[#METHOD]...
+  local selected patterns=()
   # The name of a class alone would not select the tests of its nested classes.
   for selected in "$@"; do
     patterns+=("$selected")
     [[ $selected == *#* ]] || patterns+=("$selected\$*")
   done
-  (($# == 0)) || maven+=("-Dit.test=$(IFS=, && echo "${patterns[*]}")")
+  (IFS=, && echo "${patterns[*]}")
+}
+
+# Runs mvn verify without the given unit tests, on classes that are already compiled.
+verify_without() { # CLASS...
+  # The first pattern is Surefire's default, which the property replaces.
+  maven -Pno-compile "-Dsurefire.excludes=**/*\$*$(printf ',**/%s.java' "$@")" verify
+}
+
+# Runs the given unit tests on classes that are already compiled. They have no timeouts, because
+# they may wait for a processor for minutes.
+run_unit_tests() { # CLASS...
+  maven -T2 -Pno-compile "-Dtest=$(test_patterns "$@")" -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dtest.forks=1 -Djunit.jupiter.execution.timeout.mode=disabled -pl '!dist' package
+}
+
+# Runs the given long tests, or all, on classes that are already compiled. Failsafe only records
+# failures and crashed JVMs until its verify goal runs, so a failure does not stop later modules.
+run_long_tests() { # [CLASS[#METHOD]]...
+  local options=(-Plong,long-only,no-compile) status=0 selected
+  (($# == 0)) || options+=("-Dit.test=$(test_patterns "$@")")
   find . -path '*/target/long-tests' -prune -exec rm -r {} +
-  "${maven[@]}" integration-test || status=1
+  maven "${options[@]}" integration-test || status=1
 
   step "results of the long tests"
   search_long_reports '*.txt' '^Tests run:|<<< (FAILURE|ERROR)' || true
-  "${maven[@]}" -q -pl '!bom' failsafe:verify || status=1
+  maven "${options[@]}" -q -pl '!bom' failsafe:verify || status=1
   for selected in "$@"; do
     long_test_exists "$selected" || {
       echo "no long test ran for $selected: check its name and its tag" >&2
