@@ -2,6 +2,7 @@ package io.cusinart.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.NodeInfo;
@@ -20,8 +21,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
 
-/** Three workers and a client, between which Artery's test mode drops messages. */
+/**
+ * Three workers and a client, between which Artery's test mode drops messages. The tests wait side
+ * by side, but the class runs alone, because the test mode is a system property.
+ */
 @Tag("long")
 @Timeout(120)
 final class BadLinkTest {
@@ -41,16 +46,19 @@ final class BadLinkTest {
   }
 
   @Test
+  @Execution(CONCURRENT)
   void badLinkBetweenWorkersRemovesOneOfThem() throws Exception {
     assertThat(removedByCutting(1, 2)).hasSize(1).isSubsetOf(1, 2);
   }
 
   @Test
+  @Execution(CONCURRENT)
   void workerThatOnlyTheClientReachesIsRemovedAlone() throws Exception {
     assertThat(removedByCutting(0, 1, 2)).containsExactly(0);
   }
 
   @Test
+  @Execution(CONCURRENT)
   void clientWithBadLinksRemovesNoMember() throws Exception {
     try (LocalCluster cluster = Cusinart.local(3);
         Cusinart client = startClient(cluster)) {
@@ -66,6 +74,10 @@ final class BadLinkTest {
           .during(removal)
           .atMost(removal.multipliedBy(2))
           .until(() -> incarnations(nodes).equals(before) && allAreUp(nodes));
+
+      // With bad links, the client would wait for a timeout when it leaves.
+      passMessages(client, nodes.get(1));
+      passMessages(client, nodes.get(2));
     }
   }
 
@@ -111,8 +123,19 @@ final class BadLinkTest {
                 .containsAll(incarnations(nodes)));
   }
 
-  @SuppressWarnings("deprecation") // Artery's test mode takes the commands of classic remoting.
+  @SuppressWarnings("deprecation") // See throttle.
   private static void dropMessages(Cusinart one, Cusinart other) throws Exception {
+    throttle(one, other, ThrottlerTransportAdapter.blackholeThrottleMode());
+  }
+
+  @SuppressWarnings("deprecation") // See throttle.
+  private static void passMessages(Cusinart one, Cusinart other) throws Exception {
+    throttle(one, other, ThrottlerTransportAdapter.unthrottledThrottleMode());
+  }
+
+  @SuppressWarnings("deprecation") // Artery's test mode takes the commands of classic remoting.
+  private static void throttle(
+      Cusinart one, Cusinart other, ThrottlerTransportAdapter.ThrottleMode mode) throws Exception {
     // Java source cannot name this nested Scala object.
     var both =
         (ThrottlerTransportAdapter.Direction)
@@ -120,10 +143,7 @@ final class BadLinkTest {
                 .getField("MODULE$")
                 .get(null);
     var command =
-        new ThrottlerTransportAdapter.SetThrottle(
-            clusterOf(other).selfAddress(),
-            both,
-            ThrottlerTransportAdapter.blackholeThrottleMode());
+        new ThrottlerTransportAdapter.SetThrottle(clusterOf(other).selfAddress(), both, mode);
     var _ =
         ((RemoteActorRefProvider) clusterOf(one).system().provider())
             .transport()
