@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Chooses the garbage collector of a node, by the same rule as the launcher (decision 0034). A node
@@ -31,25 +30,13 @@ final class CollectorPolicy {
    */
   static List<String> arguments(
       List<String> jvmArgs, Map<String, String> environment, int processors) {
-    // In the order in which the JVM reads them; the last one wins.
-    List<String> options =
-        Stream.of(
-                words(environment, "JAVA_TOOL_OPTIONS"),
-                words(environment, "JDK_JAVA_OPTIONS"),
-                jvmArgs,
-                words(environment, "_JAVA_OPTIONS"))
-            .flatMap(List::stream)
-            .toList();
+    List<String> options = JvmOptions.inEffect(jvmArgs, environment);
     if (options.stream().anyMatch(COLLECTOR.asMatchPredicate())) {
       return List.of();
     }
     return processors < MIN_PROCESSORS || heapBytes(options) < MIN_HEAP_BYTES
         ? List.of("-XX:+UseSerialGC")
         : List.of();
-  }
-
-  private static List<String> words(Map<String, String> environment, String variable) {
-    return List.of(environment.getOrDefault(variable, "").split("[\\s'\"]+", -1));
   }
 
   /** Returns the heap limit that the options set; infinite if they set none. */

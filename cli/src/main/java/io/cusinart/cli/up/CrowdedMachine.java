@@ -1,7 +1,6 @@
 package io.cusinart.cli.up;
 
 import java.util.List;
-import java.util.Map;
 
 /**
  * The JVM arguments of nodes that share a processor with many others (decision 0034). They would
@@ -23,19 +22,17 @@ final class CrowdedMachine {
           "-Dpekko.scheduler.tick-duration=100ms",
           "-Dpekko.cluster.scheduler.tick-duration=100ms");
 
-  private static final List<String> VARIABLES =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
-
   private CrowdedMachine() {}
 
   /**
    * Returns the JVM arguments of each node; none if the user has chosen the compilers or the
    * processors.
+   *
+   * @param options the other JVM options that are in effect
    */
-  static List<String> arguments(int nodes, int processors, Map<String, String> environment) {
+  static List<String> arguments(int nodes, int processors, List<String> options) {
     boolean chosen =
-        VARIABLES.stream()
-            .map(each -> environment.getOrDefault(each, ""))
+        options.stream()
             .anyMatch(each -> each.contains("Tiered") || each.contains("ActiveProcessorCount"));
     return nodes > MAX_NODES_PER_PROCESSOR * processors && !chosen ? ARGUMENTS : List.of();
   }

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -36,12 +38,17 @@ public final class NodeProcessCommands implements NodeCommandFactory {
           // Keeps machine code for one CPU model out of AOT caches; see the launcher.
           "-XX:-AOTAdapterCaching");
 
+  /** Options that the JVM refuses together with the launcher's AOT cache. */
+  private static final Pattern CLASS_CACHE =
+      Pattern.compile("(-XX:AOT(Cache|Mode|Configuration)|-Xshare:|-XX:SharedArchiveFile).*");
+
   private static final Duration RESTART_FORM_AFTER = Duration.ofSeconds(10);
 
   private final List<String> moreJvmArgs;
   private final List<String> moreArgs;
   private final Duration restartFormAfter;
   private final int processorsPerNode;
+  private final Function<String, List<String>> heapArgs;
   private final Set<String> startedBefore = ConcurrentHashMap.newKeySet();
 
   /**
@@ -49,27 +56,38 @@ public final class NodeProcessCommands implements NodeCommandFactory {
    * one processor each.
    */
   public NodeProcessCommands(List<String> moreJvmArgs) {
-    this(moreJvmArgs, List.of(), RESTART_FORM_AFTER, 1);
+    this(moreJvmArgs, List.of(), RESTART_FORM_AFTER, 1, _ -> List.of());
   }
 
   private NodeProcessCommands(
       List<String> moreJvmArgs,
       List<String> moreArgs,
       Duration restartFormAfter,
-      int processorsPerNode) {
+      int processorsPerNode,
+      Function<String, List<String>> heapArgs) {
     this.moreJvmArgs = List.copyOf(moreJvmArgs);
     this.moreArgs = List.copyOf(moreArgs);
     this.restartFormAfter = restartFormAfter;
     this.processorsPerNode = processorsPerNode;
+    this.heapArgs = heapArgs;
   }
 
   /** Returns commands for this many nodes, which share the processors of this machine. */
   public NodeProcessCommands forNodes(int count) {
     int processors = Runtime.getRuntime().availableProcessors();
-    var jvmArgs = new ArrayList<>(CrowdedMachine.arguments(count, processors, System.getenv()));
+    List<String> options = JvmOptions.inEffect(moreJvmArgs, System.getenv());
+    var jvmArgs = new ArrayList<>(CrowdedMachine.arguments(count, processors, options));
     jvmArgs.addAll(moreJvmArgs);
     return new NodeProcessCommands(
-        jvmArgs, moreArgs, restartFormAfter, processors / Math.max(1, count));
+        jvmArgs, moreArgs, restartFormAfter, processors / Math.max(1, count), heapArgs);
+  }
+
+  /**
+   * Returns commands with the JVM arguments for the heap that a function gives each node's name.
+   */
+  NodeProcessCommands withHeaps(Function<String, List<String>> newHeapArgs) {
+    return new NodeProcessCommands(
+        moreJvmArgs, moreArgs, restartFormAfter, processorsPerNode, newHeapArgs);
   }
 
   /**
@@ -82,7 +100,8 @@ public final class NodeProcessCommands implements NodeCommandFactory {
             moreJvmArgs,
             moreArgs,
             longer ? config.formAfter() : restartFormAfter,
-            processorsPerNode)
+            processorsPerNode,
+            heapArgs)
         .plusArgs(config.arguments());
   }
 
@@ -99,7 +118,8 @@ public final class NodeProcessCommands implements NodeCommandFactory {
         moreJvmArgs,
         Stream.concat(moreArgs.stream(), more.stream()).toList(),
         restartFormAfter,
-        processorsPerNode);
+        processorsPerNode,
+        heapArgs);
   }
 
   @Override
@@ -110,10 +130,24 @@ public final class NodeProcessCommands implements NodeCommandFactory {
     spec.seeds().forEach(seed -> args.addAll(List.of("--seed", seed)));
     args.addAll(moreArgs);
     boolean restart = !startedBefore.add(spec.name());
-    return JavaCommand.of(Main.class)
-        .plusJvmArgs(CollectorPolicy.arguments(moreJvmArgs, System.getenv(), processorsPerNode))
-        .plusJvmArgs(JVM_ARGS)
-        .withAotCache()
+    return jvm(Main.class, heapArgs.apply(spec.name()), restart).withArgs(args);
+  }
+
+  /**
+   * Returns a command that runs a class in a JVM like that of a node, but with the default heap.
+   */
+  JavaCommand jvm(Class<?> main) {
+    return jvm(main, List.of(), false);
+  }
+
+  private JavaCommand jvm(Class<?> main, List<String> heap, boolean restart) {
+    List<String> jvmArgs = Stream.concat(heap.stream(), moreJvmArgs.stream()).toList();
+    JavaCommand plain =
+        JavaCommand.of(main)
+            .plusJvmArgs(CollectorPolicy.arguments(jvmArgs, System.getenv(), processorsPerNode))
+            .plusJvmArgs(JVM_ARGS);
+    boolean ownCache = jvmArgs.stream().anyMatch(CLASS_CACHE.asMatchPredicate());
+    return (ownCache ? plain : plain.withAotCache())
         .plusJvmArgs(
             restart
                 ? List.of(
@@ -122,7 +156,6 @@ public final class NodeProcessCommands implements NodeCommandFactory {
                         "-Dcusinart.cluster.form-after=%dms",
                         restartFormAfter.toMillis()))
                 : List.of())
-        .plusJvmArgs(moreJvmArgs)
-        .withArgs(args);
+        .plusJvmArgs(jvmArgs);
   }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /**
  * The provisioner inside {@code up}. Each call runs on the supervisor's loop, which makes comparing
@@ -28,11 +29,23 @@ public final class SupervisorProvisioner implements NodeProvisioner {
   private final TlsSettings tls;
   private final Duration grace;
   private final int otherWorkers;
+  private final IntConsumer onRequest;
   private int requested;
   private long requests;
 
   /** Creates the provisioner of a supervisor that has just started nodes with these settings. */
   public SupervisorProvisioner(LocalClusterSupervisor supervisor, KernelSettings settings) {
+    this(supervisor, settings, _ -> {});
+  }
+
+  /**
+   * Creates a provisioner that announces the numbers of nodes that an operator requests.
+   *
+   * @param onRequest is called on the supervisor's loop
+   */
+  SupervisorProvisioner(
+      LocalClusterSupervisor supervisor, KernelSettings settings, IntConsumer onRequest) {
+    this.onRequest = onRequest;
     this.supervisor = supervisor;
     this.tls = settings.tls();
     this.grace = settings.execution().drainTimeout().plus(LEAVE_MARGIN);
@@ -62,6 +75,7 @@ public final class SupervisorProvisioner implements NodeProvisioner {
             .call(() -> {
               requireCertificates(count - supervisor.nodes().size());
               requested = count;
+              onRequest.accept(count);
               return ++requests;
             });
   }

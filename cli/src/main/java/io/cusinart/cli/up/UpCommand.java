@@ -16,6 +16,7 @@ import io.cusinart.testkit.process.ShutdownGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -86,6 +87,7 @@ public final class UpCommand implements Callable<Integer> {
   @Option(names = "--no-dashboard", description = "Does not serve the dashboard.")
   private boolean noDashboard;
 
+  @Mixin private JvmOptions jvm = new JvmOptions();
   @Mixin private ServiceOption services = new ServiceOption();
   @Mixin private ConfigOption config = new ConfigOption();
 
@@ -111,17 +113,21 @@ public final class UpCommand implements Callable<Integer> {
     return ExitStatus.DONE;
   }
 
-  private NodeProcessCommands nodeCommands(int count) {
+  private NodeProcessCommands nodeCommands(int count, HeapPolicy heaps) {
     // Validates the file once, before any node starts; each node would fail on it again and again.
     Optional<SharedConfig> shared = config.shared();
     var _ = services.check(config);
     int size = shared.map(SharedConfig::size).filter(configured -> configured > 0).orElse(count);
+    var jvmArgs =
+        new ArrayList<>(
+            List.of(
+                "-Dcusinart.cluster.size=" + size,
+                "-D" + CodeSettings.SHIPPING + "=" + shipsCode()));
+    jvmArgs.addAll(jvm.arguments());
     NodeProcessCommands commands =
-        new NodeProcessCommands(
-                List.of(
-                    "-Dcusinart.cluster.size=" + size,
-                    "-D" + CodeSettings.SHIPPING + "=" + shipsCode()))
+        new NodeProcessCommands(jvmArgs)
             .forNodes(count)
+            .withHeaps(jvm.isHeapChosen() ? _ -> List.of() : heaps::argumentsOf)
             .plusArgs(lib.arguments())
             .plusArgs(
                 services.enabled(config).stream()
@@ -136,6 +142,9 @@ public final class UpCommand implements Callable<Integer> {
     }
     if (tls != null) {
       commands = commands.withTls(tls);
+    }
+    if (!jvm.arguments().isEmpty()) {
+      JvmProbe.check(commands, count, shared.map(SharedConfig::arguments).orElse(List.of()));
     }
     return commands;
   }
@@ -152,11 +161,11 @@ public final class UpCommand implements Callable<Integer> {
             .contains("reference.conf");
   }
 
-  private NodeCommandFactory directCommands(int count) {
+  private NodeCommandFactory directCommands(int count, HeapPolicy heaps) {
     Consumer<String> out = spec.commandLine().getOut()::println;
     var commands =
         new ServicePorts(
-            nodeCommands(count), directory, services.enabled(config), config.values(), out);
+            nodeCommands(count, heaps), directory, services.enabled(config), config.values(), out);
     return debug ? new DebugPorts(commands, out) : commands;
   }
 
@@ -175,8 +184,14 @@ public final class UpCommand implements Callable<Integer> {
     int count = new NodeRoster(directory).namesToStart(nodes).size();
     lib.useCopies(Optional.of(directory));
     lib.load();
-    NodeCommandFactory direct = directCommands(count);
     HealingSettings healing = config.healing().healing();
+    boolean scales = healing.mode() == HealingSettings.Mode.ACT && !debug;
+    var heaps =
+        new HeapPolicy(
+            JvmOptions.machineMemoryBytes(),
+            scales ? Math.max(count, healing.scaling().max()) : count,
+            spec.commandLine().getOut()::println);
+    NodeCommandFactory direct = directCommands(count, heaps);
     config.check(new DashboardPlugin());
     NodeSettings ofNodes =
         tls == null
@@ -198,7 +213,8 @@ public final class UpCommand implements Callable<Integer> {
                 nodes));
       }
       int processors = Runtime.getRuntime().availableProcessors();
-      if (!CrowdedMachine.arguments(count, processors, System.getenv()).isEmpty()) {
+      jvm.describeOvercommit(count).ifPresent(supervisor::printLine);
+      if (!CrowdedMachine.arguments(count, processors, jvm.inEffect()).isEmpty()) {
         supervisor.printLine(
             String.format(
                 Locale.ROOT,
@@ -213,7 +229,8 @@ public final class UpCommand implements Callable<Integer> {
       var faults = new FaultInjector(supervisor, Optional.of(relayed).filter(_ -> relays));
       serve(
           supervisor,
-          new SupervisorConsole(new SupervisorProvisioner(supervisor, ofNodes.kernel()), faults),
+          new SupervisorConsole(
+              new SupervisorProvisioner(supervisor, ofNodes.kernel(), heaps::expectNodes), faults),
           new SupervisorDashboard(supervisor, ofNodes));
     }
     return ExitStatus.DONE;

@@ -2,7 +2,7 @@ package io.cusinart.cli.up;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
+import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,7 +19,7 @@ final class CrowdedMachineTest {
   void crowdedNodesUseOnlyTheQuickCompilerUnlessTheUserChooses(
       int nodes, int processors, String options, boolean quick) {
     assertThat(
-            CrowdedMachine.arguments(nodes, processors, Map.of("JAVA_TOOL_OPTIONS", options))
+            CrowdedMachine.arguments(nodes, processors, List.of(options))
                 .contains("-XX:TieredStopAtLevel=1"))
         .isEqualTo(quick);
   }
