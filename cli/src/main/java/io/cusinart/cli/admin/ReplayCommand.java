@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.cli.Main;
+import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.terminal.ExitStatus;
@@ -26,12 +27,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,6 +46,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "replay",
     mixinStandardHelpOptions = true,
+    preprocessor = ReplayCommand.ExpandedWildcards.class,
     description =
         "Runs a failed or running task again on this machine, with its exact input. Without TASK, lists the latest failed tasks.")
 public final class ReplayCommand implements Callable<Integer> {
@@ -70,6 +76,30 @@ public final class ReplayCommand implements Callable<Integer> {
   @Mixin private ClassPathOption libraries = new ClassPathOption();
   @Mixin private Endpoint endpoint = new Endpoint();
   @Spec private CommandSpec spec;
+
+  /** Gives each jar of a wildcard that the shell has expanded its own {@code --lib}. */
+  static final class ExpandedWildcards implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> stack,
+        CommandSpec command,
+        @Nullable ArgSpec option,
+        Map<String, Object> info) {
+      var words = new ArrayList<String>();
+      while (!stack.isEmpty()) {
+        String word = stack.pop();
+        boolean afterLibrary = words.size() >= 2 && words.get(words.size() - 2).equals("--lib");
+        if (afterLibrary
+            && !word.startsWith("-")
+            && word.toLowerCase(Locale.ROOT).endsWith(".jar")) {
+          words.add("--lib");
+        }
+        words.add(word);
+      }
+      stack.addAll(words.reversed());
+      return false;
+    }
+  }
 
   @Override
   public Integer call() throws InterruptedException {
@@ -127,9 +157,8 @@ public final class ReplayCommand implements Callable<Integer> {
           .printf("saved %s; run it with Replay.of(Path.of(\"%s\")).run()%n", id, saved);
       return ExitStatus.DONE;
     }
-    return run(
-        file,
-        libraries.entries().isEmpty() ? download.saveBuild(build, directory) : libraries.entries());
+    List<Path> entries = libraries.entries();
+    return run(file, entries.isEmpty() ? download.saveBuild(build, directory) : entries);
   }
 
   private int run(Path file, List<Path> classPath) throws IOException, InterruptedException {
@@ -144,6 +173,7 @@ public final class ReplayCommand implements Callable<Integer> {
             recording.code().files().isEmpty()
                 ? new URLClassLoader(BuildClassLoader.urlsOf(classPath), own)
                 : new BuildClassLoader(classPath, own, Set.of()));
+    ProgramLogging.enable(Thread.currentThread().getContextClassLoader());
     TaskSummary summary = recording.summary();
     PrintWriter err = spec.commandLine().getErr();
     err.printf("replaying %s of %s (%s)%n", summary.task(), summary.node(), summary.computation());
@@ -165,9 +195,10 @@ public final class ReplayCommand implements Callable<Integer> {
     classPath.forEach(entry -> arguments.addAll(List.of("--lib", entry.toString())));
     JavaCommand command =
         JavaCommand.of(Main.class)
-            .quickJvm()
             .unwatched()
             .plusJvmArgs(
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:" + port)
             .withArgs(arguments);
     Process child = new ProcessBuilder(command.commandLine()).inheritIO().start();

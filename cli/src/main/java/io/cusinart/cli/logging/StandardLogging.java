@@ -46,9 +46,14 @@ public final class StandardLogging extends ContextAwareBase implements Configura
     return Level.toLevel(System.getProperty(property), defaultLevel);
   }
 
+  /** Tests if this class has configured a context, and no file of Logback. */
+  static boolean isInUse(LoggerContext logging) {
+    return logging.getProperty(IN_USE) != null;
+  }
+
   /** Sets format and level, unless a file of Logback has replaced this configuration. */
   public static void apply(LogSettings settings, LoggerContext logging) {
-    if (logging.getProperty(IN_USE) != null) {
+    if (isInUse(logging)) {
       Logger root = logging.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
       root.setLevel(settings.level());
       root.detachAppender(APPENDER);

@@ -1,7 +1,6 @@
 package io.cusinart.cli.options;
 
 import io.cusinart.api.RuntimeFailure;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,17 +10,18 @@ import picocli.CommandLine.Option;
 public final class ClassPathOption {
   @Option(
       names = "--lib",
-      paramLabel = "JAR",
-      description = "A jar or class folder that the code needs; may be repeated.")
-  private List<Path> entries = new ArrayList<>();
+      paramLabel = "PATH",
+      description =
+          "A jar, a folder of jars or classes, a wildcard such as lib/*.jar, or a list of these;"
+              + " may be repeated.")
+  private List<String> values = new ArrayList<>();
 
   /**
-   * Returns the absolute paths of the entries.
+   * Returns the absolute paths of the jars and class folders.
    *
-   * @throws RuntimeFailure.Invalid if one is neither a jar nor a folder
+   * @throws RuntimeFailure.Invalid if a value names neither jars nor a folder
    */
   public List<Path> entries() {
-    entries.stream().filter(each -> !Files.isDirectory(each)).forEach(LibOption::requireJar);
-    return entries.stream().map(each -> each.toAbsolutePath().normalize()).toList();
+    return LibraryPaths.expand(values);
   }
 }

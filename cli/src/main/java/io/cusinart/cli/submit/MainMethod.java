@@ -1,14 +1,18 @@
 package io.cusinart.cli.submit;
 
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /** The main method of a program, as the Java launcher selects it (JLS 12.1.4). */
@@ -21,6 +25,14 @@ record MainMethod(Class<?> type, Method method) {
         .filter(MainMethod::isCandidate)
         .min(Comparator.comparing(method -> method.getParameterCount() == 0))
         .map(method -> new MainMethod(type, method));
+  }
+
+  /** Returns the {@code Main-Class} of a jar. */
+  static Optional<String> classNameIn(Path jar) throws IOException {
+    try (var file = new JarFile(jar.toFile())) {
+      return Optional.ofNullable(file.getManifest())
+          .map(manifest -> manifest.getMainAttributes().getValue(Attributes.Name.MAIN_CLASS));
+    }
   }
 
   private static boolean isCandidate(Method method) {

@@ -7,8 +7,8 @@ import com.typesafe.config.Config;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.chat.ChatServer;
-import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.healing.SelfHealingCluster;
 import io.cusinart.kvs.KvsClient;
@@ -17,20 +17,26 @@ import io.cusinart.sharding.entity.Entities;
 import io.cusinart.state.ReplicatedState;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 import org.slf4j.Logger;
 
-/** Compiles one source file in this JVM, against the API and the user's libraries. */
+/**
+ * Compiles a source file and the sources that it needs in this JVM, against the API and the user's
+ * libraries. Not thread-safe.
+ */
 final class SourceCompiler {
   /** One class of each jar whose packages a shipped build shares with the node. */
   private static final List<Class<?>> API =
@@ -49,32 +55,119 @@ final class SourceCompiler {
           JsonProperty.class);
 
   private static final List<String> OPTIONS =
-      List.of("-g", "-parameters", "-proc:none", "-Xlint:-options");
+      List.of("-g", "-parameters", "-proc:none", "-Xlint:-options", "-Xprefer:source");
 
-  private SourceCompiler() {}
+  /** The outcome of one run of the compiler. */
+  private record Compilation(boolean succeeded, SourceFiles files, String messages) {}
+
+  private final JavaCompiler compiler;
+  private final Path source;
+  private final List<Path> libraries;
+  private final Path classes;
+  private final PrintWriter err;
 
   /**
-   * Writes the classes to a directory, and the compiler's messages to a writer. Returns false if
-   * the source has errors.
+   * Creates a compiler that writes classes and resources to an empty directory.
+   *
+   * @throws RuntimeFailure.Invalid if this Java has no compiler
    */
-  static boolean compile(Path source, List<Path> libraries, Path classes, PrintWriter messages)
-      throws IOException {
-    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    if (compiler == null) {
+  SourceCompiler(Path source, List<Path> libraries, Path classes, PrintWriter err) {
+    JavaCompiler system = ToolProvider.getSystemJavaCompiler();
+    if (system == null) {
       throw new RuntimeFailure.Invalid(
           "this Java has no compiler; set JAVA_HOME to a JDK 25, or submit a jar");
     }
-    JavaFileObject unit =
-        SimpleJavaFileObject.forSource(
-            URI.create(source.toUri().toString().replaceFirst("(?i)\\.java$", ".java")),
-            TextInput.decode(source.toString(), Files.readAllBytes(source)));
-    try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
-      files.setLocationFromPaths(
+    this.compiler = system;
+    this.source = source;
+    this.libraries = libraries;
+    this.classes = classes;
+    this.err = err;
+  }
+
+  /**
+   * Compiles the program and prints the compiler's messages. Returns the names of the classes of
+   * the main file; empty if a source has errors.
+   */
+  Optional<List<String>> compile() throws IOException {
+    var loadedByName = new LinkedHashSet<Path>();
+    while (true) {
+      Compilation compilation = runCompiler(true, loadedByName);
+      if (!compilation.succeeded()) {
+        return compileAlone(compilation);
+      }
+      var tree = new SourceTree(compilation.files().root());
+      LookupsByName lookups = LookupsByName.in(classes);
+      List<Path> missing =
+          tree.sourcesOf(lookups.classes()).stream()
+              .filter(each -> !compilation.files().read().contains(each))
+              .toList();
+      if (!loadedByName.addAll(missing)) {
+        printMessages(compilation);
+        addLookups(lookups, tree, compilation.files().read());
+        return Optional.of(compilation.files().mainClasses());
+      }
+    }
+  }
+
+  /** Tries without the other sources, since an unrelated one may have the name of a used class. */
+  private Optional<List<String>> compileAlone(Compilation failed) throws IOException {
+    List<Path> others = failed.files().read().stream().skip(1).toList();
+    Compilation alone = others.isEmpty() ? failed : runCompiler(false, Set.of());
+    if (!alone.succeeded()) {
+      printMessages(failed);
+      return Optional.empty();
+    }
+    printMessages(alone);
+    err.printf(
+        "cusinart submit: %s does not compile together with %s; unlike under java, it runs without the files beside it%n",
+        source, others);
+    return Optional.of(alone.files().mainClasses());
+  }
+
+  private void printMessages(Compilation compilation) {
+    err.print(compilation.messages());
+    err.flush();
+  }
+
+  /** Copies the resources that the program names, and warns of names that cannot be known yet. */
+  private void addLookups(LookupsByName lookups, SourceTree tree, List<Path> compiled)
+      throws IOException {
+    Predicate<Path> isSource = file -> file.toString().endsWith(".java");
+    if (lookups.computesClassNames()
+        && tree.mayContain(isSource.and(file -> !compiled.contains(file)))) {
+      err.printf(
+          "cusinart submit: unlike under java, a source file in %s is not compiled when its class is loaded by a computed name; refer to the class in the code, as in Name.class%n",
+          tree.root());
+    }
+    if (libraries.contains(tree.root())) {
+      return;
+    }
+    tree.copyResources(lookups.resources(), classes);
+    if (lookups.computesResourceNames()
+        && tree.mayContain(
+            file -> !isSource.test(file) && libraries.stream().noneMatch(file::startsWith))) {
+      err.printf(
+          "cusinart submit: unlike under java, a resource beside %s is not found by a computed name; if the program needs one, add --lib %s%n",
+          source, tree.root());
+    }
+  }
+
+  private Compilation runCompiler(boolean searchesTree, Set<Path> further) throws IOException {
+    TemporaryDirectory.delete(classes);
+    Files.createDirectories(classes);
+    try (StandardJavaFileManager standard = compiler.getStandardFileManager(null, null, UTF_8)) {
+      standard.setLocationFromPaths(
           StandardLocation.CLASS_PATH,
           Stream.concat(API.stream().map(SourceCompiler::jarOf), libraries.stream()).toList());
-      files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of());
-      files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(classes));
-      return compiler.getTask(messages, files, null, OPTIONS, null, List.of(unit)).call();
+      standard.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of());
+      standard.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(classes));
+      var files = new SourceFiles(standard, source, searchesTree);
+      var messages = new StringWriter();
+      JavaCompiler.CompilationTask task =
+          compiler.getTask(messages, files, null, OPTIONS, null, files.units(further));
+      files.findRootWith(task);
+      boolean succeeded = task.call();
+      return new Compilation(succeeded, files, messages.toString());
     }
   }
 

@@ -2,6 +2,7 @@ package io.cusinart.cli.submit;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.options.TlsOption;
@@ -12,7 +13,6 @@ import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.HostPort;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -23,16 +23,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Stack;
 import java.util.concurrent.Callable;
-import java.util.jar.Attributes;
-import java.util.jar.JarFile;
+import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -44,6 +47,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "submit",
     mixinStandardHelpOptions = true,
+    preprocessor = SubmitCommand.ExpandedWildcards.class,
     description =
         "Compiles and runs a program that calls Cusinart.connect(). Its code is shipped to the workers. Options must precede FILE.")
 public final class SubmitCommand implements Callable<Integer> {
@@ -78,36 +82,47 @@ public final class SubmitCommand implements Callable<Integer> {
   private boolean noTaskOutput;
 
   @Mixin private ClassPathOption libraries = new ClassPathOption();
+  @Mixin private ProgramEnvironment environment = new ProgramEnvironment();
   @Mixin private TlsOption tls = new TlsOption();
   @Spec private CommandSpec spec;
 
+  /** Gives each jar of a wildcard that the shell has expanded its own {@code --lib}. */
+  static final class ExpandedWildcards implements IParameterPreprocessor {
+    @Override
+    public boolean preprocess(
+        Stack<String> stack,
+        CommandSpec command,
+        @Nullable ArgSpec option,
+        Map<String, Object> info) {
+      List<String> words = List.copyOf(stack).reversed();
+      stack.clear();
+      stack.addAll(SubmitArguments.of(words).normalize(words).reversed());
+      return false;
+    }
+  }
+
   @Override
-  public Integer call() {
+  public Integer call() throws InterruptedException {
     if (!Files.isRegularFile(file) || !(isSource() || hasExtension(".jar"))) {
       throw new IllegalArgumentException(
           "FILE must be a .java file or a jar, but %s %s"
               .formatted(file, Files.exists(file) ? "is neither" : "does not exist"));
     }
+    environment.apply(spec.commandLine().getErr());
     configureConnection();
+    List<Path> entries = libraries.entries();
     try {
       Path classes =
           isSource()
               ? Files.createDirectory(
                   TemporaryDirectory.deleteOnExit(TemporaryDirectory.create()).resolve("classes"))
               : file.toAbsolutePath();
-      if (isSource()
-          && !SourceCompiler.compile(
-              file, libraries.entries(), classes, spec.commandLine().getErr())) {
-        throw new RuntimeFailure.Invalid(
-            file
-                + " does not compile"
-                + (arguments.contains("--lib") ? "; put --lib before the file" : ""));
-      }
-      List<Path> classPath =
-          Stream.concat(Stream.of(classes), libraries.entries().stream()).toList();
+      List<String> candidates =
+          isSource() ? compile(entries, classes) : MainMethod.classNameIn(file).stream().toList();
+      List<Path> classPath = Stream.concat(Stream.of(classes), entries.stream()).toList();
       // The loader stays open, because the program's shutdown hooks may still load classes.
       var loader = new BuildClassLoader(classPath, SubmitCommand.class.getClassLoader(), Set.of());
-      return run(findMain(candidatesIn(classes), loader), loader);
+      return run(findMain(mainClass == null ? candidates : List.of(mainClass), loader), loader);
     } catch (IOException failed) {
       throw new UncheckedIOException("%s cannot be prepared: %s".formatted(file, failed), failed);
     }
@@ -140,30 +155,22 @@ public final class SubmitCommand implements Callable<Integer> {
   }
 
   /** Returns the names of the classes that may have the main method, the most likely one first. */
-  private List<String> candidatesIn(Path classes) throws IOException {
-    if (mainClass != null) {
-      return List.of(mainClass);
-    }
-    if (!isSource()) {
-      try (var jar = new JarFile(classes.toFile())) {
-        return Stream.ofNullable(jar.getManifest())
-            .flatMap(manifest ->
-                Stream.ofNullable(
-                    manifest.getMainAttributes().getValue(Attributes.Name.MAIN_CLASS)))
-            .toList();
-      }
+  private List<String> compile(List<Path> entries, Path classes) throws IOException {
+    Optional<List<String>> compiled =
+        new SourceCompiler(file, entries, classes, spec.commandLine().getErr()).compile();
+    if (compiled.isEmpty()) {
+      throw new RuntimeFailure.Invalid(
+          file
+              + " does not compile"
+              + (arguments.contains("--lib") ? "; put --lib before the file" : ""));
     }
     String named = "." + String.valueOf(file.getFileName()).replaceFirst("(?i)\\.java$", "");
-    try (Stream<Path> files = Files.walk(classes)) {
-      return files
-          .map(each -> classes.relativize(each).toString())
-          .filter(name -> name.endsWith(".class") && !name.contains("$"))
-          .map(name -> name.replaceFirst("\\.class$", "").replace(File.separatorChar, '.'))
-          .sorted(
-              Comparator.comparing((String name) -> !("." + name).endsWith(named))
-                  .thenComparing(Comparator.naturalOrder()))
-          .toList();
-    }
+    return compiled.get().stream()
+        .filter(name -> !name.contains("$"))
+        .sorted(
+            Comparator.comparing((String name) -> !("." + name).endsWith(named))
+                .thenComparing(Comparator.naturalOrder()))
+        .toList();
   }
 
   private MainMethod findMain(List<String> candidates, ClassLoader loader) {
@@ -183,15 +190,41 @@ public final class SubmitCommand implements Callable<Integer> {
         file + " has no main method; add one, or name its class with --main");
   }
 
-  private int run(MainMethod main, ClassLoader loader) {
-    PrintWriter err = spec.commandLine().getErr();
+  private int run(MainMethod main, ClassLoader loader) throws InterruptedException {
     Thread.currentThread().setContextClassLoader(loader);
+    environment.exportToTasks();
+    ProgramLogging.enable(loader);
+    return ProgramThreads.run(() -> invoke(main), spec.commandLine().getErr());
+  }
+
+  /** Tests if the JVM is stopping, as after Ctrl-C, which cancels the program's tasks. */
+  private static boolean isShuttingDown() {
+    try {
+      var _ = Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+      return false;
+    } catch (IllegalStateException _) {
+      return true;
+    }
+  }
+
+  private int invoke(MainMethod main) {
+    PrintWriter err = spec.commandLine().getErr();
     try {
       main.invoke(arguments);
       return ExitStatus.DONE;
     } catch (InvocationTargetException | ExceptionInInitializerError failed) {
       Throwable thrown = Objects.requireNonNullElse(failed.getCause(), failed);
-      ProgramFailure.print(thrown, err);
+      if (thrown instanceof CancellationException && isShuttingDown()) {
+        return ExitStatus.FAILED;
+      }
+      Thread thread = Thread.currentThread();
+      // Without a handler of the program, that of a thread is its group.
+      if (thread.getUncaughtExceptionHandler() instanceof ThreadGroup
+          && Thread.getDefaultUncaughtExceptionHandler() == null) {
+        ProgramFailure.print(thrown, err);
+      } else {
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
+      }
       if (thrown instanceof RuntimeFailure.ComputationFailed) {
         err.println(
             "cusinart submit: `cusinart replay` lists the failed tasks and runs them again locally");
