@@ -9,7 +9,11 @@ flags=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 aot_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
 # Further flags for the commands that run a node.
 node_flags=()
+# Whether the JVM runs a node or a user's program, rather than a short command.
 runs_node=
+runs_program=
+# The command that sets the variables of submit --env, if there are any.
+with_variables=()
 
 fail() {
   echo "cusinart: $*" >&2
@@ -106,12 +110,13 @@ train() {
     mkdir "$new" || exit 0
     echo "x$tries" >"$all/tries-${folder##*/}"
     java_of_caches "-XX:AOTCacheOutput=$new/command.aot" io.cusinart.cli.LauncherTraining \
-      "$new/data" "$new/node.aot" >"$all/training.log" 2>&1 9>&- || true
+      "$new/data" "$new/program.aot" "$new/node.aot" >"$all/training.log" 2>&1 9>&- || true
     rm -rf "$new/data"
     if ! is_whole "$new/command.aot" || ! is_whole "$new/node.aot"; then
       [[ $tries == xx* ]] || exit 0
       touch "$new/given-up"
     fi
+    is_whole "$new/program.aot" || rm -f "$new/program.aot"
     # Half a file after a power cut would be believed.
     sync "$new"/* 2>/dev/null || true
     mv "$new" "$folder"
@@ -119,7 +124,7 @@ train() {
 }
 
 use_aot_cache() { # DIRECTORY-OF-CACHES FILE
-  local folder
+  local folder file=$2
   # The JDK takes one cache of classes only: the user's, if there is one.
   case $user_options in
     *-XX:AOT* | *-Xshare:* | *-XX:SharedArchiveFile*) return ;;
@@ -128,12 +133,14 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   is_trained "$folder" || train "$folder"
   # For the nodes that a command starts. A file that does not fit is passed over, and in silence.
   export CUSINART_AOT_CACHE=$folder/node.aot
-  flags+=("-XX:AOTCache=$folder/$2" -Xlog:aot=off "${aot_flags[@]}")
+  # A Java without a compiler has no cache for programs.
+  [[ $file != program.aot || -s $folder/$file ]] || file=node.aot
+  flags+=("-XX:AOTCache=$folder/$file" -Xlog:aot=off "${aot_flags[@]}")
 }
 
-# Commands, and nodes with a heap below 1 GiB, get the serial collector. For other nodes the JVM
-# chooses, which is G1 from two processors (decision 0034). It accepts only one choice of a
-# collector, so none is added to the user's.
+# Commands, and nodes with a heap below 1 GiB, get the serial collector. For programs and other
+# nodes the JVM chooses, which is G1 from two processors (decision 0034). It accepts only one choice
+# of a collector, so none is added to the user's.
 choose_collector() {
   local words word unit small=
   # In the order in which the JVM reads them; the last one wins.
@@ -150,12 +157,36 @@ choose_collector() {
     esac
     if ((10#${BASH_REMATCH[2]} << unit < 1 << 30)); then small=yes; else small=; fi
   done
-  [[ -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
+  [[ -n $runs_program || -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
+}
+
+# Applies the -D and --env options of submit, which only a new JVM can take. The same words after
+# FILE belong to the program, and only the command can tell which word is FILE.
+use_program_options() { # ARGUMENT...
+  local count word previous= variables=()
+  [[ " $*" == *" -D"* || " $*" == *" --env"* ]] || return 0
+  count=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$jdk/bin/java" \
+    -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable -cp "$class_path" \
+    io.cusinart.cli.submit.SubmitArguments "$@" 2>/dev/null) || return 0
+  for word in "${@:1:count}"; do
+    case $previous in
+      --env) word=--env=$word ;;
+      -D) word=-D$word ;;
+    esac
+    # The command reports a missing name.
+    case $word in
+      --env=[!=]*=*) variables+=("${word#--env=}") ;;
+      -D[!=]*) options+=("$word") ;;
+    esac
+    previous=$word
+  done
+  [[ ${#variables[@]} == 0 ]] || with_variables=(env -- "${variables[@]}")
 }
 
 exec_java() { # MAIN-CLASS ARGUMENT...
   choose_collector
-  exec "$jdk/bin/java" "${flags[@]}" ${options[@]+"${options[@]}"} -cp "$class_path" "$@"
+  exec ${with_variables[@]+"${with_variables[@]}"} \
+    "$jdk/bin/java" "${flags[@]}" ${options[@]+"${options[@]}"} -cp "$class_path" "$@"
 }
 
 # Runs the command. The directory must be the launcher's alone, because a training empties it.
@@ -173,7 +204,21 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
         -XX:Tier4CompileThreshold=80000 -XX:Tier4BackEdgeThreshold=400000
         ${node_flags[@]+"${node_flags[@]}"})
       ;;
-    demo | submit) cache=node.aot ;;
+    demo) cache=node.aot ;;
+    # A program gets both compilers and the collector that it has under java. Its kernels reach these
+    # thresholds in milliseconds, but javac and the start of a client hardly do (decision 0034).
+    submit | replay)
+      runs_program=yes
+      tuning=(-XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=8000
+        -XX:Tier4CompileThreshold=500000 -XX:Tier4BackEdgeThreshold=600000)
+      if [[ $command == submit ]]; then
+        cache=program.aot
+        use_program_options "${@:3}"
+      else
+        # The profiles in the cache of commands would keep the JDK's collections from C2.
+        tuning+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining)
+      fi
+      ;;
   esac
   use_aot_cache "$1" "$cache"
   flags+=("${tuning[@]}")

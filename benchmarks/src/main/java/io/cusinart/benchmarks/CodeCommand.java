@@ -1,6 +1,7 @@
 package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.code.CodeMeasurement;
+import io.cusinart.benchmarks.code.KernelMeasurement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -38,11 +39,9 @@ final class CodeCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     Machine.lines().forEach(out::println);
     out.println("workers: 3; one client; all on this machine; each build is a jar of 100 KB");
-    CodeMeasurement.run(
-        reloads,
-        Path.of(System.getProperty("bench.home", "."), "cusinart").toAbsolutePath(),
-        JVM_ARGS,
-        out::println);
+    Path launcher = Path.of(System.getProperty("bench.home", "."), "cusinart").toAbsolutePath();
+    CodeMeasurement.run(reloads, launcher, JVM_ARGS, out::println);
+    KernelMeasurement.run(launcher, out::println);
     return 0;
   }
 }

@@ -2,14 +2,20 @@ package io.cusinart.cli;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
+import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.samples.primes.CountPrimes;
+import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.testkit.process.ProcessFailure;
 import io.cusinart.testkit.process.ProcessGroup;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -17,34 +23,63 @@ import java.util.regex.Pattern;
  * once per build. The run starts a node in its own JVM until it has joined another one, and in this
  * JVM runs the most common commands against it. {@code main} exits with 0 if all succeeded.
  *
- * <p>There are two caches, because a JVM loads all classes of its cache at each start and a command
- * needs only a third of the classes that a node needs. Without the caches, everything works but
- * starts more slowly.
+ * <p>Commands, nodes and submitted programs have a cache each, because a JVM loads all classes of
+ * its cache at each start. A command needs only a third of the classes that a node needs, and only
+ * a program needs the compiler. Without the caches, everything works but starts more slowly.
  */
 final class LauncherTraining {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+  /** Two JVMs write their caches at the same time when they exit. */
+  private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(3);
+
   private static final Pattern UP = Pattern.compile("node \\S+ is up at (\\S+), .*");
+
+  private static final String SHIPPING = "-D" + CodeSettings.SHIPPING + "=on";
+
+  private static final String PROGRAM =
+      """
+      import io.cusinart.api.*;
+      import io.cusinart.core.Cusinart;
+
+      record Square(String name) implements DistributedComputation<Integer, Long> {
+        public Long execute(Integer n, TaskContext task) {
+          System.out.println(name + " of " + n);
+          return LongStream.range(0, n).map(_ -> n).sum();
+        }
+      }
+
+      void main() {
+        try (var client = Cusinart.connect()) {
+          IO.println(client.engine().mapAll(new Square("square"), List.of(1, 2, 3)));
+          IO.println(client.engine().submit((Integer n, TaskContext _) -> n + 1, 0).join());
+        }
+        IO.println("done");
+      }
+      """;
 
   private LauncherTraining() {}
 
   /**
-   * Runs the training. The arguments are an empty directory for the node's data, and the file for
-   * the node's cache.
+   * Runs the training. The arguments are an empty directory for the node's data, the file for the
+   * cache of programs, and that for the node's cache.
    */
-  public static void main(String[] args) {
+  public static void main(String[] args) throws IOException {
     try (ProcessGroup group = ProcessGroup.open()) {
       JavaProcess seed = startSeed(group, Path.of(args[0], "seed"));
-      JavaProcess node = startNode(group, Path.of(args[0], "node"), args[1], awaitAddress(seed));
+      JavaProcess node = startNode(group, Path.of(args[0], "node"), args[2], awaitAddress(seed));
+      Optional<JavaProcess> program =
+          runProgram(group, Path.of(args[0]), args[1], awaitAddress(node));
       boolean done =
           typicalCommands(awaitAddress(node)).stream().allMatch(LauncherTraining::succeeds);
       // Also runs commands that fail, because the cache contains only classes that were loaded, and
       // exceptions are needed too.
       boolean refused = run(List.of("status", "--none")) != 0 && run(List.of("none")) != 0;
       node.terminate();
-      int _ = node.awaitExit(TIMEOUT);
+      int _ = node.awaitExit(DUMP_TIMEOUT);
       seed.kill();
+      program.ifPresent(each -> each.awaitExit(DUMP_TIMEOUT));
       System.exit(done && refused ? 0 : 1);
     }
   }
@@ -57,7 +92,7 @@ final class LauncherTraining {
   /** A node that is alone never loads the classes that connect it to others. */
   private static JavaProcess startSeed(ProcessGroup group, Path directory) {
     return group.start(
-        new NodeProcessCommands(List.of("-XX:TieredStopAtLevel=1"))
+        new NodeProcessCommands(List.of("-XX:TieredStopAtLevel=1", SHIPPING))
             .command(new NodeSpec("seed", 0, List.of(), directory)));
   }
 
@@ -65,9 +100,45 @@ final class LauncherTraining {
       ProcessGroup group, Path directory, String cache, String seed) {
     var training = new NodeSpec("training", 0, List.of(seed), directory);
     return group.start(
-        new NodeProcessCommands(List.of("-XX:AOTCacheOutput=" + cache))
+        new NodeProcessCommands(List.of("-XX:AOTCacheOutput=" + cache, SHIPPING))
             .plusArgs(List.of("--http-port", "0"))
             .command(training));
+  }
+
+  /**
+   * Submits a source file, and returns its process, which goes on to write the cache. Empty if this
+   * Java has no compiler or the program has failed; programs then use the node's cache.
+   *
+   * <p>The run uses only C1. A JVM compiles the methods that were hot in it with C1 too, without
+   * the cost of profiling, and never with C2. That suits the start-up code, but not the class
+   * library, on which the speed of programs depends, so that is left out.
+   */
+  private static Optional<JavaProcess> runProgram(
+      ProcessGroup group, Path directory, String cache, String address) throws IOException {
+    if (ModuleLayer.boot().findModule("jdk.compiler").isEmpty()) {
+      return Optional.empty();
+    }
+    Path folder = Files.createDirectories(directory.resolve("program"));
+    Path source = Files.writeString(folder.resolve("Training.java"), PROGRAM);
+    JavaProcess program =
+        group.start(
+            JavaCommand.of(Main.class)
+                .quickJvm()
+                .plusJvmArgs(
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:-AOTAdapterCaching",
+                    "-XX:CompileCommand=quiet",
+                    "-XX:CompileCommand=exclude,java.*::*",
+                    "-XX:CompileCommand=exclude,jdk.internal.util.*::*",
+                    "-XX:AOTCacheOutput=" + cache)
+                .withArgs("submit", "--at", address, source.toString()));
+    try {
+      var _ = program.awaitLine("done"::equals, "the end of the program", TIMEOUT);
+      return Optional.of(program);
+    } catch (ProcessFailure failed) {
+      System.err.println(failed.getMessage());
+      return Optional.empty();
+    }
   }
 
   private static List<List<String>> typicalCommands(String address) {

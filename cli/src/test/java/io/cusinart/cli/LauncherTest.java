@@ -2,6 +2,7 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.testkit.process.JavaCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -33,8 +34,12 @@ final class LauncherTest {
           echo trained >>"$(dirname "$0")/trainings"
           [[ -n ${CUT_OFF:-} ]] || echo made | tee "$made" >"${!#}"
           ;;
+        *SubmitArguments*)
+          while [[ $1 != *SubmitArguments ]]; do shift; done
+          CLASSPATH=$REAL_CLASS_PATH exec "$REAL_JAVA" "$@"
+          ;;
         *" -version "*) ;;
-        *) printf '%s\\n' "$@" "LC_ALL=${LC_ALL:-}" "$(cat "${CHECKOUT:-.}/cli/target/cusinart-cli.jar")" ;;
+        *) printf '%s\\n' "$@" "GREETING=${GREETING:-}" "LC_ALL=${LC_ALL:-}" "$(cat "${CHECKOUT:-.}/cli/target/cusinart-cli.jar")" ;;
       esac
       """;
 
@@ -249,6 +254,41 @@ final class LauncherTest {
     assertThat(run(larger, "status").lines()).contains(serial);
     assertThat(run(chosen, "node").lines()).doesNotContain(serial);
     assertThat(run(Map.of(), "node").lines()).doesNotContain(serial);
+  }
+
+  @Test
+  void programsGetTheCompilersAndTheCollectorOfPlainJava() {
+    for (String command : List.of("submit", "replay")) {
+      assertThat(run(Map.of(), command, "file").lines())
+          .contains(command)
+          .noneMatch(line -> line.contains("TieredStop") || line.endsWith("GC"));
+    }
+  }
+
+  @Test
+  void propertiesAndVariablesBeforeTheFileAreSetAtTheStartOfTheJvm() {
+    JavaCommand real = JavaCommand.of(Main.class);
+    var environment = Map.of("REAL_JAVA", "" + real.java(), "REAL_CLASS_PATH", real.classPath());
+
+    List<String> lines =
+        run(
+                environment,
+                "submit",
+                "-Da=b = \"c\" *",
+                "--env",
+                "GREETING=it's $x = *",
+                "-D",
+                "d",
+                "App.java",
+                "-Dlate=1",
+                "--env",
+                "GREETING=late")
+            .lines();
+
+    assertThat(lines.subList(0, lines.indexOf("-cp")))
+        .endsWith("-Da=b = \"c\" *", "-Dd")
+        .doesNotContain("-Dlate=1");
+    assertThat(lines).containsSubsequence("GREETING=late", "GREETING=it's $x = *");
   }
 
   private List<String> runInstalled(Map<String, String> environment, String command) {
