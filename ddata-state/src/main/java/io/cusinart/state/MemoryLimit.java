@@ -84,7 +84,7 @@ final class MemoryLimit {
     }
     return String.format(
         Locale.ROOT,
-        "state takes %,d MiB of memory and may take %,d, a quarter of the heap of the smallest worker; delete some names, or give all workers more memory (-Xmx)",
+        "state takes %,d MiB of memory and may take %,d, a quarter of the heap of the smallest worker; delete some names, or give all workers more memory (`up --heap` or -Xmx)",
         now >> 20,
         limit() >> 20);
   }

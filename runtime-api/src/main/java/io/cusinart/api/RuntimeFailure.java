@@ -143,7 +143,7 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
     /** Creates the failure of a task that was filling the heap when these nodes died. */
     public static NodesDied outOfMemory(List<NodeId> nodes) {
       return new NodesDied(
-          "the task filled the heap, and %s ran out of memory; use less memory in the task or raise -Xmx on the workers"
+          "the task filled the heap, and %s ran out of memory; use less memory in the task or raise the heap of the workers with `up --heap` or -Xmx"
               .formatted(String.join(" and ", nodes.stream().map(NodeId::value).toList())));
     }
 

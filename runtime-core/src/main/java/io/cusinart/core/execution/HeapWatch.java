@@ -184,7 +184,7 @@ final class HeapWatch {
     }
     if (!repeated) {
       LOG.warn(
-          "The heap of [{}] MiB is filling up, probably because of one of the tasks {}; use less memory in a task or raise -Xmx",
+          "The heap of [{}] MiB is filling up, probably because of one of the tasks {}; use less memory in a task or raise the heap with `up --heap` or -Xmx",
           maxBytes >> 20,
           next.suspects().stream().map(AttemptKey::task).limit(3).toList());
     }

@@ -50,7 +50,7 @@ record RejectionReplies(
         String.format(
             Locale.ROOT,
             "node %s has %d of %d MiB of heap free but the task declares %d MiB; keep less data on"
-                + " the node, declare less or raise -Xmx",
+                + " the node, declare less or raise the heap with `up --heap` or -Xmx",
             node,
             freeBytes >> 20,
             maxBytes >> 20,

@@ -124,7 +124,7 @@ final class NodeWatchdog implements AutoCloseable {
     }
     if (remaining == 0) {
       LOG.warn(
-          "The heap of node [{}] was full ([{}] MiB), which may cause an OutOfMemoryError; raise -Xmx, or use less memory",
+          "The heap of node [{}] was full ([{}] MiB), which may cause an OutOfMemoryError; raise the heap with `up --heap` or -Xmx, or use less memory",
           node,
           heapMebibytes());
     }
@@ -168,7 +168,7 @@ final class NodeWatchdog implements AutoCloseable {
     return serviceError != null || remainingChecks > 0 || canary.get() == null
         ? String.format(
             Locale.ROOT,
-            "%s after an OutOfMemoryError with a heap of %d MiB; raise -Xmx, or use less memory, and restart it",
+            "%s after an OutOfMemoryError with a heap of %d MiB; raise the heap with `up --heap` or -Xmx, or use less memory, and restart it",
             what,
             heapMebibytes())
         : what + "; see the preceding errors in its log, and restart it";

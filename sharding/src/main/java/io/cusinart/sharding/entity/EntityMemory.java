@@ -107,7 +107,9 @@ final class EntityMemory {
         "a shard of stored entities uses %,d of its %,d KiB, and cannot grow beyond that; delete entities, or raise %s on all workers",
         usedBytes >> 10,
         shareBytes() >> 10,
-        settings.maxMemoryBytes() > 0 ? "EntitySettings.maxMemoryBytes" : "the heap (-Xmx)");
+        settings.maxMemoryBytes() > 0
+            ? "EntitySettings.maxMemoryBytes"
+            : "the heap (`up --heap` or -Xmx)");
   }
 
   private long shareBytes() {

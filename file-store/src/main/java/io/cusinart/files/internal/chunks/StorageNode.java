@@ -27,7 +27,7 @@ public record StorageNode(PeerId peer, String zone, boolean responsive, StorageR
 
   /** Returns the reason why writes are refused while the directory is full. */
   public String describeFullDirectory() {
-    return "the directory of objects takes %s KiB, and the limit of node %s is %s KiB; delete objects or data of other services (see `cusinart status`), or raise -Xmx or cusinart.files.max-directory"
+    return "the directory of objects takes %s KiB, and the limit of node %s is %s KiB; delete objects or data of other services (see `cusinart status`), or raise the heap (`up --heap` or -Xmx) or cusinart.files.max-directory"
         .formatted(report.directoryBytes() >> 10, name(), report.directoryLimit() >> 10);
   }
 }

@@ -22,7 +22,7 @@ public record Allowance(String node, long bytes, long shardBytes) {
   public String describe() {
     return String.format(
         Locale.ROOT,
-        "the memory budget of node %s leaves %,d KiB for this service; delete data of any service (see `cusinart status`), or raise that node's heap (-Xmx)",
+        "the memory budget of node %s leaves %,d KiB for this service; delete data of any service (see `cusinart status`), or raise that node's heap (`up --heap` or -Xmx)",
         node,
         bytes >> 10);
   }

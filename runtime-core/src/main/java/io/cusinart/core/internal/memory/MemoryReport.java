@@ -62,7 +62,7 @@ public record MemoryReport(String node, long limitBytes, List<Usage> services) {
     return Optional.of(
         String.format(
             Locale.ROOT,
-            "stored data takes %,d of this node's %,d MiB (%s), and writes that need more are refused; delete data, or raise the heap (-Xmx)",
+            "stored data takes %,d of this node's %,d MiB (%s), and writes that need more are refused; delete data, or raise the heap (`up --heap` or -Xmx)",
             storedBytes() >> 20,
             limitBytes >> 20,
             services.stream()
