@@ -180,17 +180,21 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
+  /** Plans for the largest size to which the cluster may grow by itself. */
+  private HeapPolicy heapPolicy(int count, HealingSettings healing) {
+    boolean scales = healing.mode() == HealingSettings.Mode.ACT && !debug;
+    return new HeapPolicy(
+        JvmOptions.machineMemoryBytes(),
+        scales ? Math.max(count, healing.scaling().max()) : count,
+        spec.commandLine().getOut()::println);
+  }
+
   private int runNodes() throws InterruptedException {
     int count = new NodeRoster(directory).namesToStart(nodes).size();
     lib.useCopies(Optional.of(directory));
     lib.load();
     HealingSettings healing = config.healing().healing();
-    boolean scales = healing.mode() == HealingSettings.Mode.ACT && !debug;
-    var heaps =
-        new HeapPolicy(
-            JvmOptions.machineMemoryBytes(),
-            scales ? Math.max(count, healing.scaling().max()) : count,
-            spec.commandLine().getOut()::println);
+    HeapPolicy heaps = heapPolicy(count, healing);
     NodeCommandFactory direct = directCommands(count, heaps);
     config.check(new DashboardPlugin());
     NodeSettings ofNodes =
