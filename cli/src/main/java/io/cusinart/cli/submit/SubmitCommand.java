@@ -82,7 +82,7 @@ public final class SubmitCommand implements Callable<Integer> {
   private boolean noTaskOutput;
 
   @Mixin private ClassPathOption libraries = new ClassPathOption();
-  @Mixin private ProgramEnvironment environment = new ProgramEnvironment();
+  @Mixin private EnvironmentOptions environment = new EnvironmentOptions();
   @Mixin private TlsOption tls = new TlsOption();
   @Spec private CommandSpec spec;
 
@@ -164,6 +164,7 @@ public final class SubmitCommand implements Callable<Integer> {
               + " does not compile"
               + (arguments.contains("--lib") ? "; put --lib before the file" : ""));
     }
+    SerializerIndex.write(classes, entries);
     String named = "." + String.valueOf(file.getFileName()).replaceFirst("(?i)\\.java$", "");
     return compiled.get().stream()
         .filter(name -> !name.contains("$"))

@@ -3,6 +3,7 @@ package io.cusinart.cli.submit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -14,10 +15,7 @@ import picocli.CommandLine.Option;
  * The options {@code --env} and {@code -D} of a program. The launcher has applied them to this JVM
  * at its start, because Java cannot change its environment, and reads some properties only once.
  */
-final class ProgramEnvironment {
-  private static final String EXPORTED_VARIABLES = "cusinart.code.environment-variables";
-  private static final String EXPORTED_PROPERTIES = "cusinart.code.system-properties";
-
+final class EnvironmentOptions {
   @Option(
       names = "--env",
       paramLabel = "NAME[=VALUE]",
@@ -64,8 +62,8 @@ final class ProgramEnvironment {
   void exportToTasks() {
     if (!variables.isEmpty() || !properties.isEmpty()) {
       Config settings = ReferenceConf.load("cusinart");
-      append(settings, EXPORTED_VARIABLES, namesOf("--env", variables));
-      append(settings, EXPORTED_PROPERTIES, namesOf("-D", properties));
+      append(settings, CodeSettings.VARIABLES, namesOf("--env", variables));
+      append(settings, CodeSettings.PROPERTIES, namesOf("-D", properties));
       ConfigFactory.invalidateCaches();
     }
   }
