@@ -75,6 +75,12 @@ final class HouseRulesTest {
           // On a pool's own thread while its queue is empty.
           "WorkerPool.awaitStartable",
           "WorkerPool.awaitAndCheckBodies",
+          // On the threads that load and unload builds, and when a worker closes.
+          "BuildCleanup.awaitEnd",
+          "BuildCleanup.runHooks",
+          "BuildLoader.awaitRetired",
+          "ProgramResources.stopProcesses",
+          "WorkerSupport.close",
           // Before a task that may end the process.
           "CommunicationChannel.awaitSent",
           "ConnectionRegistry.close",

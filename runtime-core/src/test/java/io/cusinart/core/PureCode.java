@@ -113,7 +113,8 @@ final class PureCode extends ArchCondition<JavaClass> {
       }
     }
     for (JavaAccess<?> each : item.getAccessesFromSelf()) {
-      if (isImpureCall(each)) {
+      if (isImpureCall(each)
+          && !exceptions.contains(item.getName() + " -> " + each.getTargetOwner().getName())) {
         events.add(SimpleConditionEvent.violated(item, each.getDescription()));
       }
     }

@@ -74,7 +74,7 @@ final class WorkerPool {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition taskMayStart = lock.newCondition();
   private final Condition slotReleased = lock.newCondition();
-  private final Runnable wakeIdleThreads = () -> locked(taskMayStart::signalAll);
+  private final Runnable wakeIdleThreads = this::signalIdleThreads;
   private final PoolAdmission admission;
   private final NestedQueue<TaskAttempt> queue;
   private final TaskSlots<TaskAttempt> slots;
@@ -223,6 +223,10 @@ final class WorkerPool {
   /** Returns the current counts. */
   Counts counts() {
     return locked(() -> new Counts(queue.size(), workers.runningCount(), workers.stuckCount()));
+  }
+
+  private void signalIdleThreads() {
+    locked(taskMayStart::signalAll);
   }
 
   /** Wakes an idle thread for a task that may start, or starts a thread if there are too few. */

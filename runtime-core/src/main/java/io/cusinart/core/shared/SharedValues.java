@@ -82,7 +82,7 @@ public final class SharedValues implements SharedHandle.Store {
     long open = ownedBytes.get();
     if (open > 0 && open + sizeOf(encoded) > maxOwnedBytes) {
       throw new RuntimeFailure.Unavailable(
-          "this node shares %s bytes, and %s more would exceed the limit of %s, a quarter of its heap; close other shared values or raise -Xmx"
+          "this node shares %s bytes, and %s more would exceed the limit of %s, a quarter of its heap; close other shared values, or raise the heap with `up --heap` or -Xmx"
               .formatted(open, encoded.size(), maxOwnedBytes),
           Duration.ofSeconds(1));
     }
