@@ -10,8 +10,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call of {@code writeObject} or {@code writeExternal} has written. Immutable by
- * convention.
+ * The output of one call of {@code writeObject} or {@code writeExternal}. Immutable by convention.
  *
  * @param fields the serializable fields by name; empty if they were not written
  * @param bytes the primitive values, in the format of {@link java.io.DataOutput}
