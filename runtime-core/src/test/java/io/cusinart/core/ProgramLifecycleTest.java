@@ -1,5 +1,6 @@
 package io.cusinart.core;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -108,7 +109,7 @@ public final class ProgramLifecycleTest {
   /** Returns a copy of a handle that is bound to the worker, and so outlasts the program. */
   private static Object encodedFor(Cusinart program, Object handle) {
     var objects = worker.services().objects();
-    return objects.decode(program.services().objects().encode(handle));
+    return requireNonNull(objects.decode(program.services().objects().encode(handle)));
   }
 
   private static Object seen(String name) {

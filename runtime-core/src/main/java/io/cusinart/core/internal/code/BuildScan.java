@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
@@ -83,7 +83,7 @@ record BuildScan(
     }
 
     void readFolder(Path folder) throws IOException {
-      SortedMap<String, byte[]> contents = ClassFolder.read(folder, options.maxFolderBytes());
+      var contents = new TreeMap<>(ClassFolder.read(folder, options.maxFolderBytes()));
       List<String> secret =
           contents.entrySet().stream()
               .filter(EntryReader::isPrivateKey)
