@@ -551,7 +551,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Saves a few percent of the tests' processor time. Only JVMs for Linux know the option. -->
+      <!-- Saves a few percent of the tests' CPU time. Only JVMs for Linux know the option. -->
       <id>huge-pages</id>
       <activation>
         <file>

@@ -2,7 +2,7 @@ package com.acme;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.cusinart.api.ValueSerializer;
+import io.cusinart.core.program.ValueSerializer;
 import java.io.Externalizable;
 import java.io.IOException;
 import java.io.ObjectInput;

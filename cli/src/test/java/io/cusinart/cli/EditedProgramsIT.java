@@ -18,6 +18,7 @@ final class EditedProgramsIT {
       """
       import io.cusinart.api.*;
       import io.cusinart.core.Cusinart;
+      import io.cusinart.core.program.*;
       import java.sql.*;
 
       static class Model {
@@ -29,7 +30,7 @@ final class EditedProgramsIT {
         row.next();
         boolean found = CompletableFuture.supplyAsync(
             () -> Thread.currentThread().getContextClassLoader().getResource("org/h2/Driver.class") != null).join();
-        return row.getInt(1) + " " + Model.WEIGHTS.length + " " + found + " " + task.environment().property("shop").get();
+        return row.getInt(1) + " " + Model.WEIGHTS.length + " " + found + " " + ProgramEnvironment.of(task).property("shop").get();
       }
 
       static class Tasks {

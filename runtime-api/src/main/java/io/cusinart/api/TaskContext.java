@@ -59,15 +59,6 @@ public interface TaskContext {
   }
 
   /**
-   * Returns the environment variables and system properties that the program passes to its tasks.
-   * {@link System#getenv} and {@link System#getProperty} return those of the worker instead. The
-   * first call on a worker blocks while it asks the program.
-   */
-  default ProgramEnvironment environment() {
-    return service(ProgramEnvironment.class);
-  }
-
-  /**
    * Returns the object of this type that a service provides on the node that runs this attempt,
    * such as the entities, the client of the key-value store, or a plugin's connection pool. All
    * tasks of the node share the object, so they must not close it. Blocks for up to a minute while

@@ -172,8 +172,6 @@ final class ArchitectureTest {
                 API + ".ExecutionEngine -> java.util.concurrent.ExecutorService",
                 API + ".Stages -> java.util.concurrent.CompletableFuture",
                 API + ".Stages -> java.lang.Thread",
-                API + ".PerWorker -> java.util.UUID",
-                API + ".ProgramEnvironment -> java.lang.System",
                 API + ".ResultCollector -> java.util.concurrent.CompletableFuture"))
         .check(Code.MAIN);
   }

@@ -35,7 +35,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("security", "datadir", "configuration"),
           Set.of("settings"),
           Set.of("services", "json", "internal.files"),
-          Set.of("records", "internal.heap"));
+          Set.of("records", "program", "internal.heap"));
 
   private final String root;
 

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.cusinart.api.DistributedComputation;
-import io.cusinart.api.PerWorker;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -185,7 +185,7 @@ public final class ProgramLifecycleTest {
 
   @Test
   void tasksGetTheNamedPropertiesOfTheirProgram(@TempDir Path directory) throws IOException {
-    var body = compile(directory, "return task.environment().properties();").useOn(client);
+    var body = compile(directory, "return ProgramEnvironment.of(task).properties();").useOn(client);
 
     assertThat(client.engine().submit(body, 0).join())
         .isEqualTo(Map.of("java.version", System.getProperty("java.version")));

@@ -113,8 +113,7 @@ final class PureCode extends ArchCondition<JavaClass> {
       }
     }
     for (JavaAccess<?> each : item.getAccessesFromSelf()) {
-      if (isImpureCall(each)
-          && !exceptions.contains(item.getName() + " -> " + each.getTargetOwner().getName())) {
+      if (isImpureCall(each)) {
         events.add(SimpleConditionEvent.violated(item, each.getDescription()));
       }
     }

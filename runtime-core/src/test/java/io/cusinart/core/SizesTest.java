@@ -53,8 +53,6 @@ final class SizesTest {
 
   private static final Map<String, Exemption> LARGE_PACKAGES =
       Map.of(
-          "io.cusinart.api.",
-          new Exemption(28, "the one package that a program imports with a wildcard"),
           "io.cusinart.core.services.",
           new Exemption(26, "the parts of KernelServices, whose released types cannot move"));
 

@@ -31,6 +31,7 @@ record TestBuild(Path classes, ClassLoader loader) {
       """
       package app;
       import io.cusinart.api.*;
+      import io.cusinart.core.program.*;
       import java.util.*;
       public class App implements DistributedComputation<Object, Object> {
         public record Item(int value) {}
@@ -53,7 +54,11 @@ record TestBuild(Path classes, ClassLoader loader) {
             SOURCE.replace("VERSION", "" + version).replace("BODY", body));
     Path classes = Files.createDirectory(directory.resolve("classes"));
     String classPath =
-        locationOf(TaskContext.class) + File.pathSeparator + locationOf(TestBuild.class);
+        locationOf(TaskContext.class)
+            + File.pathSeparator
+            + locationOf(Cusinart.class)
+            + File.pathSeparator
+            + locationOf(TestBuild.class);
     assertThat(
             ToolProvider.getSystemJavaCompiler()
                 .run(

@@ -1,7 +1,7 @@
 package io.cusinart.cli.submit;
 
-import io.cusinart.api.ValueSerializer;
 import io.cusinart.core.internal.code.BuildClassLoader;
+import io.cusinart.core.program.ValueSerializer;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Modifier;

@@ -21,7 +21,7 @@ final class SerializerIndexTest {
             """
             package app;
             class App {
-              abstract static class Base implements io.cusinart.api.ValueSerializer<Thread> {
+              abstract static class Base implements io.cusinart.core.program.ValueSerializer<Thread> {
                 public Class<Thread> type() { return Thread.class; }
                 public byte[] serialize(Thread value) { return null; }
                 public Thread deserialize(Class<? extends Thread> type, byte[] bytes) { return null; }
@@ -37,7 +37,7 @@ final class SerializerIndexTest {
 
     SerializerIndex.write(classes, List.of());
 
-    assertThat(classes.resolve("META-INF/services/io.cusinart.api.ValueSerializer"))
+    assertThat(classes.resolve("META-INF/services/io.cusinart.core.program.ValueSerializer"))
         .hasContent("app.App$Concrete");
   }
 }

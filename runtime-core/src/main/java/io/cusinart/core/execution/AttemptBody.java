@@ -2,12 +2,12 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Outcome;
-import io.cusinart.api.PerWorker;
-import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.program.PerWorker;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.DelegatingComputation;

@@ -1,6 +1,6 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.api.PerWorker;
+import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.serialization.TaskCodecs;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +39,8 @@ public record TaskScope(@Nullable Build build, String missingClassAdvice, @Nulla
     void onInterrupt();
 
     /**
-     * Has the build loaded anew for further tasks if an exception may be the consequence of such an
-     * interrupt. Returns true in that case.
+     * Has the build loaded again for further tasks if an exception may be the consequence of such
+     * an interrupt. Returns true in that case.
      */
     boolean retireIfBrokenBy(Throwable thrown);
 

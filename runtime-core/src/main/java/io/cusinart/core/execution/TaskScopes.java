@@ -1,8 +1,8 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.api.PerWorker;
-import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.program.PerWorker;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 

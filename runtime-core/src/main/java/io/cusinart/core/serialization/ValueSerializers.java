@@ -7,7 +7,7 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import io.cusinart.api.ValueSerializer;
+import io.cusinart.core.program.ValueSerializer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Constructor;

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *          | 1 name                     an application class, see {@link ClassNames}
  *          | 2                          a lambda; its value is its serialized form
  *          | 3 dimensions class         an array with the class of its innermost elements
- *          | 92 name                    a class with a {@link io.cusinart.api.ValueSerializer}
+ *          | 92 name                    a class with a {@link io.cusinart.core.program.ValueSerializer}
  *          | id + 4                     a JDK class
  * </pre>
  *

@@ -24,7 +24,7 @@ final class ValueSerializersTest {
   private static ClassLoader loaderWith(Path directory, String... lines) throws IOException {
     Path services = Files.createDirectories(directory.resolve("META-INF/services"));
     Files.writeString(
-        services.resolve("io.cusinart.api.ValueSerializer"), String.join("\r\n", lines));
+        services.resolve("io.cusinart.core.program.ValueSerializer"), String.join("\r\n", lines));
     return new URLClassLoader(
         new URL[] {directory.toUri().toURL()}, ValueSerializersTest.class.getClassLoader());
   }

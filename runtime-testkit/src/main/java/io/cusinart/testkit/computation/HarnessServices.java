@@ -1,11 +1,11 @@
 package io.cusinart.testkit.computation;
 
 import io.cusinart.api.ExecutionEngine;
-import io.cusinart.api.PerWorker;
-import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.internal.code.WorkerValues;
+import io.cusinart.core.program.PerWorker;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.KernelServices;
 import java.util.HashMap;
 import java.util.Map;

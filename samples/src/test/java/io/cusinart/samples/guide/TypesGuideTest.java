@@ -3,8 +3,8 @@ package io.cusinart.samples.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.DistributedComputation;
-import io.cusinart.api.ValueSerializer;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.program.ValueSerializer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

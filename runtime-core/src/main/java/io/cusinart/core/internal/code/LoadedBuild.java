@@ -1,7 +1,7 @@
 package io.cusinart.core.internal.code;
 
-import io.cusinart.api.PerWorker;
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.serialization.TaskCodecs;
 import java.util.List;
 import java.util.Set;

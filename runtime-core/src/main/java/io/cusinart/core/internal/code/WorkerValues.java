@@ -1,9 +1,9 @@
 package io.cusinart.core.internal.code;
 
-import io.cusinart.api.PerWorker;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.program.PerWorker;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

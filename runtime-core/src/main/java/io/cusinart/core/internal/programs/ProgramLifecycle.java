@@ -2,9 +2,9 @@ package io.cusinart.core.internal.programs;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;

@@ -1,7 +1,5 @@
 package io.cusinart.core.internal.programs;
 
-import io.cusinart.api.PerWorker;
-import io.cusinart.api.ProgramEnvironment;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.execution.TaskScope;
@@ -18,6 +16,8 @@ import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.StackCommands;
 import io.cusinart.core.internal.debug.TaskRecorder;
 import io.cusinart.core.internal.history.AttemptHistory;
+import io.cusinart.core.program.PerWorker;
+import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;

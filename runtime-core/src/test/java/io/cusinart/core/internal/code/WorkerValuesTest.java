@@ -3,7 +3,7 @@ package io.cusinart.core.internal.code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cusinart.api.PerWorker;
+import io.cusinart.core.program.PerWorker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,9 @@
-package io.cusinart.api;
+package io.cusinart.core.program;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskContext;
 import java.io.Serializable;
 import java.util.UUID;
 

@@ -1,5 +1,6 @@
-package io.cusinart.api;
+package io.cusinart.core.program;
 
+import io.cusinart.api.TaskContext;
 import java.util.UUID;
 
 /** The serializable form of a {@link PerWorker}. Copies with the same id have the same value. */

@@ -1,5 +1,6 @@
-package io.cusinart.api;
+package io.cusinart.core.program;
 
+import io.cusinart.api.TaskContext;
 import java.util.Map;
 import java.util.Optional;
 
@@ -19,6 +20,11 @@ public record ProgramEnvironment(Map<String, String> variables, Map<String, Stri
   public ProgramEnvironment {
     variables = Map.copyOf(variables);
     properties = Map.copyOf(properties);
+  }
+
+  /** Returns the environment of a task's program. The first call on a worker blocks to fetch it. */
+  public static ProgramEnvironment of(TaskContext task) {
+    return task.service(ProgramEnvironment.class);
   }
 
   /** Returns an environment variable of the program, or else that of this process. */

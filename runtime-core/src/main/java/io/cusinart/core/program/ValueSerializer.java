@@ -1,4 +1,4 @@
-package io.cusinart.api;
+package io.cusinart.core.program;
 
 /**
  * Converts the values of a foreign type, such as protobuf messages, to bytes and back. It applies
@@ -7,8 +7,8 @@ package io.cusinart.api;
  * Implementations must be thread-safe.
  *
  * <p>An implementation needs a no-argument constructor. It is registered by its class name in the
- * resource {@code META-INF/services/io.cusinart.api.ValueSerializer}, which {@code cusinart submit}
- * writes for the source files that it compiles.
+ * resource {@code META-INF/services/io.cusinart.core.program.ValueSerializer}, which {@code
+ * cusinart submit} writes for the source files that it compiles.
  *
  * @param <T> type of the values
  */
