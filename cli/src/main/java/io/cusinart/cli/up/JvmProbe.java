@@ -8,6 +8,7 @@ import io.cusinart.testkit.process.ProcessFailure;
 import io.cusinart.testkit.process.ProcessGroup;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ final class JvmProbe {
   private JvmProbe() {}
 
   /** Reads the settings of a node, and then waits to be killed. Takes {@code --config}. */
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) {
     ParentWatch.exitWithParent();
     try {
       var _ = CommandLine.populateCommand(new ConfigOption(), args).settings();
@@ -40,7 +41,12 @@ final class JvmProbe {
       return;
     }
     System.out.println(READY);
-    Thread.sleep(TIMEOUT.multipliedBy(2));
+    ProcessHandle.current().parent().ifPresent(JvmProbe::awaitExit);
+  }
+
+  /** Keeps the ports of this JVM bound until `up` has tried the others, and kills it or ends. */
+  private static void awaitExit(ProcessHandle up) {
+    var _ = up.onExit().completeOnTimeout(up, 2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   /**
