@@ -12,7 +12,10 @@ import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
 import java.time.Duration;
+import java.util.AbstractCollection;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -31,6 +34,7 @@ import org.junit.jupiter.api.parallel.Resources;
 final class JobsIT extends CommandFixture {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(100);
+  private static final String SUBMITTED = "all inputs are submitted";
   private static final CountDownLatch STARTED = new CountDownLatch(1);
   private static final CountDownLatch INTERRUPTED = new CountDownLatch(1);
 
@@ -71,7 +75,7 @@ final class JobsIT extends CommandFixture {
         } else {
           client.engine().mapAll(new Zeros(), lengths(3), keyed("first", "p/"));
           client.engine().mapAll(new Zeros(), lengths(5), keyed("second", "p/"));
-          client.engine().mapAll(new Waits(), lengths(50), job);
+          client.engine().mapAll(new Waits(), announcingTheEnd(lengths(50)), job);
         }
       }
     }
@@ -79,6 +83,38 @@ final class JobsIT extends CommandFixture {
 
   private static List<Integer> lengths(int count) {
     return IntStream.range(0, count).boxed().toList();
+  }
+
+  /**
+   * Returns inputs that print a line when a job asks for more than they contain. A job without a
+   * result sends each input before it asks for the next, so all tasks are submitted by then.
+   */
+  private static Collection<Integer> announcingTheEnd(List<Integer> inputs) {
+    return new AbstractCollection<>() {
+      @Override
+      public int size() {
+        return inputs.size();
+      }
+
+      @Override
+      public Iterator<Integer> iterator() {
+        Iterator<Integer> remaining = inputs.iterator();
+        return new Iterator<>() {
+          @Override
+          public boolean hasNext() {
+            if (!remaining.hasNext()) {
+              System.out.println(SUBMITTED);
+            }
+            return remaining.hasNext();
+          }
+
+          @Override
+          public Integer next() {
+            return remaining.next();
+          }
+        };
+      }
+    };
   }
 
   private static JobOptions keyed(String name, String prefix) {
@@ -102,6 +138,7 @@ final class JobsIT extends CommandFixture {
   @Test
   void signalCancelsTheJobOfAClientWithoutWaitingForItsTasks() throws InterruptedException {
     JavaProcess program = start("endless", "-Dcusinart.execution.drain-timeout=10m");
+    program.awaitLine(SUBMITTED::equals, "the submission of all inputs", TIMEOUT);
     STARTED.await();
 
     program.terminate();
