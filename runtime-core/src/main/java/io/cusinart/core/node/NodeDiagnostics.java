@@ -128,10 +128,6 @@ final class NodeDiagnostics implements AutoCloseable {
     servicesStarted = true;
   }
 
-  boolean haveServicesStarted() {
-    return servicesStarted;
-  }
-
   NodeWatchdog watchdog() {
     return watchdog;
   }

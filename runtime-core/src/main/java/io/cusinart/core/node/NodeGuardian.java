@@ -12,6 +12,7 @@ import io.cusinart.core.health.HealthMonitor;
 import io.cusinart.core.health.MetricsCollector;
 import io.cusinart.core.health.WorkerPoolLoad;
 import io.cusinart.core.internal.monitoring.MemberProfile;
+import io.cusinart.core.internal.plugins.StartProgress;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.MemberRoles;
@@ -51,9 +52,6 @@ final class NodeGuardian {
 
   /** The longest time for which a request for the status waits for the reports of the workers. */
   private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(2);
-
-  /** Limits the time without tasks, because a starting service may wait for a task itself. */
-  private static final Duration MAX_SERVICE_START = Duration.ofSeconds(20);
 
   /** Delay before the facts are requested again, longer than the timeout of a read. */
   private static final Duration FACTS_RETRY_DELAY = Duration.ofSeconds(5);
@@ -345,11 +343,8 @@ final class NodeGuardian {
         taskStreams()
             .map(each -> ChannelServer.create(each, self.incarnation(), maxMessageBytes()));
     server.ifPresent(each -> cleanups.add(each::close));
-    // A task that needs a service would wait here until all services have started.
-    long deadlineNanos = System.nanoTime() + MAX_SERVICE_START.toNanos();
-    server.ifPresent(each ->
-        each.refuseUntil(
-            () -> diagnostics.haveServicesStarted() || System.nanoTime() - deadlineNanos >= 0));
+    StartProgress services = dependencies.registries().services().progress();
+    server.ifPresent(each -> each.refuseUntil(services.gateForTasks()));
     submitterActor.tell(
         new SubmitterActor.ExecutorStarted(
             context.spawn(

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -118,6 +119,9 @@ public final class PluginHost {
         startInOrder(catalog().atStart(enabled), recorded);
       }
       announcer.start();
+      if (worker && options.mode() == PluginOptions.Mode.PROCESS) {
+        registry.progress().awaitAlso(announcer.askOneWorker().thenCompose(this::startAll));
+      }
     } finally {
       starting.unlock();
     }
@@ -156,6 +160,7 @@ public final class PluginHost {
           : PluginCatalog.failure(
               "the plugin %s cannot start".formatted(plugin.getClass().getName()), failed);
     }
+    registry.progress().onServiceStarted();
     plugin
         .name()
         .ifPresent(
@@ -212,9 +217,14 @@ public final class PluginHost {
 
   /** Asks the other workers to start a service that already runs here. */
   void onFirstUse(Class<?> type) {
-    runInBackground(
-        "the provider of " + type.getName(),
-        () -> catalog().providerOf(type).map(PluginCatalog::keyOf).ifPresent(announcer::announce));
+    var _ =
+        runInBackground(
+            "the provider of " + type.getName(),
+            () ->
+                catalog()
+                    .providerOf(type)
+                    .map(PluginCatalog::keyOf)
+                    .ifPresent(announcer::announce));
   }
 
   boolean startOnDemand(String key) {
@@ -226,15 +236,23 @@ public final class PluginHost {
   }
 
   private void onAnnounced(String key) {
-    var _ =
-        registry
-            .whenProgramReady()
-            .thenRun(() ->
-                runInBackground(
-                    key, () -> catalog().onDemand(key).ifPresent(this::startEverywhere)));
+    var _ = startAll(List.of(key));
   }
 
-  private void runInBackground(String service, Runnable action) {
+  /** Starts the services that other workers run, after the program has started its own. */
+  private CompletionStage<Void> startAll(List<String> keys) {
+    return registry
+        .whenProgramReady()
+        .thenCompose(_ ->
+            CompletableFuture.allOf(
+                keys.stream().map(this::startInBackground).toArray(CompletableFuture<?>[]::new)));
+  }
+
+  private CompletableFuture<Object> startInBackground(String key) {
+    return runInBackground(key, () -> catalog().onDemand(key).ifPresent(this::startEverywhere));
+  }
+
+  private CompletableFuture<Object> runInBackground(String service, Runnable action) {
     Supplier<Object> logged =
         () -> {
           try {
@@ -246,7 +264,7 @@ public final class PluginHost {
           }
           return true;
         };
-    var _ = runExclusively(service, logged);
+    return runExclusively(service, logged);
   }
 
   /**

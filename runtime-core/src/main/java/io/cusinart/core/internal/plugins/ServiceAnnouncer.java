@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the other workers to start the services that this node has started on demand. Each worker,
  * including one that joins later, is asked until it reports that it runs them. A node without such
- * services sends nothing. Thread-safe.
+ * services announces nothing. Thread-safe.
  */
 final class ServiceAnnouncer
     implements PeerHandler<ServiceAnnouncer.Running, ServiceAnnouncer.Running> {
@@ -61,6 +61,21 @@ final class ServiceAnnouncer
       registrations.add(node.membership().onChange(_ -> sendSoon()));
       sendSoon();
     }
+  }
+
+  /**
+   * Asks one other worker for its services, which are otherwise announced only after a delay. The
+   * stage completes with no services if the call fails.
+   */
+  synchronized CompletionStage<List<String>> askOneWorker() {
+    List<PeerId> others = node.membership().now().trustedOthers();
+    if (closed || peers == null || others.isEmpty()) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    return peers
+        .call(others.getFirst(), new Running(List.copyOf(own)))
+        .thenApply(reply -> reply.services().stream().limit(MAX_SERVICES).toList())
+        .exceptionally(_ -> List.of());
   }
 
   /** Adds a service that runs on this node. */

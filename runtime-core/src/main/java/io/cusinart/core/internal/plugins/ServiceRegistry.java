@@ -29,6 +29,7 @@ public final class ServiceRegistry {
 
   private final CompletableFuture<PluginHost> host = new CompletableFuture<>();
   private final CompletableFuture<PluginHost> readyHost;
+  private final StartProgress progress;
 
   /**
    * Creates an empty registry.
@@ -37,6 +38,12 @@ public final class ServiceRegistry {
    */
   public ServiceRegistry(CompletionStage<?> programReady) {
     this.readyHost = host.thenCombine(programReady.handle((_, _) -> true), (first, _) -> first);
+    this.progress = new StartProgress(programReady, System::nanoTime);
+  }
+
+  /** Returns the progress of the start of this node's services. */
+  public StartProgress progress() {
+    return progress;
   }
 
   /** Provides an object until the registration is closed. */
