@@ -42,17 +42,30 @@ public final class RecordCodec<M> implements MessageCodec<M> {
     }
   }
 
-  private final List<Class<? extends M>> types;
+  private record LastEncoding(Object message, Encoded encoded) {}
 
-  private RecordCodec(List<Class<? extends M>> types) {
+  private final List<Class<? extends M>> types;
+  private final boolean reusing;
+  private volatile @Nullable LastEncoding last;
+
+  private RecordCodec(List<Class<? extends M>> types, boolean reusing) {
     this.types = types;
+    this.reusing = reusing;
   }
 
   /** Creates a codec for these classes. A sealed type stands for all its variants. */
   @SafeVarargs
   @SuppressWarnings("varargs") // the array is copied
   public static <M> RecordCodec<M> of(Class<? extends M>... types) {
-    return new RecordCodec<>(List.of(types));
+    return new RecordCodec<>(List.of(types), false);
+  }
+
+  /**
+   * Returns a codec that keeps its last message, and does not encode an equal one again. It is
+   * meant for a message that goes to many nodes. Its messages must be deeply immutable.
+   */
+  public RecordCodec<M> reusingLastEncoding() {
+    return new RecordCodec<>(types, true);
   }
 
   /** Encodes the message to measure it, since the size of a record is not known otherwise. */
@@ -73,6 +86,18 @@ public final class RecordCodec<M> implements MessageCodec<M> {
    *     would not read back equal
    */
   public Encoded encode(M message) {
+    LastEncoding known = last;
+    if (known != null && known.message().equals(message)) {
+      return known.encoded();
+    }
+    Encoded encoded = encodeWithType(message);
+    if (reusing) {
+      last = new LastEncoding(message, encoded);
+    }
+    return encoded;
+  }
+
+  private Encoded encodeWithType(M message) {
     int index = types.indexOf(message.getClass());
     for (int i = 0; index < 0 && i < types.size(); i++) {
       if (types.get(i).isSealed() && types.get(i).isInstance(message)) {
