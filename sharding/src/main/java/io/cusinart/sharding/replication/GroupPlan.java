@@ -2,10 +2,12 @@ package io.cusinart.sharding.replication;
 
 import io.cusinart.sharding.raft.GroupConfiguration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +60,20 @@ record GroupPlan(
     return reachable.contains(self)
         ? removeLearner().or(this::addOwner).or(this::removeOther).or(this::transfer)
         : transfer().or(this::addOwner); // Nobody waits for a node that leaves.
+  }
+
+  /**
+   * Returns a plan that gives some members no vote and no leadership yet, and does not count them
+   * as replacements. A group that lacks a voter, or is about to lose one, does not wait.
+   */
+  GroupPlan awaiting(LongPredicate unsteady) {
+    List<Long> voters = configuration.voters();
+    if (voters.size() < replicas || !reachable.containsAll(voters) || !departing.isEmpty()) {
+      return this;
+    }
+    var steady = new HashMap<>(lags);
+    steady.keySet().removeIf(unsteady::test);
+    return new GroupPlan(self, configuration, steady, owners, reachable, replicas, departing);
   }
 
   /** Returns the voter that a step removes, if it removes one. */

@@ -29,6 +29,7 @@ final class ShardKeeper {
   private final ShardAssignment assignment;
   private final LocalReplicas replicas;
   private final RemovalChecks checks;
+  private final SteadyFollowers followers = new SteadyFollowers();
 
   ShardKeeper(
       MemberDirectory directory,
@@ -42,19 +43,25 @@ final class ShardKeeper {
   }
 
   /** Takes at most one step in each group. */
-  void takeSteps(HashSpace space) {
+  void takeSteps(HashSpace space, long nowNanos) {
+    for (int shard = 0; shard < space.shards(); shard++) {
+      ReplicaStatus status = replicas.statusOf(shard);
+      followers.observe(status.lags().keySet(), status.following(), nowNanos);
+    }
+    followers.retainAll(assignment.serving());
     for (int shard = 0; shard < space.shards(); shard++) {
       ShardReplica replica = replicas.get(shard);
       PartitionTable.Row row = directory.table().rowOf(shard);
       if (replica != null) {
-        takeStep(shard, replica, row, space);
+        takeStep(shard, replica, row, space, nowNanos);
       } else if (row.includes(directory.self())) {
         replicas.openLater(shard);
       }
     }
   }
 
-  private void takeStep(int shard, ShardReplica replica, PartitionTable.Row row, HashSpace space) {
+  private void takeStep(
+      int shard, ShardReplica replica, PartitionTable.Row row, HashSpace space, long nowNanos) {
     ReplicaStatus status = replica.status();
     List<Long> owners = assignment.ownersOf(shard);
     if (Epochs.startOf(row.term()) > status.term() || hasMovedAway(row, owners)) {
@@ -70,8 +77,11 @@ final class ShardKeeper {
               assignment.serving(),
               space.replicas(),
               assignment.departingFrom(shard));
-      plan.next()
-          .flatMap(step -> losesNoFile(shard, plan, step) ? Optional.of(step) : plan.transfer())
+      GroupPlan paced =
+          replica.isInUse() ? plan.awaiting(member -> !followers.isSteady(member, nowNanos)) : plan;
+      paced
+          .next()
+          .flatMap(step -> losesNoFile(shard, paced, step) ? Optional.of(step) : paced.transfer())
           .ifPresent(step -> carryOut(shard, step, replica, status));
     } else if (status.leader() == RaftMember.NOBODY
         && owners.indexOf(directory.self()) == 0

@@ -14,6 +14,7 @@ import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.internal.client.ReplicaReads;
 import io.cusinart.sharding.internal.client.ShardClient;
 import io.cusinart.sharding.internal.client.ShardRouter;
+import io.cusinart.sharding.internal.directory.MemberCondition;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
 import io.cusinart.sharding.internal.directory.MemberRegistry;
 import io.cusinart.sharding.internal.directory.MemberReport.Availability;
@@ -92,6 +93,7 @@ final class ShardNode {
   private volatile boolean closed;
 
   // The following fields are used by the timer only, whose runs follow each other.
+  private final StepPacer pacer = new StepPacer();
   private long startedNanos;
   private long probedNanos;
   private long stayedNanos;
@@ -254,8 +256,10 @@ final class ShardNode {
         replicas.all().forEach(each -> each.tell(ReplicaMessage.Signal.TICK));
       }
       clients.forEach(each -> each.tick(now));
-      if (probeDiskIfDue(now) || quick) {
-        takeStep(now);
+      boolean regular = probeDiskIfDue(now);
+      if (regular || closing.get() || (quick && pacer.mayStep(now))) {
+        takeStep(now, regular);
+        pacer.onStep(now, node.scheduler().nanoTime());
       }
     } catch (RuntimeException failed) {
       if (!closed) {
@@ -278,7 +282,7 @@ final class ShardNode {
     return true;
   }
 
-  private void takeStep(long now) {
+  private void takeStep(long now, boolean regular) {
     MembershipView view = node.membership().now();
     PartitionTable before = registry.table();
     registry.merge(
@@ -287,14 +291,7 @@ final class ShardNode {
       onChange();
     }
     directory.setAvailability(availability());
-    directory.setCondition(
-        LocalCondition.measure(
-            handover.isRemoving(),
-            node.maxHeapBytes(),
-            context.disk(),
-            directory,
-            replicas,
-            reads.fetchedBytes()));
+    updateCondition(regular);
     versions.update(directory.self(), registry.table(), directory.members());
     directory.exchange(view);
     Optional<ShardTable> first = agreement.agreed();
@@ -310,6 +307,22 @@ final class ShardNode {
     emptyStore.update(view, now).ifPresent(this::giveWayTo);
     if (first.isEmpty() && now - startedNanos < FOUNDING_PERIOD.toNanos()) {
       onChange();
+    }
+  }
+
+  /** Sizes change with most writes, so they are reported only in the regular steps. */
+  private void updateCondition(boolean regular) {
+    MemberCondition measured =
+        LocalCondition.measure(
+            handover.isRemoving(),
+            node.maxHeapBytes(),
+            context.disk(),
+            directory,
+            replicas,
+            reads.fetchedBytes());
+    if (regular
+        || directory.conditionOf(directory.self()).filter(measured::differsOnlyInSizes).isEmpty()) {
+      directory.setCondition(measured);
     }
   }
 
@@ -361,7 +374,7 @@ final class ShardNode {
     assignment.update(view, space, now);
     reportNewDisk();
     replicas.reconcile();
-    keeper.takeSteps(space);
+    keeper.takeSteps(space, now);
     keeper.replaceDeadLeaders(view); // Again, since a last message may follow the news of a death.
     if (context.disk().isVolatile() && directory.isWorker()) {
       recovery.recoverVolatile(now);

@@ -65,4 +65,15 @@ final class GroupPlanTest {
     assertThat(plan(voters(1L, 2L, 3L), List.of(2L, 3L), Set.of(2L, 3L), 2).next())
         .contains(new TransferLeadership(3));
   }
+
+  @Test
+  void unsteadyOwnerGetsNoVoteWhileTheGroupIsComplete() {
+    GroupConfiguration learning = voters(1L, 2L, 3L).withLearner(4);
+    List<Long> owners = List.of(1L, 2L, 4L);
+
+    assertThat(plan(learning, owners, Set.of(1L, 2L, 3L, 4L)).awaiting(each -> each == 4).next())
+        .isEmpty();
+    assertThat(plan(learning, owners, Set.of(1L, 2L, 4L)).awaiting(each -> each == 4).next())
+        .contains(new ChangeMembers(voters(1L, 2L, 3L, 4L)));
+  }
 }

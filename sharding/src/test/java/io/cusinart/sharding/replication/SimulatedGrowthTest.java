@@ -109,6 +109,23 @@ final class SimulatedGrowthTest {
   }
 
   @Test
+  void shardsInUseDoNotDependOnNewNodesThatKeepStalling() {
+    SimulatedShards shards = settled(3, 12);
+    startWriters(shards, 1);
+
+    List<SimulatedNode> added = List.of(shards.add(), shards.add());
+    for (int stall = 0; stall < 5; stall++) {
+      shards.advanceSeconds(4);
+      added.forEach(SimulatedNode::pause);
+      shards.advanceSeconds(2);
+      added.forEach(SimulatedNode::resume);
+    }
+    awaitBalance(shards, added.getLast());
+
+    assertThat(longestWait()).isLessThan(NO_PAUSE);
+  }
+
+  @Test
   void growthFromThreeNodesToFiveDoesNotPauseWriters() {
     SimulatedShards shards = settled(3, 12);
     startWriters(shards, 1);

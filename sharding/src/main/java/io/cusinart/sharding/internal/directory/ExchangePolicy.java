@@ -56,13 +56,13 @@ final class ExchangePolicy {
 
   /** Returns those to call now of the workers that can wait. They take turns if they are many. */
   List<PeerId> select(List<PeerId> workers, long nowNanos) {
-    if (workers.size() <= FAN_OUT) {
-      return workers;
-    }
-    if (nowNanos - roundNanos < ROUND_INTERVAL.toNanos()) {
+    if (workers.isEmpty() || nowNanos - roundNanos < ROUND_INTERVAL.toNanos()) {
       return List.of();
     }
     roundNanos = nowNanos;
+    if (workers.size() <= FAN_OUT) {
+      return workers;
+    }
     position = (position + FAN_OUT) % workers.size();
     return IntStream.range(position, position + FAN_OUT)
         .mapToObj(index -> workers.get(index % workers.size()))

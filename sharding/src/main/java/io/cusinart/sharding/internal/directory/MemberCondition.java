@@ -60,6 +60,14 @@ public record MemberCondition(
     return new MemberCondition(false, Content.UNKNOWN, heapBytes, 0, List.of(), List.of());
   }
 
+  /** Returns whether another condition has the same shards, content and faults. */
+  public boolean differsOnlyInSizes(MemberCondition other) {
+    return removing == other.removing
+        && content == other.content
+        && shardBytes.size() == other.shardBytes.size()
+        && damaged.equals(other.damaged);
+  }
+
   public long bytesOf(int shard) {
     return shard < shardBytes.size() ? shardBytes.get(shard) : 0;
   }

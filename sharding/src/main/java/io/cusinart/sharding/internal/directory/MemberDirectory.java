@@ -87,7 +87,10 @@ public final class MemberDirectory {
     this.peers =
         node.peers()
             .register(
-                PeerProtocol.of(name + "-table", TableRequest.CODEC, TableState.CODEC),
+                PeerProtocol.of(
+                    name + "-table",
+                    TableRequest.CODEC.reusingLastEncoding(),
+                    TableState.CODEC.reusingLastEncoding()),
                 this::receive);
   }
 

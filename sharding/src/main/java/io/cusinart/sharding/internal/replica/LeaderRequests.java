@@ -59,6 +59,11 @@ final class LeaderRequests {
     return leads;
   }
 
+  /** Returns whether this leader has served a command or query recently. */
+  boolean isInUse() {
+    return leads && transfers.isInUse(clock.nowMillis());
+  }
+
   void onLeadershipGained() {
     clock.start(machine.timeMillis());
     transfers.onElected(clock.nowMillis());

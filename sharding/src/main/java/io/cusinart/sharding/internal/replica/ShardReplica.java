@@ -78,6 +78,7 @@ public final class ShardReplica extends JournaledHost {
   private long measuredIndex;
 
   private volatile ReplicaStatus status = ReplicaStatus.NONE;
+  private volatile boolean inUse;
   private volatile boolean closing;
   private volatile long stateBytes = 1;
   private volatile @Nullable Throwable failure;
@@ -129,6 +130,11 @@ public final class ShardReplica extends JournaledHost {
   /** Returns the state of the replica at its latest tick or change of the leader. */
   public ReplicaStatus status() {
     return status;
+  }
+
+  /** Returns whether the replica leads and has recently served clients, as of the latest status. */
+  public boolean isInUse() {
+    return inUse;
   }
 
   /**
@@ -408,6 +414,7 @@ public final class ShardReplica extends JournaledHost {
   private void updateStatus() {
     ReplicaStatus before = status;
     status = ReplicaStatus.of(raft, requests.leads());
+    inUse = requests.isInUse();
     stateBytes = state.sizeBytes();
     measuredIndex = journal.lastCommandIndex();
     reporter.onStatus(state.failure(), raft, member);

@@ -56,6 +56,11 @@ final class TransferPolicy {
     inUseUntilMillis = nowMillis + IN_USE_MILLIS;
   }
 
+  /** Returns whether there was a command or query recently. */
+  boolean isInUse(long nowMillis) {
+    return nowMillis < inUseUntilMillis;
+  }
+
   /** Returns whether commands are held back for a transfer. */
   boolean isHolding(long nowMillis) {
     return nowMillis < heldUntilMillis;
@@ -82,7 +87,7 @@ final class TransferPolicy {
 
   private long earliestForBalance(long nowMillis) {
     long earliest = heldUntilMillis + MIN_LEADERSHIP_MILLIS;
-    if (nowMillis >= inUseUntilMillis) {
+    if (!isInUse(nowMillis)) {
       return earliest;
     }
     long settled = Math.max(earliest, firstWishMillis + SETTLE_MILLIS);
