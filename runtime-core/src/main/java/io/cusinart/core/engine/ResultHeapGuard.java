@@ -32,7 +32,9 @@ final class ResultHeapGuard {
   /** The heap is measured whenever the results have grown by this fraction of it. */
   private static final int CHECKS_PER_HEAP = 512;
 
-  private static final int RESULTS_IN_RESERVE = 4;
+  /** Several results may be in transit, and each of them in several copies. */
+  private static final int RESULTS_IN_RESERVE = 8;
+
   private static final int MIN_RESERVE_DIVISOR = 12;
   private static final int MAX_RESERVE_DIVISOR = 4;
 

@@ -37,7 +37,7 @@ final class ResultHeapGuardTest implements ResultHeapGuard.Heap {
   @Test
   void largeResultsFailBeforeTheHeapIsFull() {
     assertThat(collect(60, 8 * MIB, 8 * MIB).orElseThrow())
-        .hasMessageContainingAll("256 MiB", "29 of 60 results", "engine.stream");
+        .hasMessageContainingAll("256 MiB", "25 of 60 results", "engine.stream");
   }
 
   @Test
