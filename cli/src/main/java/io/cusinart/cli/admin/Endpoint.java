@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.core.operator.OperatorClient;
@@ -16,10 +17,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Selects the node that a command talks to: {@code --at HOST:PORT}, or a node started by {@code
- * up}.
+ * Selects the node that a command talks to: {@code --at HOST:PORT}, a node of the profile, or a
+ * node started by {@code up}.
  */
-final class Endpoint {
+public final class Endpoint {
 
   /**
    * Maximum number of nodes to try, since the command waits 5 s for each one that does not reply.
@@ -31,12 +32,14 @@ final class Endpoint {
 
   @Option(
       names = "--dir",
-      defaultValue = "cusinart-data",
       description =
-          "The --dir of `up`, whose nodes are asked without --at; default: ${DEFAULT-VALUE}.")
-  private Path directory = Path.of("cusinart-data");
+          "The --dir of `up`, whose nodes are asked without --at. Default: cusinart-data, or the profile of `up --hosts`.")
+  private @Nullable Path directory;
 
   @Mixin private TlsOption tls = new TlsOption();
+
+  private @Nullable String defaultAddress;
+  private @Nullable ClusterAccess access;
 
   /** Selects the node at this address, like {@code --at}. */
   void setAddress(String hostPort) {
@@ -45,9 +48,21 @@ final class Endpoint {
 
   /** Selects the node at this address, unless there is {@code --at} or an {@code up}. */
   void setDefaultAddress(String hostPort) {
-    if (at == null && Files.notExists(directory.resolve(ClusterFile.NAME))) {
-      at = hostPort;
+    defaultAddress = hostPort;
+  }
+
+  /** Returns the selected cluster. Its tunnels last until it is closed or this process ends. */
+  public synchronized ClusterAccess access() {
+    if (access == null) {
+      if (at == null && directory != null) {
+        access = ClusterAccess.of(localNodes(), tls.applyTo(NodeSettings.defaults()));
+      } else if (defaultAddress != null) {
+        access = ClusterAccess.selectServer(at, tls, defaultAddress, this::localNodes);
+      } else {
+        access = ClusterAccess.select(at, tls, this::localNodes);
+      }
     }
+    return access;
   }
 
   /**
@@ -62,24 +77,9 @@ final class Endpoint {
     }
   }
 
-  /**
-   * Creates a client of the selected node, for several requests. The last candidate is not checked
-   * first, so it may turn out to be unreachable.
-   */
+  /** Creates a client of the selected node, for several requests. */
   OperatorClient openClient() {
-    List<String> candidates = candidates();
-    for (String candidate : candidates.subList(0, candidates.size() - 1)) {
-      OperatorClient client = client(candidate);
-      if (isReachable(client)) {
-        return client;
-      }
-      client.close();
-    }
-    return client(candidates.getLast());
-  }
-
-  private List<String> candidates() {
-    return at == null ? upNodes() : List.of(at);
+    return access().openClient();
   }
 
   /** Sends one request to the node at this address. */
@@ -91,23 +91,26 @@ final class Endpoint {
 
   /** Tests if a node replies at this address. */
   boolean isReachable(String hostPort) {
-    return askAt(hostPort, Endpoint::isReachable);
-  }
-
-  OperatorClient client(String hostPort) {
-    return OperatorClient.of(hostPort, tls.applyTo(NodeSettings.defaults()));
-  }
-
-  private static boolean isReachable(OperatorClient client) {
     try {
-      client.introduction();
+      var _ = askAt(hostPort, OperatorClient::introduction);
       return true;
     } catch (RuntimeFailure.Unavailable | RuntimeFailure.Invalid _) {
       return false;
     }
   }
 
-  private List<String> upNodes() {
+  OperatorClient client(String hostPort) {
+    return access().openClient(hostPort);
+  }
+
+  private List<String> localNodes() {
+    Path ofUp = directory == null ? Path.of("cusinart-data") : directory;
+    return defaultAddress != null && Files.notExists(ofUp.resolve(ClusterFile.NAME))
+        ? List.of(defaultAddress)
+        : upNodes(ofUp);
+  }
+
+  private static List<String> upNodes(Path directory) {
     ClusterFile file = ClusterFile.read(directory);
     if (ProcessHandle.of(file.pid()).isEmpty()) {
       throw new RuntimeFailure.Unavailable(

@@ -6,11 +6,10 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.kvs.KvsStore.CompareAndSetResult;
 import io.cusinart.cli.kvs.KvsStore.VersionedValue;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.cli.terminal.TextInput;
-import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.BackupFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,6 +57,8 @@ public final class KvsCommand implements Callable<Integer> {
 
   /** Node port of the first server on a machine: that for Redis clients and 10,000. */
   static final int DEFAULT_NODE_PORT = 16_379;
+
+  private static final String DEFAULT_NODE = "127.0.0.1:" + DEFAULT_NODE_PORT;
 
   /** A hundred years. */
   private static final long MAX_TTL_SECONDS = 3_153_600_000L;
@@ -93,10 +95,12 @@ public final class KvsCommand implements Callable<Integer> {
 
   @Option(
       names = "--at",
-      defaultValue = "127.0.0.1:" + DEFAULT_NODE_PORT,
       paramLabel = "HOST:PORT",
-      description = "Address of a node of the store; default: ${DEFAULT-VALUE}.")
-  private String at = "";
+      description =
+          "Address of a node of the store; default: "
+              + DEFAULT_NODE
+              + ", or a node of the profile.")
+  private @Nullable String at;
 
   @Option(
       names = "--ttl",
@@ -134,7 +138,9 @@ public final class KvsCommand implements Callable<Integer> {
     if (ttlSeconds > 0 && action == Action.CAS) {
       throw misuse("cas cannot set --ttl; use `redis-cli set KEY VALUE nx ex SECONDS` for a lock");
     }
-    try (var node = OperatorClient.of(at, tls.applyTo(NodeSettings.defaults()))) {
+    try (var access =
+            ClusterAccess.selectServer(at, tls, DEFAULT_NODE, () -> List.of(DEFAULT_NODE));
+        var node = access.openClient()) {
       run(new KvsStore(node));
     }
     return ExitStatus.DONE;

@@ -8,10 +8,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.log.internal.client.LogConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ final class LogTarget implements AutoCloseable {
       names = "--at",
       paramLabel = "HOST:PORT",
       description =
-          "Node port of a server. Default: a node of the `up` in this directory, or "
+          "Node port of a server. Default: a node of the `up` in this directory, of the profile, or "
               + DEFAULT_NODE
               + ".")
   private @Nullable String at;
@@ -64,6 +64,7 @@ final class LogTarget implements AutoCloseable {
   @Mixin private TlsOption tls = new TlsOption();
 
   private @Nullable OperatorClient node;
+  private @Nullable ClusterAccess access;
   private boolean answered;
 
   static ObjectNode object() {
@@ -99,9 +100,17 @@ final class LogTarget implements AutoCloseable {
     return Stream.concat(Stream.of("logs", log), Stream.of(below)).toList();
   }
 
-  private String address() {
-    if (at != null || !Files.exists(UP_DIRECTORY.resolve(ClusterFile.NAME))) {
-      return Objects.requireNonNullElse(at, DEFAULT_NODE);
+  /** Keeps only the access to a profile, because a node of {@code up} may get another port. */
+  private ClusterAccess access() {
+    if (access == null || !access.hasProfile()) {
+      access = ClusterAccess.selectServer(at, tls, DEFAULT_NODE, () -> List.of(localAddress()));
+    }
+    return access;
+  }
+
+  private static String localAddress() {
+    if (!Files.exists(UP_DIRECTORY.resolve(ClusterFile.NAME))) {
+      return DEFAULT_NODE;
     }
     ClusterFile cluster = ClusterFile.read(UP_DIRECTORY);
     return cluster.nodes().stream()
@@ -145,7 +154,7 @@ final class LogTarget implements AutoCloseable {
   private JsonNode send(String method, List<String> path, ObjectNode request) {
     path.forEach(request.putArray("path")::add);
     if (node == null) {
-      node = OperatorClient.of(address(), tls.applyTo(NodeSettings.defaults()));
+      node = access().openClient();
     }
     String reply =
         method.equals("get")
@@ -186,6 +195,9 @@ final class LogTarget implements AutoCloseable {
     if (node != null) {
       node.close();
       node = null;
+    }
+    if (access != null) {
+      access.close();
     }
   }
 }

@@ -75,12 +75,7 @@ public record UpClusters(Path registry) {
     if (read(here).isPresent()) {
       return here;
     }
-    List<Path> running =
-        files().stream()
-            .flatMap(file -> directoryIn(file).stream())
-            .filter(each -> read(each).isPresent())
-            .distinct()
-            .toList();
+    List<Path> running = running();
     if (running.isEmpty()) {
       throw new RuntimeFailure.Unavailable(
           "no cluster of `cusinart up` runs on this machine; start one with `cusinart up --nodes 3`, or give the HOST:PORT of a node",
@@ -92,6 +87,30 @@ public record UpClusters(Path registry) {
               .formatted(running));
     }
     return running.getFirst();
+  }
+
+  /**
+   * Returns the user's profile, if commands without an address use it. They do if it is named.
+   * Otherwise an {@code up} in the working directory takes precedence, and so does any other on
+   * this machine while the cluster of the profile is stopped.
+   *
+   * @throws RuntimeFailure.Invalid if the profile is damaged, or named but missing
+   */
+  public Optional<ClusterProfile> findProfile(Path workingDirectory) {
+    if (ClusterProfile.isNamed()) {
+      return ClusterProfile.ofUser();
+    }
+    return read(workingDirectory.resolve(DEFAULT_DIRECTORY)).isPresent()
+        ? Optional.empty()
+        : ClusterProfile.ofUser().filter(profile -> !profile.stopped() || running().isEmpty());
+  }
+
+  private List<Path> running() {
+    return files().stream()
+        .flatMap(file -> directoryIn(file).stream())
+        .filter(each -> read(each).isPresent())
+        .distinct()
+        .toList();
   }
 
   private static Optional<Path> directoryIn(Path file) {
