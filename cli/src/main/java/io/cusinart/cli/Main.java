@@ -26,6 +26,8 @@ import io.cusinart.cli.log.LogCommand;
 import io.cusinart.cli.node.ChatCommand;
 import io.cusinart.cli.node.KvsServerCommand;
 import io.cusinart.cli.node.NodeCommand;
+import io.cusinart.cli.submit.AttachCommand;
+import io.cusinart.cli.submit.CancelCommand;
 import io.cusinart.cli.submit.SubmitCommand;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.PlainWriter;
@@ -70,6 +72,8 @@ public final class Main implements Runnable {
           NodeCommand.class,
           UpCommand.class,
           SubmitCommand.class,
+          AttachCommand.class,
+          CancelCommand.class,
           StatusCommand.class,
           EventsCommand.class,
           TasksCommand.class,

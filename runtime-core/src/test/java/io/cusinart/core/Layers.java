@@ -29,7 +29,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("balancing"),
           Set.of("events", "peers", "probes"),
           Set.of("health"),
-          Set.of("facts", "internal.heartbeats"),
+          Set.of("facts", "internal.heartbeats", "internal.admin"),
           Set.of("membership"),
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
           Set.of("security", "datadir", "configuration"),

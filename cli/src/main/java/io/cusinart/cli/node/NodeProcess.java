@@ -1,8 +1,10 @@
 package io.cusinart.cli.node;
 
 import ch.qos.logback.classic.LoggerContext;
+import com.typesafe.config.Config;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.state.StateManager;
+import io.cusinart.cli.driver.DriverPlugin;
 import io.cusinart.cli.logging.LoggingModule;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
@@ -13,6 +15,7 @@ import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.state.StatePlugin;
 import io.cusinart.state.operator.StateCommands;
 import java.io.PrintWriter;
@@ -70,7 +73,10 @@ final class NodeProcess {
     // The node must not close itself on exit: the shutdown hook first closes the command's plugin.
     var cluster = kernel.cluster().withLeaveOnExit(false);
     var servicesStarted = new CompletableFuture<Void>();
-    PluginOptions plugins = enabled.withPlugin(new ProcessSetup(own));
+    PluginOptions basic = enabled.withPlugin(new ProcessSetup(own));
+    Config config = enabled.config().orElseGet(() -> ReferenceConf.load("cusinart"));
+    PluginOptions plugins =
+        settings.worker() ? basic.withPlugin(new DriverPlugin(settings, config)) : basic;
     Cusinart node =
         Cusinart.start(
             settings.withKernel(kernel.withCluster(cluster)),

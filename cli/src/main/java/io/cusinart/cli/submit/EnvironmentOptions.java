@@ -7,8 +7,13 @@ import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
@@ -66,6 +71,24 @@ final class EnvironmentOptions {
       append(settings, CodeSettings.PROPERTIES, namesOf("-D", properties));
       ConfigFactory.invalidateCaches();
     }
+  }
+
+  /** Returns the values of those variables that are set. */
+  Map<String, String> variableValues() {
+    return valuesOf(namesOf("--env", variables), System::getenv);
+  }
+
+  /** Returns the values of the properties, after they were {@linkplain #apply applied}. */
+  Map<String, String> propertyValues() {
+    return valuesOf(namesOf("-D", properties), System::getProperty);
+  }
+
+  private static Map<String, String> valuesOf(
+      List<String> names, Function<String, @Nullable String> lookup) {
+    var values = new HashMap<String, String>();
+    names.forEach(name ->
+        Optional.ofNullable(lookup.apply(name)).ifPresent(value -> values.put(name, value)));
+    return values;
   }
 
   private static void append(Config settings, String key, List<String> names) {

@@ -1,11 +1,14 @@
 package io.cusinart.cli.submit;
 
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.driver.ProgramLaunch;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.client.ClientSettings;
@@ -13,6 +16,9 @@ import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.TlsSettings;
+import io.cusinart.testkit.process.ParentWatch;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -26,6 +32,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.Stack;
 import java.util.concurrent.Callable;
@@ -42,7 +49,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Runs a source file or a jar in this process, where {@code Cusinart.connect()} finds the cluster.
+ * Runs a source file or a jar in this process, where {@code Cusinart.connect()} finds the cluster,
+ * or in a process on a worker, which runs this command in turn.
  */
 @Command(
     name = "submit",
@@ -81,6 +89,14 @@ public final class SubmitCommand implements Callable<Integer> {
   @Option(names = "--no-task-output", description = "Does not print the output of tasks.")
   private boolean noTaskOutput;
 
+  @Option(
+      names = "--file",
+      paramLabel = "PATH",
+      description =
+          "A file or folder that main needs in its working directory if it runs on a worker; may be repeated.")
+  private List<Path> files = new ArrayList<>();
+
+  @Mixin private ProgramPlacement placement = new ProgramPlacement();
   @Mixin private ClassPathOption libraries = new ClassPathOption();
   @Mixin private EnvironmentOptions environment = new EnvironmentOptions();
   @Mixin private TlsOption tls = new TlsOption();
@@ -103,6 +119,9 @@ public final class SubmitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    ParentWatch.exitWithParent();
+    placement.check();
+    files.forEach(SubmitCommand::requireExists);
     if (!Files.isRegularFile(file) || !(isSource() || hasExtension(".jar"))) {
       throw new IllegalArgumentException(
           "FILE must be a .java file or a jar, but %s %s"
@@ -122,10 +141,106 @@ public final class SubmitCommand implements Callable<Integer> {
       List<Path> classPath = Stream.concat(Stream.of(classes), entries.stream()).toList();
       // The loader stays open, because the program's shutdown hooks may still load classes.
       var loader = new BuildClassLoader(classPath, SubmitCommand.class.getClassLoader(), Set.of());
-      return run(findMain(mainClass == null ? candidates : List.of(mainClass), loader), loader);
+      MainMethod main = findMain(mainClass == null ? candidates : List.of(mainClass), loader);
+      // From here on, settings include the program's application.conf.
+      Thread.currentThread().setContextClassLoader(loader);
+      OptionalInt remote = runInClusterIfNeeded(main, classPath);
+      return remote.isPresent() ? remote.getAsInt() : run(main, loader);
     } catch (IOException failed) {
       throw new UncheckedIOException("%s cannot be prepared: %s".formatted(file, failed), failed);
     }
+  }
+
+  private static void requireExists(Path path) {
+    if (!Files.isRegularFile(path) && !Files.isDirectory(path)) {
+      throw new IllegalArgumentException(
+          "--file must be a file or a folder, but %s %s"
+              .formatted(path, Files.exists(path) ? "is neither" : "does not exist"));
+    }
+  }
+
+  /** Returns the exit status if the program has run on a worker; empty if it is to run here. */
+  private OptionalInt runInClusterIfNeeded(MainMethod main, List<Path> classPath)
+      throws IOException {
+    Optional<ClusterAccess> found = findCluster();
+    if (found.isEmpty()) {
+      return OptionalInt.empty();
+    }
+    try (ClusterAccess access = found.get()) {
+      var remote =
+          new RemoteSubmission(access, spec.commandLine().getOut(), spec.commandLine().getErr());
+      Optional<String> obstacle =
+          placement.isClusterRequested() || placement.isLocalRequested()
+              ? Optional.empty()
+              : ProgramPlacement.findObstacle(access);
+      if (obstacle.isEmpty() && !placement.isClusterRequested()) {
+        prepareLocalRun(access, remote);
+        return OptionalInt.empty();
+      }
+      var contents = new ProgramFiles(remote::notice);
+      contents.addClassPath(
+          classPath, TemporaryDirectory.deleteOnExit(TemporaryDirectory.create()));
+      for (Path each : files) {
+        contents.addFile(each, Path.of("").toAbsolutePath());
+      }
+      return OptionalInt.of(
+          remote.run(file, launchOf(main, contents), contents, obstacle, placement.detaches()));
+    }
+  }
+
+  /** Returns the cluster, unless the program runs here without a look at it, as with {@code up}. */
+  private Optional<ClusterAccess> findCluster() {
+    if (System.getProperty(ClientSettings.DRIVER_OF) != null
+        || (at == null && directory != null && !placement.isClusterRequested())) {
+      return Optional.empty();
+    }
+    try {
+      NodeSettings configured = NodeSettings.defaults();
+      if (at == null && directory == null && !configured.seeds().isEmpty()) {
+        return Optional.of(ClusterAccess.of(configured.seeds(), configured));
+      }
+    } catch (IllegalArgumentException | ConfigException invalid) {
+      if (placement.isClusterRequested()) {
+        throw invalid;
+      }
+      // The program reports this if it uses these settings.
+      return Optional.empty();
+    }
+    boolean elsewhere = at != null || UpClusters.ofUser().findProfile(Path.of("")).isPresent();
+    return elsewhere || placement.isClusterRequested()
+        ? Optional.of(ClusterAccess.select(at, directory, tls))
+        : Optional.empty();
+  }
+
+  private void prepareLocalRun(ClusterAccess access, RemoteSubmission remote) {
+    TlsSettings certificate = access.settings().kernel().tls();
+    // Without an address, the program finds the profile itself.
+    if (access.hasProfile() && at != null) {
+      System.setProperty(ClientSettings.ADDRESSES, String.join(",", access.addresses()));
+      useCertificate(Path.of(certificate.directory()));
+      ConfigFactory.invalidateCaches();
+    }
+    // Without TLS, the cluster is on this machine too.
+    if (certificate.enabled() && !placement.isLocalRequested()) {
+      remote.notice("main runs on this machine");
+    }
+  }
+
+  private ProgramLaunch launchOf(MainMethod main, ProgramFiles contents) {
+    return new ProgramLaunch(
+        main.type().getName(),
+        contents.jars(),
+        contents.files(),
+        arguments,
+        environment.variableValues(),
+        environment.propertyValues(),
+        RemoteSubmission.ownLocale(),
+        !noTaskOutput);
+  }
+
+  private static void useCertificate(Path certificate) {
+    System.setProperty("cusinart.tls.enabled", "on");
+    System.setProperty("cusinart.tls.directory", certificate.toString());
   }
 
   private boolean isSource() {
@@ -145,8 +260,7 @@ public final class SubmitCommand implements Callable<Integer> {
     }
     Path certificate = tls.directory();
     if (certificate != null) {
-      System.setProperty("cusinart.tls.enabled", "on");
-      System.setProperty("cusinart.tls.directory", certificate.toString());
+      useCertificate(certificate);
     }
     if (noTaskOutput) {
       System.setProperty(CodeSettings.TASK_OUTPUT, "off");
@@ -192,7 +306,6 @@ public final class SubmitCommand implements Callable<Integer> {
   }
 
   private int run(MainMethod main, ClassLoader loader) throws InterruptedException {
-    Thread.currentThread().setContextClassLoader(loader);
     environment.exportToTasks();
     ProgramLogging.enable(loader);
     return ProgramThreads.run(() -> invoke(main), spec.commandLine().getErr());

@@ -22,6 +22,7 @@ final class ServiceQueries {
 
   private static final List<Source> SOURCES =
       List.of(
+          new Source("programs", "drivers", "list", Map.of()),
           new Source("healing", "healing", "status", Map.of()),
           new Source("logs", "log", "get", Map.of("path", List.of("logs"))),
           new Source("files", "files", "status", Map.of()));

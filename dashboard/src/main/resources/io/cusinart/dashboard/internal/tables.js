@@ -88,6 +88,21 @@ export function jobs(list) {
   ], list, "There are no jobs yet. Start one with: cusinart submit FILE");
 }
 
+/** The programs whose main runs on a worker. Most clusters have none, and show no table. */
+export function programs(list) {
+  if (!list?.length) {
+    return [];
+  }
+  return limitedTable([
+    ["Program", (program) => program.name, "text"],
+    ["Owner", (program) => program.owner, "text"],
+    ["State", (program) => stateBadge(program.state)],
+    ["Exit status", (program) => (program.exitStatus < 0 ? "" : `${program.exitStatus}`), "number"],
+    ["Elapsed", (program) => duration(program.elapsedMillis), "number"],
+    ["Note", (program) => program.detail, "text"],
+  ], list, "");
+}
+
 export function exceptionalTasks(bars) {
   const rows = bars
     .filter((bar) => bar.repeats || bar.state === "failed" || bar.state === "lost")

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,14 +22,25 @@ public final class TemporaryDirectory {
 
   /** Creates a directory in the system's directory for temporary files. */
   public static Path create() throws IOException {
-    return createIn(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
+    return createIn(ofSystem());
+  }
+
+  /** Returns the path of such a directory for a caller that creates it only if it is needed. */
+  public static Path newPath() {
+    return ofSystem().resolve(prefix() + UUID.randomUUID());
+  }
+
+  private static Path ofSystem() {
+    return Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
+  }
+
+  private static String prefix() {
+    return "cusinart-tmp-" + ProcessHandle.current().pid() + "-";
   }
 
   /** Creates a directory in another one. */
   public static Path createIn(Path parent) throws IOException {
-    Path directory =
-        Files.createTempDirectory(
-            Files.createDirectories(parent), "cusinart-tmp-" + ProcessHandle.current().pid() + "-");
+    Path directory = Files.createTempDirectory(Files.createDirectories(parent), prefix());
     try (Stream<Path> siblings = Files.list(parent)) {
       siblings.filter(each -> isAbandoned(each, directory)).forEach(TemporaryDirectory::delete);
     }

@@ -5,6 +5,7 @@ import io.cusinart.api.Stages;
 import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.client.ConnectBackService;
 import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
@@ -101,6 +102,8 @@ final class ProgramServices {
     state.services().provideBuiltIn(WorkerSupport.class, support);
     var timeline = new TimelineCommand(support.history(), () -> current.get().components().pools());
     var _ = services.admin().register(TimelineCommand.SERVICE, timeline);
+    var _ =
+        services.admin().register(ConnectBackService.NAME, new ConnectBackService(state.streams()));
     scopes.complete(support);
   }
 

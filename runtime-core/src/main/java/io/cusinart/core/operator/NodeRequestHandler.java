@@ -77,7 +77,7 @@ public final class NodeRequestHandler implements OperatorService.RequestHandler 
           OperatorRequest.SetSetting _,
           OperatorRequest.GetHistory _ ->
           OperatorService.refused("this node has no live settings");
-      case OperatorRequest.ServiceCommand _ ->
+      case OperatorRequest.ServiceCommand _, OperatorRequest.BinaryCommand _ ->
           OperatorService.refused("this node takes no commands for services");
     };
   }

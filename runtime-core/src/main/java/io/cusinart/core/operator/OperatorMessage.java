@@ -38,7 +38,8 @@ final class OperatorMessage {
           Map.entry(9, OperatorRequest.Drain.class),
           Map.entry(10, OperatorRequest.Invite.class),
           Map.entry(11, OperatorRequest.GetHistory.class),
-          Map.entry(12, OperatorRequest.ServiceCommand.class));
+          Map.entry(12, OperatorRequest.ServiceCommand.class),
+          Map.entry(13, OperatorRequest.BinaryCommand.class));
 
   private static final Map<Integer, Class<? extends OperatorReply>> REPLIES =
       Map.ofEntries(

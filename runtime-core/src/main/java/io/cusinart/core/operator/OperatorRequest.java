@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.TaskId;
 import io.cusinart.core.security.Role;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -157,13 +158,27 @@ public sealed interface OperatorRequest {
   }
 
   /**
+   * Sends a command together with bytes, which JSON would inflate. Answered like the command.
+   *
+   * @param data must not be modified
+   */
+  record BinaryCommand(ServiceCommand command, ByteBuffer data) implements OperatorRequest {
+
+    /** Rejects missing components. */
+    public BinaryCommand {
+      requireNonNull(command, "command");
+      requireNonNull(data, "data");
+    }
+  }
+
+  /**
    * Returns the role that the sender's certificate must have, if the cluster uses certificates;
    * empty if any role is sufficient. The role for a command of a service depends on the service,
    * see {@code ServiceCommands}.
    */
   default Optional<Role> requiredRole() {
     return switch (this) {
-      case Introduce _, ServiceCommand _ -> Optional.empty();
+      case Introduce _, ServiceCommand _, BinaryCommand _ -> Optional.empty();
       case GetStatus _, GetTasks _, Why _, GetSetting _, GetEvents _, GetHistory _ ->
           Optional.of(Role.OBSERVE);
       case RunNamed _ -> Optional.of(Role.SUBMIT);
@@ -184,6 +199,7 @@ public sealed interface OperatorRequest {
       case GetSetting(String name) -> "the setting " + JsonLimit.clip(name);
       case SetSetting(String name, _, _) -> "a change of " + JsonLimit.clip(name);
       case Invite(String address, _, _) -> "a merge with the cluster of " + JsonLimit.clip(address);
+      case BinaryCommand(ServiceCommand command, _) -> command.description();
       case ServiceCommand(String service, String verb, _, _) ->
           "the command %s of service %s".formatted(JsonLimit.clip(verb), JsonLimit.clip(service));
       case Drain drain -> drain.dryRun() ? "a preview of its drain" : "its drain";

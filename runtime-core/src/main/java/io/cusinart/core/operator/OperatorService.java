@@ -2,6 +2,7 @@ package io.cusinart.core.operator;
 
 import io.cusinart.core.health.HealthRules.Utilization;
 import io.cusinart.core.operator.OperatorReply.Refused;
+import io.cusinart.core.operator.OperatorRequest.BinaryCommand;
 import io.cusinart.core.operator.OperatorRequest.ServiceCommand;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
@@ -16,6 +17,7 @@ import io.cusinart.core.transport.StreamListener;
 import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.TransportStream;
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -190,9 +192,11 @@ public final class OperatorService implements StreamHandler {
       }
       OperatorRequest request = decoded.get();
       Optional<Role> required =
-          request instanceof ServiceCommand command
-              ? commands.requiredRole(command)
-              : request.requiredRole();
+          switch (request) {
+            case ServiceCommand command -> commands.requiredRole(command);
+            case BinaryCommand binary -> commands.requiredRole(binary.command());
+            default -> request.requiredRole();
+          };
       return required
           .filter(role -> !hasRole(role))
           .map(role -> refuse(request, role))
@@ -200,9 +204,11 @@ public final class OperatorService implements StreamHandler {
     }
 
     private CompletionStage<OperatorReply> carryOut(OperatorRequest request) {
-      return request instanceof ServiceCommand command
-          ? commands.handle(command)
-          : handler.handle(request);
+      return switch (request) {
+        case ServiceCommand command -> commands.handle(command, ByteBuffer.allocate(0), peer);
+        case BinaryCommand binary -> commands.handle(binary.command(), binary.data(), peer);
+        default -> handler.handle(request);
+      };
     }
 
     private boolean hasRole(Role role) {

@@ -1,15 +1,19 @@
 package io.cusinart.core.operator;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.admin.CallerCommand;
+import io.cusinart.core.internal.admin.CallerHandler;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.operator.OperatorReply.ServiceReply;
 import io.cusinart.core.operator.OperatorReply.ServiceReply.Result;
 import io.cusinart.core.operator.OperatorRequest.ServiceCommand;
+import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.transport.NegotiationFailure;
 import io.netty.buffer.ByteBufUtil;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -103,11 +107,16 @@ final class ServiceCommands implements Admin {
   Optional<Role> requiredRole(ServiceCommand command) {
     Role reader = command.service().equals(ReplayCommands.SERVICE) ? Role.DEBUG : Role.OBSERVE;
     return Optional.ofNullable(services.get(command.service()))
-        .map(service -> service.handler.changes(command.verb()) ? Role.OPERATE : reader);
+        .map(service ->
+            switch (service.handler) {
+              case CallerHandler own -> own.requiredRole(command.verb());
+              case Handler plain -> plain.changes(command.verb()) ? Role.OPERATE : reader;
+            });
   }
 
   /** Passes a command to its service and returns the reply. */
-  CompletionStage<OperatorReply> handle(ServiceCommand command) {
+  CompletionStage<OperatorReply> handle(
+      ServiceCommand command, ByteBuffer data, Optional<PeerIdentity> caller) {
     Service service = services.get(command.service());
     if (service == null) {
       return failed(unknownService(command.service()));
@@ -122,7 +131,7 @@ final class ServiceCommands implements Admin {
     }
     boolean changes = service.handler.changes(command.verb());
     long timeout = Math.clamp(command.timeoutMillis(), 0, MAX_TIMEOUT.toMillis());
-    return call(service.handler, command)
+    return call(service.handler, new CallerCommand(command.verb(), command.json(), data, caller))
         .orTimeout(timeout, TimeUnit.MILLISECONDS)
         .handle((json, failure) -> {
           pending.decrementAndGet();
@@ -133,13 +142,14 @@ final class ServiceCommands implements Admin {
         });
   }
 
-  private static CompletableFuture<String> call(Handler handler, ServiceCommand command) {
+  private static CompletableFuture<String> call(Handler handler, CallerCommand command) {
     var json = new CompletableFuture<String>();
     try {
-      var _ =
-          handler
-              .handle(new Command(command.verb(), command.json()))
-              .whenComplete((reply, failure) -> complete(json, reply, failure));
+      CompletionStage<String> replied =
+          handler instanceof CallerHandler own
+              ? own.handleFromCaller(command)
+              : handler.handle(new Command(command.verb(), command.json()));
+      var _ = replied.whenComplete((reply, failure) -> complete(json, reply, failure));
     } catch (RuntimeException | Error failure) { // nothing above this method would report it
       json.completeExceptionally(failure);
     }

@@ -44,7 +44,7 @@ public final class NodePeers implements Peers {
       throw new StreamRejectedException(String.valueOf(invalidName.getMessage()));
     }
     boolean otherName =
-        stream.peerIdentity().filter(each -> !each.name().equals(opening.from().id())).isPresent();
+        stream.peerIdentity().filter(each -> !each.mayBeNamed(opening.from().id())).isPresent();
     if (otherName) {
       throw new StreamRejectedException(
           "its certificate is not that of node " + opening.from().id());

@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import javax.naming.InvalidNameException;
@@ -29,6 +30,11 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
 
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
+
+  private static final int DRIVER_DIGITS = 6;
+
+  /** Leaves room for the suffix of a driver in the 64 characters of a name. */
+  private static final int MAX_DRIVER_PREFIX = 50;
 
   public PeerIdentity {
     roles = Set.copyOf(roles);
@@ -113,6 +119,31 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
   /** Returns whether the peer has this role. The role of a node includes all others but deploy. */
   public boolean may(Role needed) {
     return roles.contains(needed) || (roles.contains(Role.NODE) && needed != Role.DEPLOY);
+  }
+
+  /**
+   * Returns whether a node with this certificate may have this name: the certificate's own or, with
+   * the role deploy, that of a {@linkplain #driverName driver}.
+   */
+  public boolean mayBeNamed(NodeId node) {
+    String prefix = driverPrefix(name);
+    return node.equals(name)
+        || (may(Role.DEPLOY)
+            && node.value().startsWith(prefix)
+            && node.value().substring(prefix.length()).matches("[0-9a-f]{" + DRIVER_DIGITS + "}"));
+  }
+
+  /**
+   * Returns a name such as {@code ada.driver-3f9a2c} for a driver, the process in which a worker
+   * runs the {@code main} of a program. A driver uses the certificate of its worker.
+   */
+  public static NodeId driverName(NodeId worker, int random) {
+    return new NodeId(driverPrefix(worker) + HexFormat.of().toHexDigits(random, DRIVER_DIGITS));
+  }
+
+  private static String driverPrefix(NodeId worker) {
+    String name = worker.value();
+    return name.substring(0, Math.min(name.length(), MAX_DRIVER_PREFIX)) + ".driver-";
   }
 
   /** Returns the name and roles for messages, as in {@code a (node)}. */

@@ -86,7 +86,7 @@ public final class TlsIdentity {
     Path own = directory.resolve(node.value());
     TlsIdentity identity = load(Files.isDirectory(own) ? own : directory, clock);
     NodeId certified = identity.self().name();
-    if (!certified.equals(node)) {
+    if (!identity.self().mayBeNamed(node)) {
       throw new RuntimeFailure.Invalid(
           "cusinart.node.name is %s but %s is of %s; start it under that name, or `cusinart ca issue %s`"
               .formatted(node, identity.directory.resolve(CERTIFICATE_FILE), certified, node));

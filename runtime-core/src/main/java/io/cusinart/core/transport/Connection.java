@@ -130,8 +130,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Closes the connection and returns the failure if the peer's certificate names another node. */
   Optional<NegotiationFailure> closeIfNot(NodeId wanted) {
     return identity()
+        .filter(found -> !found.mayBeNamed(wanted))
         .map(PeerIdentity::name)
-        .filter(found -> !found.equals(wanted))
         .map(found -> {
           String why = "expected node %s but %s answered".formatted(wanted, found);
           goodbye(why);

@@ -14,6 +14,7 @@ import io.cusinart.core.operator.OperatorReply.Status;
 import io.cusinart.core.operator.OperatorReply.Tasks;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.submission.PendingTaskSummary;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -54,6 +55,11 @@ final class OperatorSamples {
     samples.put(
         "ServiceCommand",
         new OperatorRequest.ServiceCommand("shards", "move", "{\"to\":\"b\"}", 15_000));
+    samples.put(
+        "BinaryCommand",
+        new OperatorRequest.BinaryCommand(
+            new OperatorRequest.ServiceCommand("drivers", "upload", "{}", 15_000),
+            ByteBuffer.wrap(new byte[] {0, -1, 7})));
     return samples;
   }
 

@@ -14,11 +14,13 @@ import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -219,7 +221,8 @@ final class ServiceCommandsTest {
 
   private static Result send(ServiceCommands commands, String verb) {
     var command = new ServiceCommand("things", verb, "{}", TIMEOUT.toMillis());
-    var reply = commands.handle(command).toCompletableFuture();
+    var reply =
+        commands.handle(command, ByteBuffer.allocate(0), Optional.empty()).toCompletableFuture();
     return reply.getNow(new ServiceReply(Result.DONE, "")) instanceof ServiceReply done
         ? done.result()
         : Result.INVALID;

@@ -1,7 +1,11 @@
 package io.cusinart.core.internal.client;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.OperatorReply;
+import io.cusinart.core.security.PeerIdentity;
+import io.cusinart.core.security.Role;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
@@ -11,9 +15,11 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Completes the settings of a client from what the cluster and the certificate tell. */
@@ -21,6 +27,10 @@ public final class ClientSettings {
   /** The system property by which {@code cusinart submit} names the nodes, separated by commas. */
   public static final String ADDRESSES = "cusinart-command.connect";
 
+  /** The system property by which a worker gives its name to a driver that it starts. */
+  public static final String DRIVER_OF = "cusinart-command.driver-of";
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int MAX_PROBED = 3;
   private static final int MAX_NAME_PREFIX = 40;
 
@@ -30,16 +40,45 @@ public final class ClientSettings {
    * Returns the settings of a client with seeds, the cluster's name, and a name and address of its
    * own. Blocks while it asks a node.
    *
-   * @throws RuntimeFailure if no node answers
+   * @throws RuntimeFailure if no node answers, or the node cannot connect to this machine
    */
   public static NodeSettings complete(NodeSettings given) {
+    Optional<ClusterProfile> profile = findProfile(given);
     NodeSettings seeded =
-        withOwnCertificate(given.seeds().isEmpty() ? given.withSeeds(findSeeds()) : given);
-    return seeded
-        .asClient()
-        .withCluster(askForCluster(seeded))
-        .withName(nameOf(seeded))
-        .withHost(hostOf(seeded));
+        profile
+            .map(each -> each.withCertificate(given).withSeeds(each.addresses()))
+            .orElseGet(() -> given.seeds().isEmpty() ? given.withSeeds(findSeeds()) : given);
+    NodeSettings client = withAddress(seeded);
+    Contact contact = profile.isPresent() ? contactProfile(client) : contactSeed(client);
+    if (contact.problem().isPresent()) {
+      throw new RuntimeFailure.Unavailable(
+          "%s, as behind NAT, a firewall or a forwarded port; `cusinart submit` without --local runs the program in the cluster instead"
+              .formatted(contact.problem().get()),
+          RETRY_DELAY);
+    }
+    return client.withCluster(contact.cluster()).withName(nameOf(client));
+  }
+
+  /**
+   * Returns the reason why a client with these settings and seeds could not join, although it
+   * reaches a seed. Blocks while it asks the seed.
+   *
+   * @throws RuntimeFailure if no node answers
+   */
+  public static Optional<String> findObstacle(NodeSettings seeded) {
+    NodeSettings client = withAddress(seeded);
+    Optional<PeerIdentity> certified = identityOf(client);
+    if (certified.filter(own -> !own.may(Role.NODE)).isPresent()) {
+      return Optional.of("the certificate lacks the role node");
+    }
+    if (certified.filter(own -> !own.isAt(client.host())).isPresent()) {
+      return Optional.of("the certificate is not for this machine's address " + client.host());
+    }
+    return contactSeed(client).problem();
+  }
+
+  private static NodeSettings withAddress(NodeSettings seeded) {
+    return withOwnCertificate(seeded).asClient().withHost(hostOf(seeded));
   }
 
   /** Resolves a directory that has a subdirectory with the certificate of each node. */
@@ -49,6 +88,12 @@ public final class ClientSettings {
     return tls.enabled() && Files.isDirectory(own) ? settings.withTls(own.toString()) : settings;
   }
 
+  private static Optional<ClusterProfile> findProfile(NodeSettings given) {
+    return given.seeds().isEmpty() && System.getProperty(ADDRESSES, "").isEmpty()
+        ? UpClusters.ofUser().findProfile(Path.of(""))
+        : Optional.empty();
+  }
+
   private static List<String> findSeeds() {
     String named = System.getProperty(ADDRESSES, "");
     return named.isEmpty()
@@ -56,11 +101,27 @@ public final class ClientSettings {
         : List.of(named.split(",", -1));
   }
 
-  private static String askForCluster(NodeSettings settings) {
-    List<String> seeds = settings.seeds().stream().limit(MAX_PROBED).toList();
+  /** The name of a seed's cluster, and the reason why the seed cannot connect to the client. */
+  private record Contact(String cluster, Optional<String> problem) {}
+
+  /** Commands reach the workers of a profile through SSH if necessary, but a client cannot. */
+  private static Contact contactProfile(NodeSettings client) {
+    try {
+      return contactSeed(client);
+    } catch (RuntimeFailure.Unavailable silent) {
+      throw new RuntimeFailure.Unavailable(
+          "%s; if only SSH leads to the workers, `cusinart submit` without --local runs the program in the cluster"
+              .formatted(silent.getMessage()),
+          RETRY_DELAY);
+    }
+  }
+
+  private static Contact contactSeed(NodeSettings client) {
+    List<String> seeds = client.seeds().stream().limit(MAX_PROBED).toList();
     for (int i = 0; ; i++) {
-      try (OperatorClient node = OperatorClient.of(seeds.get(i), settings)) {
-        return node.introduction().cluster();
+      try (OperatorClient node = OperatorClient.of(seeds.get(i), client)) {
+        OperatorReply.Introduction seed = node.introduction();
+        return new Contact(seed.cluster(), ConnectBackCheck.findProblem(node, seed, client));
       } catch (RuntimeFailure.Unavailable silent) {
         if (i == seeds.size() - 1) {
           throw silent;
@@ -69,14 +130,23 @@ public final class ClientSettings {
     }
   }
 
-  /** With TLS, the name of a node must be that of its certificate. */
-  private static String nameOf(NodeSettings settings) {
+  private static Optional<PeerIdentity> identityOf(NodeSettings settings) {
     TlsSettings tls = settings.kernel().tls();
-    if (tls.enabled()) {
-      return TlsIdentity.load(Path.of(tls.directory()), InstantSource.system())
-          .self()
-          .name()
+    return tls.enabled()
+        ? Optional.of(TlsIdentity.load(Path.of(tls.directory()), InstantSource.system()).self())
+        : Optional.empty();
+  }
+
+  /** With TLS, the name of a node must be that of its certificate, or that of a driver. */
+  private static String nameOf(NodeSettings settings) {
+    String worker = System.getProperty(DRIVER_OF);
+    if (worker != null) {
+      return PeerIdentity.driverName(new NodeId(worker), ThreadLocalRandom.current().nextInt())
           .value();
+    }
+    Optional<PeerIdentity> certified = identityOf(settings);
+    if (certified.isPresent()) {
+      return certified.get().name().value();
     }
     String given = settings.name().value();
     String prefix =

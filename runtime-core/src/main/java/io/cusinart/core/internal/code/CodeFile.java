@@ -39,7 +39,8 @@ public record CodeFile(String name, String hash, long size) {
     return HexFormat.of().formatHex(digest.digest(), 0, Long.BYTES);
   }
 
-  static String hashOf(Path file) throws IOException {
+  /** Returns the hash of a file's content. Blocks. */
+  public static String hashOf(Path file) throws IOException {
     MessageDigest digest = newDigest();
     try (InputStream in = Files.newInputStream(file)) {
       in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));

@@ -1,0 +1,132 @@
+package io.cusinart.cli.driver;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.Main;
+import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.testkit.process.JavaCommand;
+import java.io.File;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Creates the command of a driver, which is {@code cusinart submit --local} in a JVM like that of
+ * its worker. Immutable.
+ *
+ * @param worker the settings of the worker
+ */
+record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
+
+  private static final List<String> JVM_ARGS =
+      List.of(
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
+          // The profiles in the AOT cache are those of a node, and would mislead the compiler.
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTReplayTraining");
+
+  /** These variables hold the worker's own heap, agents and ports. */
+  private static final List<String> JVM_VARIABLES =
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
+
+  /**
+   * Returns the command.
+   *
+   * @param jars the class path of the program
+   * @param seed the address of the worker
+   * @param port the first of the driver's two ports; 0 for any free ones
+   * @throws RuntimeFailure.Invalid if a text cannot be passed to a process on this machine
+   */
+  ProcessBuilder create(ProgramLaunch launch, List<Path> jars, String seed, int port) {
+    Map<String, String> fixed = fixedProperties(port);
+    var own = new TreeMap<>(launch.properties());
+    own.keySet().removeAll(fixed.keySet());
+    var arguments = new ArrayList<>(List.of("submit", "--local", "--at=" + seed));
+    certificate().ifPresent(directory -> arguments.add("--tls=" + directory));
+    arguments.addAll(definitions(own));
+    launch.variables().keySet().forEach(name -> arguments.add("--env=" + name));
+    jars.stream().skip(1).forEach(jar -> arguments.add("--lib=" + jar));
+    if (!launch.taskOutput()) {
+      arguments.add("--no-task-output");
+    }
+    arguments.add("--main=" + launch.mainClass());
+    arguments.add(jars.getFirst().toString());
+    arguments.addAll(launch.arguments());
+    List<String> words =
+        JavaCommand.of(Main.class)
+            .withClassPath(absoluteClassPath())
+            .plusJvmArgs(JVM_ARGS)
+            .withAotCache()
+            .plusJvmArgs("-Xmx" + (maxHeapBytes >> 20) + "m")
+            .plusJvmArgs(definitions(launch.locale()))
+            .plusJvmArgs(definitions(own))
+            .plusJvmArgs(definitions(fixed))
+            .withArgs(arguments)
+            .commandLine();
+    words.forEach(word -> requireEncodable(word, "an argument"));
+    var command = new ProcessBuilder(words).redirectInput(new File("/dev/null"));
+    command.environment().keySet().removeAll(JVM_VARIABLES);
+    launch
+        .variables()
+        .forEach((name, value) -> {
+          requireEncodable(name + value, "the variable " + name);
+          command.environment().put(name, value);
+        });
+    return command;
+  }
+
+  /** Returns the properties that a program cannot change, because they depend on its worker. */
+  private Map<String, String> fixedProperties(int port) {
+    return Map.of(
+        ClientSettings.DRIVER_OF,
+        worker.name().value(),
+        "cusinart.node.host",
+        worker.host(),
+        "cusinart.node.port",
+        Integer.toString(port),
+        "cusinart.transport.actor-port",
+        Integer.toString(port == 0 ? 0 : port + 1),
+        "cusinart.tls.enabled",
+        Boolean.toString(worker.kernel().tls().enabled()));
+  }
+
+  private Optional<Path> certificate() {
+    Path directory = Path.of(worker.kernel().tls().directory()).toAbsolutePath();
+    Path own = directory.resolve(worker.name().value());
+    return Optional.of(Files.isDirectory(own) ? own : directory)
+        .filter(_ -> worker.kernel().tls().enabled());
+  }
+
+  private static List<String> definitions(Map<String, String> properties) {
+    return properties.entrySet().stream()
+        .map(each -> "-D" + each.getKey() + "=" + each.getValue())
+        .toList();
+  }
+
+  /** A driver has a working directory of its own. */
+  private static String absoluteClassPath() {
+    return Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator))
+        .map(entry -> Path.of(entry).toAbsolutePath().toString())
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  /** The JDK would silently replace the characters that the worker's locale lacks. */
+  static void requireEncodable(String text, String subject) {
+    Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), UTF_8);
+    if (!charset.newEncoder().canEncode(text)) {
+      throw new RuntimeFailure.Invalid(
+          "%s has characters that the worker's encoding %s lacks; start the worker with LC_ALL=C.UTF-8"
+              .formatted(subject, charset));
+    }
+  }
+}

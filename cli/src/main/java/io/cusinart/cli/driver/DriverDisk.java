@@ -1,0 +1,80 @@
+package io.cusinart.cli.driver;
+
+import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.datadir.DiskSpace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates the directories of drivers, and keeps their files from filling the worker's disk. */
+final class DriverDisk {
+
+  /** Space that is left for the data of services. */
+  static final long RESERVE_BYTES = 16L << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(DriverDisk.class);
+
+  private final ToLongFunction<Path> usableBytes;
+
+  DriverDisk() {
+    this(directory -> DiskSpace.at(directory).map(DiskSpace::usable).orElse(Long.MAX_VALUE));
+  }
+
+  /** Creates a disk whose free space a function reports. */
+  DriverDisk(ToLongFunction<Path> usableBytes) {
+    this.usableBytes = usableBytes;
+  }
+
+  /** A refusal to use the reserve. */
+  private static final class NoSpaceException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    NoSpaceException(String message) {
+      super(message);
+    }
+  }
+
+  /** Checks that these bytes fit into a directory without using the reserve. */
+  void requireSpace(Path directory, long bytes) throws IOException {
+    long usable = usableBytes.applyAsLong(directory);
+    if (usable - RESERVE_BYTES < bytes) {
+      throw new NoSpaceException(
+          "its disk is full (%s bytes are needed, and %s are left above a reserve of 16 MiB); make room in %s"
+              .formatted(bytes, Math.max(0, usable - RESERVE_BYTES), directory));
+    }
+  }
+
+  /** Returns the reason for a failure in a directory and the remedy, as part of a sentence. */
+  static String describe(Exception failed, Path directory) {
+    return failed instanceof NoSpaceException
+        ? String.valueOf(failed.getMessage())
+        : DiskFailure.of(failed, directory).text();
+  }
+
+  /** Creates a directory with its parents, which only the worker's user can read. */
+  static Path createDirectories(Path directory) throws IOException {
+    return Files.createDirectories(
+        directory,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  }
+
+  /** Returns the entries of a directory; none if it is missing or cannot be read. */
+  static List<Path> list(Path directory) {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    } catch (NoSuchFileException _) {
+      return List.of();
+    } catch (IOException | UncheckedIOException failed) {
+      LOG.warn("The directory [{}] cannot be read: [{}]", directory, failed.toString());
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,229 @@
+package io.cusinart.cli.driver;
+
+import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.cli.driver.DriverProtocol.Started;
+import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.settings.NodeSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** The programs of one worker, and the files that were uploaded for them. Thread-safe. */
+final class DriverHost {
+
+  /** The number of ended programs that are kept. */
+  static final int MAX_ENDED = 50;
+
+  /** Shorter than the time that a service has to close. */
+  private static final Duration CLOSE_GRACE = Duration.ofSeconds(2);
+
+  private final Path directory;
+  private final DriverSettings settings;
+  private final DriverCommandLine commandLine;
+  private final DriverDisk disk;
+  private final LongSupplier clock;
+  private final UploadStore uploads;
+  private final Map<String, HostedProgram> programs = new ConcurrentHashMap<>();
+  private volatile Consumer<ProgramStatus> listener = _ -> {};
+  private volatile boolean leaving;
+
+  /** Reads the programs and uploads of earlier runs from a directory, which need not exist. */
+  DriverHost(
+      Path directory,
+      DriverSettings settings,
+      NodeSettings worker,
+      DriverDisk disk,
+      LongSupplier clock) {
+    this.directory = directory;
+    this.settings = settings;
+    this.commandLine = new DriverCommandLine(worker, settings.maxHeapBytes());
+    this.disk = disk;
+    this.clock = clock;
+    this.uploads =
+        new UploadStore(directory.resolve("uploads"), settings.maxStoreBytes(), disk, clock);
+    for (Path each : DriverDisk.list(directory.resolve("programs"))) {
+      HostedProgram.recover(each, new DriverOutput(each, settings.maxOutputBytes(), disk), clock)
+          .ifPresentOrElse(
+              program -> programs.put(program.status().name(), program),
+              () -> TemporaryDirectory.delete(each));
+    }
+  }
+
+  /** Sets the listener that is called when a program has started or ended. */
+  void onChange(Consumer<ProgramStatus> newListener) {
+    listener = newListener;
+  }
+
+  NodeId worker() {
+    return commandLine.worker().name();
+  }
+
+  /** Returns the reason why this worker can start no further program now. */
+  Optional<String> findRefusal() {
+    if (leaving) {
+      return Optional.of(
+          "worker %s is leaving the cluster; name another one with --at".formatted(worker()));
+    }
+    int running = running().size();
+    return Optional.of(
+            "worker %s runs %s programs, the limit of %smax-running; wait for one or cancel it, or name another worker with --at"
+                .formatted(worker(), running, DriverSettings.SECTION))
+        .filter(_ -> running >= settings.maxRunning());
+  }
+
+  /** Stops or resumes taking new programs. */
+  void setLeaving(boolean newLeaving) {
+    leaving = newLeaving;
+  }
+
+  /**
+   * Starts a program, unless it has been started before or files are missing. Blocks.
+   *
+   * @param seed the address of this worker
+   * @throws RuntimeFailure.Invalid if the program cannot be started
+   */
+  synchronized Started start(ProgramName name, String owner, ProgramLaunch launch, String seed) {
+    if (programs.containsKey(name.toString())) {
+      return new Started(Map.of());
+    }
+    Optional<String> refusal = findRefusal();
+    if (refusal.isPresent()) {
+      throw new RuntimeFailure.Invalid(refusal.get());
+    }
+    Path own = directory.resolve("programs").resolve(name.id());
+    var program =
+        new HostedProgram(
+            own,
+            ProgramStatus.started(name, owner, clock.getAsLong()),
+            new DriverOutput(own, settings.maxOutputBytes(), disk),
+            clock);
+    try {
+      Started started = installAndStart(program, launch, seed);
+      if (started.missing().isEmpty()) {
+        programs.put(name.toString(), program);
+        listener.accept(program.status());
+        var _ = program.whenEnded().thenAccept(last -> listener.accept(last));
+      }
+      return started;
+    } catch (IOException | UncheckedIOException | IllegalArgumentException failed) {
+      throw failure("start the program", failed);
+    } finally {
+      if (!programs.containsKey(name.toString())) {
+        TemporaryDirectory.delete(own);
+      }
+    }
+  }
+
+  private Started installAndStart(HostedProgram program, ProgramLaunch launch, String seed)
+      throws IOException {
+    List<Path> jars;
+    // The lock keeps other uploads from displacing the files before they are installed.
+    synchronized (uploads) {
+      Map<String, Long> missing = uploads.findMissing(launch.contents());
+      if (!missing.isEmpty()) {
+        return new Started(missing);
+      }
+      disk.requireSpace(directory, launch.files().stream().mapToLong(CodeFile::size).sum());
+      jars = program.install(launch, uploads);
+    }
+    int port = choosePort();
+    program.start(commandLine.create(launch, jars, seed, port), port);
+    return new Started(Map.of());
+  }
+
+  /** Returns the first of two ports that no running program has; 0 for any free ones. */
+  private int choosePort() {
+    if (settings.firstPort() == 0) {
+      return 0;
+    }
+    List<Integer> taken = running().stream().map(HostedProgram::port).toList();
+    int port = settings.firstPort();
+    while (taken.contains(port)) {
+      port += 2;
+    }
+    return port;
+  }
+
+  /** Stores a part of a file, and returns the number of its bytes that are stored. Blocks. */
+  long upload(CodeFile file, long offset, ByteBuffer data) {
+    try {
+      return uploads.append(file, offset, data);
+    } catch (IOException failed) {
+      throw failure("store " + file.name(), failed);
+    }
+  }
+
+  private RuntimeFailure failure(String action, Exception failed) {
+    return new RuntimeFailure.Invalid(
+        "worker %s cannot %s: %s"
+            .formatted(worker(), action, DriverDisk.describe(failed, directory)));
+  }
+
+  /**
+   * Returns a program.
+   *
+   * @throws RuntimeFailure.Invalid if there is none of this name
+   */
+  HostedProgram find(ProgramName name) {
+    HostedProgram program = programs.get(name.toString());
+    if (program == null) {
+      throw new RuntimeFailure.Invalid(
+          "there is no program %s; `cusinart jobs` lists the names".formatted(name));
+    }
+    return program;
+  }
+
+  List<HostedProgram> running() {
+    return programs.values().stream().filter(each -> each.status().runs()).toList();
+  }
+
+  /** Returns the status of all programs, ordered by name. */
+  List<ProgramStatus> list() {
+    return programs.values().stream()
+        .map(HostedProgram::status)
+        .sorted(Comparator.comparing(ProgramStatus::name))
+        .toList();
+  }
+
+  /** Deletes the programs and uploads that are no longer kept. Blocks. */
+  void deleteExpired() {
+    long oldestMillis = clock.getAsLong() - settings.retention().toMillis();
+    List<ProgramStatus> ended =
+        list().stream()
+            .filter(each -> !each.runs())
+            .sorted(Comparator.comparingLong(ProgramStatus::endedMillis).reversed())
+            .toList();
+    for (int i = 0; i < ended.size(); i++) {
+      if (i >= MAX_ENDED || ended.get(i).endedMillis() < oldestMillis) {
+        Optional.ofNullable(programs.remove(ended.get(i).name()))
+            .ifPresent(program -> TemporaryDirectory.delete(program.directory()));
+      }
+    }
+    uploads.deleteUnusedSince(oldestMillis);
+  }
+
+  /** Ends all programs, and waits briefly for them. */
+  synchronized void close() {
+    leaving = true;
+    List<HostedProgram> running = running();
+    running.forEach(program -> program.abandon(CLOSE_GRACE));
+    Stages.join(
+        CompletableFuture.allOf(
+                running.stream().map(HostedProgram::whenEnded).toArray(CompletableFuture<?>[]::new))
+            .completeOnTimeout(null, CLOSE_GRACE.toSeconds() + 1, TimeUnit.SECONDS));
+  }
+}

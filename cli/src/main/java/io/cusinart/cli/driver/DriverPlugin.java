@@ -1,0 +1,148 @@
+package io.cusinart.cli.driver;
+
+import com.typesafe.config.Config;
+import io.cusinart.api.Stages;
+import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.services.Handover;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.NodePlugin;
+import io.cusinart.core.settings.DataSettings;
+import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the service {@code drivers} on a worker of the {@code cusinart} command. Thread-safe. */
+public final class DriverPlugin implements NodePlugin {
+
+  private static final Duration TICK = Duration.ofSeconds(2);
+
+  private final NodeSettings worker;
+  private final DriverSettings settings;
+  private final ProgramRegistry registry = new ProgramRegistry();
+
+  // Guarded by this object.
+  private @Nullable DriverClient forwarder;
+
+  /**
+   * Creates the plugin of a worker.
+   *
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  public DriverPlugin(NodeSettings worker, Config config) {
+    this.worker = worker;
+    this.settings = DriverSettings.from(config);
+  }
+
+  /** Starts early, because users may be waiting for the programs that ran before a restart. */
+  @Override
+  public int order() {
+    return Integer.MIN_VALUE + 1;
+  }
+
+  @Override
+  public void start(KernelServices node) {
+    DataSettings data = worker.kernel().data();
+    Path directory =
+        (data.isKept() ? Path.of(data.directory(), "drivers") : TemporaryDirectory.newPath())
+            .toAbsolutePath();
+    var host =
+        new DriverHost(
+            directory, settings, worker, new DriverDisk(), node.scheduler()::currentTimeMillis);
+    var reporter = new ProgramReporter(node, host::list, registry);
+    host.onChange(program -> {
+      node.recordEvent(
+          "program",
+          "%s of %s: %s %s"
+              .formatted(program.name(), program.owner(), program.state(), program.detail())
+              .strip());
+      var _ = reporter.report();
+    });
+    var commands = new DriverCommands(node, host, registry, () -> forwarder(node));
+    var _ = node.admin().register(DriverProtocol.SERVICE, commands);
+    var _ = node.beforeRemoval(new ProgramHandover(host));
+    var _ =
+        node.beforeLeaving(() -> {
+          host.close();
+          var _ = Stages.join(reporter.report());
+          closeForwarder();
+          if (!data.isKept()) {
+            TemporaryDirectory.delete(directory);
+          }
+        });
+    tickLater(node, host, reporter);
+  }
+
+  private void tickLater(KernelServices node, DriverHost host, ProgramReporter reporter) {
+    // Deleting files blocks, which the scheduler's thread must not do.
+    var _ =
+        node.scheduler()
+            .after(TICK, () -> Thread.startVirtualThread(() -> tick(node, host, reporter)));
+  }
+
+  private void tick(KernelServices node, DriverHost host, ProgramReporter reporter) {
+    try {
+      MembershipView view = node.membership().now();
+      if (view.joined()) {
+        registry.onMembers(
+            view.others(), node.scheduler().currentTimeMillis(), settings.retention());
+        var _ = reporter.report();
+      }
+      host.deleteExpired();
+    } finally {
+      tickLater(node, host, reporter);
+    }
+  }
+
+  /** Creates the client on first use, because it has a thread. */
+  private synchronized DriverClient forwarder(KernelServices node) {
+    if (forwarder == null) {
+      forwarder =
+          new DriverClient(worker.kernel().transport(), node.findService(TlsIdentity.class));
+    }
+    return forwarder;
+  }
+
+  private synchronized void closeForwarder() {
+    if (forwarder != null) {
+      forwarder.close();
+    }
+  }
+
+  /** Objects to the removal of a worker that runs programs, since they cannot move. */
+  private record ProgramHandover(DriverHost host) implements Handover {
+
+    @Override
+    public Optional<String> findObjection() {
+      List<String> running =
+          host.list().stream()
+              .filter(ProgramStatus::runs)
+              .map(each -> "%s of %s".formatted(each.name(), each.owner()))
+              .toList();
+      return Optional.of(
+              "it runs programs that would be lost (%s); wait for them, or end them with `cusinart cancel NAME`"
+                  .formatted(String.join(", ", running)))
+          .filter(_ -> !running.isEmpty());
+    }
+
+    @Override
+    public Optional<String> preview() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> proceed() {
+      host.setLeaving(true);
+      return findObjection();
+    }
+
+    @Override
+    public void cancel() {
+      host.setLeaving(false);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.cusinart.cli.driver;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+
+/** The child JVM that runs the {@code main} of a program. Thread-safe. */
+final class DriverProcess {
+
+  /** Processes that the program has started may keep its pipes open after its exit. */
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
+
+  private final Process process;
+
+  /**
+   * Starts the process, and copies its output.
+   *
+   * @param onExit receives the exit status once the output is complete
+   */
+  DriverProcess(ProcessBuilder command, DriverOutput output, IntConsumer onExit)
+      throws IOException {
+    Process started = command.start();
+    this.process = started;
+    Thread.Builder threads = Thread.ofPlatform().daemon().name("cusinart-driver-" + started.pid());
+    List<Thread> readers =
+        List.of(
+            threads.start(() -> copy(started.getInputStream(), false, output)),
+            threads.start(() -> copy(started.getErrorStream(), true, output)));
+    threads.start(() -> onExit.accept(awaitExit(started, readers)));
+  }
+
+  private static void copy(InputStream pipe, boolean stderr, DriverOutput output) {
+    byte[] buffer = new byte[DriverOutput.MAX_FRAME_BYTES];
+    try (pipe) {
+      for (int length; (length = pipe.read(buffer)) > 0; ) {
+        output.append(stderr, buffer, length);
+      }
+    } catch (IOException _) {
+      // A broken pipe is the end of the output.
+    }
+  }
+
+  private static int awaitExit(Process process, List<Thread> readers) {
+    while (true) {
+      try {
+        int status = process.waitFor();
+        for (Thread reader : readers) {
+          var _ = reader.join(DRAIN_TIMEOUT);
+        }
+        return status;
+      } catch (InterruptedException _) {
+        // This thread has no other purpose, and ends with the process.
+      }
+    }
+  }
+
+  /**
+   * Sends SIGTERM to the process and its descendants, and SIGKILL to those that are left after the
+   * grace period. Does not block.
+   */
+  void stop(Duration grace) {
+    List<ProcessHandle> family = family().toList();
+    family.forEach(ProcessHandle::destroy);
+    CompletableFuture.delayedExecutor(
+            grace.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+        .execute(
+            () -> Stream.concat(family.stream(), family()).forEach(ProcessHandle::destroyForcibly));
+  }
+
+  /** Handles are used because {@link Process#destroy} would close the pipes. */
+  private Stream<ProcessHandle> family() {
+    return process.isAlive()
+        ? Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        : Stream.empty();
+  }
+}

@@ -1,0 +1,124 @@
+package io.cusinart.cli.driver;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.core.internal.code.CodeFile;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The verbs of the service {@code drivers}, with their parameters and replies. */
+public final class DriverProtocol {
+
+  /** The name of the service. */
+  public static final String SERVICE = "drivers";
+
+  /** Returns the {@link ProgramStatus} of all programs. The only verb that needs no role deploy. */
+  public static final String LIST = "list";
+
+  /** Returns an {@link Offer}. */
+  public static final String HELLO = "hello";
+
+  /** Starts a program unless files are missing, and returns {@link Started}. Idempotent. */
+  public static final String START = "start";
+
+  /** Appends bytes to a file, and returns the number of its bytes that are stored. Idempotent. */
+  public static final String UPLOAD = "upload";
+
+  /** Returns the next {@link Output}, after waiting briefly if there is none. */
+  public static final String OUTPUT = "output";
+
+  /** Begins to end a program, and returns its {@link ProgramStatus}. Idempotent. */
+  public static final String CANCEL = "cancel";
+
+  /** The maximum number of bytes of one {@link #UPLOAD}, which fit into a request of 1 MiB. */
+  public static final int MAX_CHUNK_BYTES = 960 << 10;
+
+  private DriverProtocol() {}
+
+  /**
+   * The parameters of the verbs that concern one program.
+   *
+   * @param user the caller's user name, which counts only without TLS, or if a node forwards it
+   * @param forwarded true if another worker has passed the request on
+   * @param launch for {@link #START}
+   * @param file for {@link #UPLOAD}
+   * @param offset the position in the file or in the output
+   */
+  public record Request(
+      ProgramName name,
+      String user,
+      boolean forwarded,
+      @Nullable ProgramLaunch launch,
+      @Nullable CodeFile file,
+      long offset) {
+
+    /** Rejects missing components. */
+    public Request {
+      requireNonNull(name, "name");
+      requireNonNull(user, "user");
+      if (offset < 0) {
+        throw new IllegalArgumentException("offset must not be negative but is " + offset);
+      }
+    }
+
+    /** Returns the parameters of {@link #OUTPUT} or {@link #CANCEL}. */
+    public static Request of(ProgramName name, long offset) {
+      return new Request(name, ownUser(), false, null, null, offset);
+    }
+
+    /** Returns the parameters of {@link #START}. */
+    public static Request of(ProgramName name, ProgramLaunch launch) {
+      return new Request(name, ownUser(), false, launch, null, 0);
+    }
+
+    /** Returns the parameters of {@link #UPLOAD}. */
+    public static Request of(ProgramName name, CodeFile file, long offset) {
+      return new Request(name, ownUser(), false, null, file, offset);
+    }
+
+    private static String ownUser() {
+      return System.getProperty("user.name", "unknown");
+    }
+
+    Request forwardedFor(String caller) {
+      return new Request(name, caller, true, launch, file, offset);
+    }
+  }
+
+  /**
+   * A worker's description of itself.
+   *
+   * @param workers the addresses of all workers
+   * @param refusal the reason why this worker starts no program now; empty if it does
+   */
+  public record Offer(String worker, List<String> workers, String refusal) {}
+
+  /**
+   * The reply to {@link #START}.
+   *
+   * @param missing the number of stored bytes of each incomplete file, by hash; empty if the
+   *     program has started
+   */
+  public record Started(Map<String, Long> missing) {}
+
+  /**
+   * Bytes that a program has written.
+   *
+   * @param stderr false for standard output
+   */
+  public record Chunk(boolean stderr, ByteBuffer bytes) {}
+
+  /**
+   * A part of a program's output.
+   *
+   * @param next the offset of the following part
+   * @param gap the reason why output before the chunks is missing; empty if none is
+   * @param end true if the program has ended and nothing follows
+   */
+  public record Page(List<Chunk> chunks, long next, String gap, boolean end) {}
+
+  /** The reply to {@link #OUTPUT}. */
+  public record Output(Page page, ProgramStatus status) {}
+}

@@ -1,0 +1,48 @@
+package io.cusinart.cli.driver;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+
+/** The settings {@code cusinart.drivers}, which {@code reference.conf} describes. Immutable. */
+record DriverSettings(
+    int maxRunning,
+    long maxHeapBytes,
+    int firstPort,
+    long maxOutputBytes,
+    long maxStoreBytes,
+    Duration retention) {
+
+  static final String SECTION = "cusinart.drivers.";
+
+  private static final long MIB = 1 << 20;
+  private static final long MAX_BYTES = 1L << 40;
+
+  DriverSettings {
+    requireRange("max-running", maxRunning, 0, 100);
+    requireRange("max-heap", maxHeapBytes, 64 * MIB, MAX_BYTES);
+    requireRange("first-port", firstPort, 0, 65_536 - 2 * maxRunning);
+    requireRange("max-output-bytes", maxOutputBytes, MIB, MAX_BYTES);
+    requireRange("max-store-bytes", maxStoreBytes, MIB, MAX_BYTES);
+    if (retention.toMinutes() < 1 || retention.compareTo(Duration.ofDays(365)) > 0) {
+      throw new IllegalArgumentException(
+          "%sretention must be 1 minute to 365 days but is %s".formatted(SECTION, retention));
+    }
+  }
+
+  static DriverSettings from(Config config) {
+    return new DriverSettings(
+        config.getInt(SECTION + "max-running"),
+        config.getBytes(SECTION + "max-heap"),
+        config.getInt(SECTION + "first-port"),
+        config.getBytes(SECTION + "max-output-bytes"),
+        config.getBytes(SECTION + "max-store-bytes"),
+        config.getDuration(SECTION + "retention"));
+  }
+
+  private static void requireRange(String key, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          "%s%s must be %s to %s but is %s".formatted(SECTION, key, min, max, value));
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.cusinart.cli.submit;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.admin.Endpoint;
+import io.cusinart.cli.driver.DriverProtocol;
+import io.cusinart.cli.driver.ProgramName;
+import io.cusinart.cli.driver.ProgramStatus;
+import io.cusinart.cli.remote.ClusterAccess;
+import io.cusinart.cli.terminal.ExitStatus;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Ends a program that runs in the cluster. */
+@Command(
+    name = "cancel",
+    mixinStandardHelpOptions = true,
+    description =
+        "Ends a program in the cluster with its tasks, by SIGTERM and after 10 s by SIGKILL.")
+public final class CancelCommand implements Callable<Integer> {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  @Parameters(paramLabel = "NAME", description = "The name that `submit` and `jobs` print.")
+  private String name = "";
+
+  @Mixin private Endpoint endpoint = new Endpoint();
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() {
+    ProgramName program = ProgramName.parse(name);
+    Consumer<String> notices =
+        text -> spec.commandLine().getErr().println("cusinart cancel: " + text);
+    try (ClusterAccess access = endpoint.access();
+        var session = new DriverSession(access, notices, TIMEOUT)) {
+      var _ = session.chooseWorker(false);
+      spec.commandLine().getOut().println(cancel(session, program));
+      return ExitStatus.DONE;
+    }
+  }
+
+  private static String cancel(DriverSession session, ProgramName program) {
+    // At an offset beyond all output, each request only waits for the end.
+    var request = DriverProtocol.Request.of(program, Long.MAX_VALUE);
+    try {
+      ProgramStatus status = session.call(DriverProtocol.CANCEL, request, ProgramStatus.class);
+      if (!status.runs()) {
+        return "%s has already ended: %s".formatted(program, status.state());
+      }
+      long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+      while (status.runs() && System.nanoTime() - deadlineNanos < 0) {
+        status = session.call(DriverProtocol.OUTPUT, request, DriverProtocol.Output.class).status();
+      }
+      if (status.runs()) {
+        throw new RuntimeFailure.Indeterminate(
+            "%s has not ended within %s s; check its worker"
+                .formatted(program, TIMEOUT.toSeconds()));
+      }
+      return "%s has ended: %s".formatted(program, status.state());
+    } catch (RuntimeFailure.Unavailable lost) {
+      throw new RuntimeFailure.Indeterminate(
+          "%s; %s may still run, so repeat the command".formatted(lost.getMessage(), program));
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package io.cusinart.cli.submit;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.driver.DriverProtocol;
+import io.cusinart.cli.driver.ProgramLaunch;
+import io.cusinart.cli.driver.ProgramName;
+import io.cusinart.cli.driver.ProgramStatus;
+import io.cusinart.cli.remote.ClusterAccess;
+import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.cli.terminal.Terminals;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TimeZone;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Uploads a program to a worker, starts it there, and follows it. Used once. */
+final class RemoteSubmission {
+
+  /** The properties by which a program formats text, which are to be those of its user. */
+  private static final List<String> LOCALE_PROPERTIES =
+      List.of("user.language", "user.country", "user.script", "user.variant");
+
+  private final ClusterAccess access;
+  private final PrintWriter out;
+  private final PrintWriter err;
+
+  RemoteSubmission(ClusterAccess access, PrintWriter out, PrintWriter err) {
+    this.access = access;
+    this.out = out;
+    this.err = err;
+  }
+
+  /** Returns the system properties that give a program this JVM's locale, zone and encodings. */
+  static Map<String, String> ownLocale() {
+    var properties = new HashMap<String, String>();
+    LOCALE_PROPERTIES.forEach(key -> properties.put(key, System.getProperty(key, "")));
+    properties.put("user.timezone", TimeZone.getDefault().getID());
+    properties.put("stdout.encoding", Terminals.readable(System.out.charset()).name());
+    properties.put("stderr.encoding", Terminals.readable(System.err.charset()).name());
+    return properties;
+  }
+
+  void notice(String text) {
+    err.println("cusinart submit: " + text);
+  }
+
+  /**
+   * Runs the program, and returns its exit status. Blocks.
+   *
+   * @param reason the reason why it does not run locally, if the user has not asked for that
+   * @param detach true to print the program's name and return once it has started
+   */
+  int run(
+      Path file, ProgramLaunch launch, ProgramFiles files, Optional<String> reason, boolean detach)
+      throws IOException {
+    try (var session = new DriverSession(access, this::notice, DriverSession.PATIENCE)) {
+      var name =
+          ProgramName.of(
+              String.valueOf(file.getFileName()),
+              ThreadLocalRandom.current().nextInt(),
+              session.chooseWorker(true));
+      notice(
+          "main runs on worker %s as %s%s; it sees only the files given with --file"
+              .formatted(name.worker(), name, reason.map(", because "::concat).orElse("")));
+      try (var signal = StopSignal.watch(name, this::notice)) {
+        Map<String, Long> missing = start(session, name, launch, signal);
+        if (!missing.isEmpty()) {
+          new ProgramUpload(session, name, files, err).send(missing);
+          if (!start(session, name, launch, signal).isEmpty()) {
+            throw ProgramUpload.displaced(name);
+          }
+        }
+        if (detach && !signal.isPending()) {
+          out.println(name);
+          return ExitStatus.DONE;
+        }
+        return new ProgramFollower(session, name, this::notice)
+            .follow(() -> cancelIfPending(session, name, signal));
+      }
+    }
+  }
+
+  /** Starts the program, or returns the files that the worker lacks for that. */
+  private static Map<String, Long> start(
+      DriverSession session, ProgramName name, ProgramLaunch launch, StopSignal signal) {
+    signal.setMayRun(true);
+    if (signal.isPending()) {
+      throw new RuntimeFailure.Invalid("the program was cancelled before its start");
+    }
+    try {
+      Map<String, Long> missing =
+          session
+              .call(
+                  DriverProtocol.START,
+                  DriverProtocol.Request.of(name, launch),
+                  DriverProtocol.Started.class)
+              .missing();
+      signal.setMayRun(missing.isEmpty());
+      return missing;
+    } catch (RuntimeFailure.Unavailable lost) {
+      throw ProgramFollower.disconnected(name, lost);
+    }
+  }
+
+  private static void cancelIfPending(DriverSession session, ProgramName name, StopSignal signal) {
+    if (signal.isPending()) {
+      var _ =
+          session.call(
+              DriverProtocol.CANCEL, DriverProtocol.Request.of(name, 0), ProgramStatus.class);
+      signal.onCancelled();
+    }
+  }
+}

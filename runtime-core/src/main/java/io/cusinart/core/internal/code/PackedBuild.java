@@ -1,0 +1,38 @@
+package io.cusinart.core.internal.code;
+
+import io.cusinart.core.serialization.Payload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A class path as the jars that are shipped for it. Immutable.
+ *
+ * @param jars in the order of the class path, with those that manifests name, and without the
+ *     runtime's own
+ * @param privateKeys the files of folders that were left out because they hold a private key
+ */
+public record PackedBuild(List<Path> jars, List<Path> privateKeys) {
+
+  /**
+   * Packs the folders of a class path. Blocks.
+   *
+   * @param target an empty directory for the new jars
+   */
+  public static PackedBuild of(List<Path> classPath, long maxFolderBytes, Path target)
+      throws IOException {
+    var scan = BuildScan.read(classPath, new BuildScan.Options(maxFolderBytes, true, Set.of()));
+    var jars = new ArrayList<Path>();
+    for (Map.Entry<Path, Optional<Payload>> entry : scan.entries().entrySet()) {
+      Optional<Payload> packed = entry.getValue();
+      Path jar = target.resolve(jars.size() + "-" + entry.getKey().getFileName() + ".jar");
+      jars.add(packed.isPresent() ? Files.write(jar, packed.get().bytes()) : entry.getKey());
+    }
+    return new PackedBuild(List.copyOf(jars), scan.privateKeys());
+  }
+}
