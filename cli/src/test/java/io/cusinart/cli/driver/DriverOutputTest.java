@@ -1,0 +1,120 @@
+package io.cusinart.cli.driver;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.cli.driver.DriverProtocol.Page;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The order, the limit and the recovery of a program's output. */
+final class DriverOutputTest {
+
+  private static final long SEED = 47;
+
+  @TempDir Path directory;
+
+  private long usableBytes = Long.MAX_VALUE;
+
+  private DriverOutput open(long maxBytes) {
+    return new DriverOutput(directory, maxBytes, new DriverDisk(_ -> usableBytes));
+  }
+
+  private static void append(DriverOutput output, boolean stderr, String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    output.append(stderr, bytes, bytes.length);
+  }
+
+  /** Returns the gaps and chunks up to the end; those of standard error begin with a mark. */
+  private static List<String> readAll(DriverOutput output, long offset) throws Exception {
+    var all = new ArrayList<String>();
+    Page page = new Page(List.of(), offset, "", false);
+    while (!page.end()) {
+      page = output.read(page.next(), Duration.ZERO);
+      Optional.of(page.gap()).filter(gap -> !gap.isEmpty()).ifPresent(all::add);
+      page.chunks().forEach(each -> all.add((each.stderr() ? "!" : "") + UTF_8.decode(each.bytes())));
+    }
+    return all;
+  }
+
+  @Test
+  void aReaderContinuesAtItsOffset() throws Exception {
+    DriverOutput output = open(1_000);
+    append(output, false, "é");
+    Page first = output.read(0, Duration.ZERO);
+    append(output, true, "中");
+    append(output, false, "z");
+    output.close();
+
+    assertThat(first.end()).isFalse();
+    assertThat(readAll(output, first.next())).containsExactly("!中", "z");
+    assertThat(readAll(output, 0)).containsExactly("é", "!中", "z");
+  }
+
+  @Test
+  void outputBeyondTheLimitDisplacesTheOldest() throws Exception {
+    DriverOutput output = open(40);
+    IntStream.range(0, 10).forEach(i -> append(output, false, "line" + i));
+    output.close();
+
+    List<String> read = readAll(output, 0);
+    assertThat(read.getFirst()).contains("max-output-bytes 40");
+    assertThat(read.stream().skip(1)).containsExactly("line6", "line7", "line8", "line9");
+    assertThat(DriverDisk.list(directory)).hasSize(2);
+  }
+
+  @Test
+  void outputThatTheDiskCannotTakeIsReported() throws Exception {
+    DriverOutput output = open(1_000);
+    usableBytes = 0;
+    append(output, false, "dropped");
+    usableBytes = Long.MAX_VALUE;
+    append(output, false, "kept");
+    usableBytes = 0;
+    append(output, false, "dropped at the end");
+    output.close();
+
+    assertThat(readAll(output, 0))
+        .satisfiesExactly(
+            notice -> assertThat(notice).contains("dropped output", "disk is full"),
+            kept -> assertThat(kept).isEqualTo("kept"),
+            gap -> assertThat(gap).contains("disk is full"));
+  }
+
+  @Test
+  void aTornLastFrameIsSkippedAfterARestart() throws Exception {
+    append(open(1_000), false, "whole");
+    Files.write(
+        directory.resolve("output-0"), new byte[] {1, 0, 0, 0, 9, 'x'}, StandardOpenOption.APPEND);
+    DriverOutput recovered = open(1_000);
+    recovered.close();
+
+    assertThat(readAll(recovered, 0)).containsExactly("whole");
+  }
+
+  @Test
+  void readingRandomBytesAtRandomOffsetsEnds() throws Exception {
+    var random = new Random(SEED);
+    for (int run = 0; run < 200; run++) {
+      byte[] bytes = new byte[1 + random.nextInt(200)];
+      for (int i = 0; i < bytes.length; i++) {
+        bytes[i] = (byte) (random.nextInt(4) == 0 ? random.nextInt(-2, 9) : 0);
+      }
+      Files.write(directory.resolve("output-0"), bytes);
+      DriverOutput output = open(1_000);
+      output.close();
+      assertThat(String.join("", readAll(output, random.nextInt(220))))
+          .as("seed %s, run %s", SEED, run)
+          .hasSizeLessThan(bytes.length);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.cusinart.cli.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.settings.ReferenceConf;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Names and requests that must not reach the worker's file system. */
+final class DriverProtocolTest {
+
+  private static final CodeFile JAR = new CodeFile("a.jar", "0".repeat(64), 1);
+
+  @Test
+  void anyFileNameGivesANameThatCanBeParsed() {
+    var ada = new NodeId("ada");
+    assertThat(ProgramName.of("Collatz.java", 0x3f9a2c, ada)).hasToString("Collatz-3f9a2c@ada");
+    for (String file : List.of("中.java", "-x y@z.jar", "a".repeat(200), ".jar")) {
+      ProgramName name = ProgramName.of(file, -1, ada);
+      assertThat(ProgramName.parse(name.toString())).isEqualTo(name);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "App", "../x@ada", "a/b@ada", "@ada", "a@b@c"})
+  void anInvalidNameIsRefused(String text) {
+    assertThatThrownBy(() -> ProgramName.parse(text)).hasMessageContaining("`cusinart jobs`");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "/a", "../a", "a/../../b", "a//b", "."})
+  void aFileOutsideTheWorkingDirectoryIsRefused(String path) {
+    List<CodeFile> files = List.of(new CodeFile(path, JAR.hash(), 1));
+    assertThatThrownBy(() ->
+            new ProgramLaunch("A", List.of(JAR), files, List.of(), Map.of(), Map.of(), Map.of(), true))
+        .hasMessageContaining("must be relative");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"{}", "[]", "{\"name\":\"a@b\"}", "{\"name\":\"a@b\",\"user\":\"u\",\"offset\":-1}"})
+  void anIncompleteRequestIsInvalid(String json) {
+    assertThatThrownBy(() -> CommandJson.read(json, DriverProtocol.Request.class))
+        .isInstanceOf(RuntimeFailure.Invalid.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"max-running = -1", "max-heap = 1M", "first-port = 65535", "retention = 0"})
+  void aSettingOutOfRangeIsNamed(String line) {
+    Config config =
+        ConfigFactory.parseString(DriverSettings.SECTION + line)
+            .withFallback(ReferenceConf.load("cusinart"));
+    assertThatThrownBy(() -> DriverSettings.from(config))
+        .hasMessageStartingWith(DriverSettings.SECTION + line.substring(0, line.indexOf(' ')));
+  }
+}
