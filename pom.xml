@@ -341,6 +341,11 @@
         <configuration>
           <argLine>${test.jvm.args}</argLine>
           <forkCount>${test.forks}</forkCount>
+          <!-- Commands without an address must not find the developer's own cluster. -->
+          <environmentVariables>
+            <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+          </environmentVariables>
+          <excludedEnvironmentVariables>CUSINART_PROFILE</excludedEnvironmentVariables>
           <systemPropertyVariables>
             <test.long-runs>${long.runs}</test.long-runs>
             <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
@@ -364,6 +369,11 @@
         <configuration>
           <argLine>${test.jvm.args}</argLine>
           <excludedGroups>${excluded.test.groups}</excludedGroups>
+          <!-- Commands without an address must not find the developer's own cluster. -->
+          <environmentVariables>
+            <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+          </environmentVariables>
+          <excludedEnvironmentVariables>CUSINART_PROFILE</excludedEnvironmentVariables>
           <systemPropertyVariables>
             <test.long-runs>${long.runs}</test.long-runs>
             <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>

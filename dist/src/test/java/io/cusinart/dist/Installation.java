@@ -102,6 +102,7 @@ final class Installation implements AutoCloseable {
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("HOME", work.toString());
+    builder.environment().put("XDG_CONFIG_HOME", work.resolve(".config").toString());
     builder.environment().putAll(environment);
     processes.add(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start());
     return new Started(processes.getLast(), log);

@@ -141,12 +141,12 @@ public final class KvsCommand implements Callable<Integer> {
     try (var access =
             ClusterAccess.selectServer(at, tls, DEFAULT_NODE, () -> List.of(DEFAULT_NODE));
         var node = access.openClient()) {
-      run(new KvsStore(node));
+      run(new KvsStore(node), access);
     }
     return ExitStatus.DONE;
   }
 
-  private void run(KvsStore store) {
+  private void run(KvsStore store, ClusterAccess access) {
     String first = arguments.isEmpty() ? "*" : arguments.getFirst();
     switch (action) {
       case GET -> print(first, store.get(first).orElseThrow(() -> noSuchKey(first)));
@@ -154,7 +154,7 @@ public final class KvsCommand implements Callable<Integer> {
       case CAS -> compareAndSet(store, first);
       case DELETE -> delete(store, first);
       case SCAN -> store.scan(first, key -> println(json ? text(key) : printable(key)));
-      case WATCH -> watch(store, first);
+      case WATCH -> watch(store, first, access);
       case BACKUP -> backup(store, Path.of(first));
       case RESTORE -> printBytes(KvsBackupFile.restore(Path.of(first), store), "restored");
       case SHELL -> runShell(store, first);
@@ -200,14 +200,15 @@ public final class KvsCommand implements Callable<Integer> {
   }
 
   /** Prints the value and every change, forever. */
-  private void watch(KvsStore store, String key) {
+  private void watch(KvsStore store, String key, ClusterAccess access) {
     store.watch(
         key,
         now -> now.ifPresentOrElse(value -> print(key, value), () -> printAbsent(key)),
         () ->
             spec.commandLine()
                 .getErr()
-                .println("the watch fell behind and may have skipped changes"));
+                .println("the watch fell behind and may have skipped changes"),
+        access::reopen);
   }
 
   private void runShell(KvsStore store, String file) {

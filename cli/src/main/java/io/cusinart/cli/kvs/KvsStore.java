@@ -75,12 +75,17 @@ public final class KvsStore {
    * Waits while the store is unavailable, unless it is from the start.
    *
    * @param onGap called if changes may have been skipped
+   * @param beforeRetry called after each failed request
    */
-  public void watch(String key, Consumer<Optional<VersionedValue>> listener, Runnable onGap) {
+  public void watch(
+      String key,
+      Consumer<Optional<VersionedValue>> listener,
+      Runnable onGap,
+      Runnable beforeRetry) {
     long revision = -1;
     long version = -1;
     while (!Thread.currentThread().isInterrupted()) {
-      JsonNode changes = changesAfter(key, revision);
+      JsonNode changes = changesAfter(key, revision, beforeRetry);
       revision = changes.path("revision").asLong(revision);
       if (changes.path("gap").asBoolean()) {
         onGap.run();
@@ -94,7 +99,7 @@ public final class KvsStore {
     }
   }
 
-  private JsonNode changesAfter(String key, long revision) {
+  private JsonNode changesAfter(String key, long revision, Runnable beforeRetry) {
     try {
       return query("changes", parameters(key).put("revision", revision), TIMEOUT);
     } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failure) {
@@ -102,6 +107,7 @@ public final class KvsStore {
         throw failure;
       }
       LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+      beforeRetry.run();
       return JSON.createObjectNode();
     }
   }

@@ -7,18 +7,16 @@ import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,21 +25,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterAccess implements AutoCloseable {
 
-  /** A firewall that drops packets delays each command by this time. */
-  private static final int PROBE_MILLIS = 300;
-
   private static final int MAX_REPORTED = 3;
 
   /** The addresses of the workers, beginning with the one that replied last. */
-  private final List<String> candidates;
+  private volatile List<String> candidates;
 
   private final NodeSettings settings;
   private final Optional<ClusterProfile> profile;
-  private final Map<String, SshTunnel> tunnels = new HashMap<>();
+  private final Map<String, NodeRoute> routes = new ConcurrentHashMap<>();
 
   private ClusterAccess(
       List<String> addresses, NodeSettings settings, Optional<ClusterProfile> profile) {
-    this.candidates = new ArrayList<>(addresses);
+    this.candidates = List.copyOf(addresses);
     this.settings = profile.map(each -> each.withCertificate(settings)).orElse(settings);
     this.profile = profile;
   }
@@ -88,7 +83,7 @@ public final class ClusterAccess implements AutoCloseable {
       @Nullable String at, TlsOption tls, String defaultAddress, Supplier<List<String>> local) {
     ClusterAccess access = select(at, tls, local);
     boolean implied = at == null && access.hasProfile() && !ClusterProfile.isNamed();
-    return implied && accepts(defaultAddress)
+    return implied && NodeRoute.accepts(defaultAddress)
         ? of(List.of(defaultAddress), tls.applyTo(NodeSettings.defaults()))
         : access;
   }
@@ -99,8 +94,10 @@ public final class ClusterAccess implements AutoCloseable {
     for (ClusterProfile.Node node : profile.map(ClusterProfile::nodes).orElse(List.of())) {
       HostPort own = HostPort.of(node.address());
       // Other ports of this machine belong to local clusters.
-      boolean isHost = at.host().equals(own.host()) && !at.host().startsWith("127.");
-      if (at.equals(own) || isHost || at.host().equalsIgnoreCase(node.name())) {
+      boolean isHost =
+          (at.host().equals(own.host()) || at.host().equalsIgnoreCase(node.name()))
+              && !at.host().matches("127\\..*|localhost|\\[::1]");
+      if (at.equals(own) || isHost) {
         var address = new HostPort(own.host(), at.port());
         return new ClusterAccess(List.of(address.toString()), settings, profile);
       }
@@ -128,13 +125,13 @@ public final class ClusterAccess implements AutoCloseable {
   }
 
   /** Returns the workers' own addresses, beginning with the one that replied last. */
-  public synchronized List<String> addresses() {
-    return List.copyOf(candidates);
+  public List<String> addresses() {
+    return candidates;
   }
 
   /** Tests if the worker that replied last is reached through a tunnel. */
-  public synchronized boolean isTunnelled() {
-    return tunnels.containsKey(candidates.getFirst());
+  public boolean isTunnelled() {
+    return routeOf(candidates.getFirst()).flatMap(NodeRoute::tunnel).isPresent();
   }
 
   /**
@@ -156,34 +153,45 @@ public final class ClusterAccess implements AutoCloseable {
         }
         failures.add(
             nodeAt(node).map(ClusterProfile.Node::name).orElse(node) + ": " + silent.getMessage());
-        Collections.rotate(candidates, -1);
+        candidates = Stream.concat(candidates.stream().skip(1), Stream.of(node)).toList();
       }
     }
-    throw new RuntimeFailure.Unavailable(
+    String start =
+        "`cusinart up --hosts %s`"
+            .formatted(nodeAt(candidates.getFirst()).map(ClusterProfile.Node::name).orElse("HOST"));
+    throw unavailable(
         profile.filter(ClusterProfile::stopped).isPresent()
-            ? "`cusinart down` has stopped the cluster; `cusinart up` starts it again"
-            : "no node of the cluster replies (%s); check the network, or start the nodes with `cusinart up`"
-                .formatted(String.join("; ", failures.stream().limit(MAX_REPORTED).toList())),
-        Duration.ofSeconds(1));
+            ? "`cusinart down` has stopped the cluster; %s starts all its nodes".formatted(start)
+            : "no node of the cluster replies (%s); check the network, or start the nodes with %s"
+                .formatted(
+                    String.join("; ", failures.stream().limit(MAX_REPORTED).toList()), start));
+  }
+
+  private static RuntimeFailure.Unavailable unavailable(String message) {
+    return new RuntimeFailure.Unavailable(message, Duration.ofSeconds(1));
   }
 
   private String connect(String node) {
-    String route = routeTo(node);
-    try {
-      return introduce(route);
-    } catch (RuntimeFailure.Unavailable silent) {
-      SshTunnel failed = tunnels.remove(node);
-      if (failed != null) {
-        failed.close();
-        throw failed
-            .forwardingFailure()
-            .map(reason ->
-                new RuntimeFailure.Unavailable(
-                    node + " through ssh, " + reason, Duration.ofSeconds(1)))
-            .orElse(silent);
+    Optional<NodeRoute> found = routeOf(node);
+    if (found.isEmpty()) {
+      return introduce(node);
+    }
+    NodeRoute route = found.get();
+    String address = route.open();
+    if (route.tunnel().isEmpty()) {
+      try {
+        return introduce(address);
+      } catch (RuntimeFailure.Unavailable _) {
+        // In another network, the private address of a node may belong to another machine.
+        address = route.openTunnel();
       }
-      // In another network, the private address of a node may belong to another machine.
-      return introduce(hostOf(node).map(host -> openTunnel(host, node)).orElseThrow(() -> silent));
+    }
+    try {
+      return introduce(address);
+    } catch (RuntimeFailure.Unavailable silent) {
+      Optional<String> reason = route.tunnel().flatMap(SshTunnel::forwardingFailure);
+      route.close();
+      throw reason.map(text -> unavailable(node + " through SSH, " + text)).orElse(silent);
     }
   }
 
@@ -218,57 +226,41 @@ public final class ClusterAccess implements AutoCloseable {
    *
    * @throws RuntimeFailure.Unavailable if it needs a tunnel, and SSH fails
    */
-  public synchronized String routeTo(String address) {
-    SshTunnel open = tunnels.get(address);
-    if (open != null && open.isOpen()) {
-      return open.address();
+  public String routeTo(String address) {
+    return routeOf(address).map(NodeRoute::open).orElse(address);
+  }
+
+  /** Reopens the tunnel of the last {@link #openClient()} at the same port, if it has ended. */
+  public void reopen() {
+    try {
+      var _ = routeTo(candidates.getFirst());
+    } catch (RuntimeFailure.Unavailable _) {
+      // The client's next request fails, and it tries again.
     }
-    tunnels.remove(address);
-    return hostOf(address)
-        .filter(_ -> !accepts(address))
-        .map(host -> openTunnel(host, address))
-        .orElse(address);
   }
 
-  private String openTunnel(SshDestination host, String address) {
-    SshTunnel tunnel = SshTunnel.open(host, HostPort.of(address), 0);
-    tunnels.put(address, tunnel);
-    return tunnel.address();
-  }
-
-  /**
-   * Returns the member's own host, or for one that the profile lacks, the host that replied last.
-   */
-  private Optional<SshDestination> hostOf(String address) {
+  /** A member that the profile lacks is reached through the host that replied last. */
+  private Optional<NodeRoute> routeOf(String address) {
     return nodeAt(address)
         .or(() -> nodeAt(candidates.getFirst()))
         .flatMap(node -> Optional.ofNullable(node.ssh()))
-        .map(SshDestination::new);
+        .map(ssh ->
+            routes.computeIfAbsent(
+                ssh + " " + address, _ -> new NodeRoute(new SshDestination(ssh), address)));
   }
 
-  /** Returns the node of the profile on the host of this address. */
+  /** Returns the node of the profile with this address, or else one on its host. */
   private Optional<ClusterProfile.Node> nodeAt(String address) {
     String host = HostPort.of(address).host();
     return profile.stream()
         .flatMap(each -> each.nodes().stream())
         .filter(node -> HostPort.of(node.address()).host().equals(host))
-        .findFirst();
-  }
-
-  private static boolean accepts(String address) {
-    HostPort node = HostPort.of(address);
-    try (var socket = new Socket()) {
-      socket.connect(new InetSocketAddress(node.host(), node.port()), PROBE_MILLIS);
-      return true;
-    } catch (IOException _) {
-      return false;
-    }
+        .min(Comparator.comparing(node -> !node.address().equals(address)));
   }
 
   /** Closes the tunnels. Later calls open new ones. */
   @Override
-  public synchronized void close() {
-    tunnels.values().forEach(SshTunnel::close);
-    tunnels.clear();
+  public void close() {
+    routes.values().forEach(NodeRoute::close);
   }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * <p>The remote command reads the standard input of {@code ssh}, so the tunnel ends with this
  * process even if that is killed.
  */
-public final class SshTunnel implements AutoCloseable {
+final class SshTunnel implements AutoCloseable {
 
   private static final String READY = "cusinart-tunnel-ready";
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
@@ -35,11 +35,11 @@ public final class SshTunnel implements AutoCloseable {
    * Opens a tunnel. Blocks until it accepts connections.
    *
    * @param target the address to which the host connects
-   * @param port the local port; 0 picks a free one
+   * @param port the local port, if it is free; 0 for any
    * @throws RuntimeFailure.Unavailable if the host cannot be reached
    */
-  public static SshTunnel open(SshDestination host, HostPort target, int port) {
-    int local = port == 0 ? freePort() : port;
+  static SshTunnel open(SshDestination host, HostPort target, int port) {
+    int local = freePort(port);
     Process ssh =
         host.start(
             List.of("-o", "ExitOnForwardFailure=yes", "-L", "127.0.0.1:" + local + ":" + target),
@@ -59,26 +59,29 @@ public final class SshTunnel implements AutoCloseable {
         Duration.ofSeconds(1));
   }
 
-  private static int freePort() {
-    try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+  private static int freePort(int preferred) {
+    try (var socket = new ServerSocket(preferred, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       return socket.getLocalPort();
     } catch (IOException failed) {
+      if (preferred != 0) {
+        return freePort(0);
+      }
       throw new UncheckedIOException("there is no free port for a tunnel: " + failed, failed);
     }
   }
 
   /** Returns the local port. */
-  public int port() {
+  int port() {
     return port;
   }
 
   /** Returns the local end, as {@code HOST:PORT}. */
-  public String address() {
+  String address() {
     return "127.0.0.1:" + port;
   }
 
   /** Tests if {@code ssh} still runs. */
-  public boolean isOpen() {
+  boolean isOpen() {
     return ssh.isAlive();
   }
 
