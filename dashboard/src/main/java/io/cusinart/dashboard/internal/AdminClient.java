@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * Sends the queries of the command line to any node, over one pool of connections. Thread-safe.
@@ -46,8 +47,15 @@ final class AdminClient implements AutoCloseable {
 
   private final StreamManager streams;
   private final NodeClient client;
+  private final UnaryOperator<String> routes;
 
-  AdminClient(Optional<TlsIdentity> identity) {
+  /**
+   * Creates a client.
+   *
+   * @param routes returns the address at which this process reaches the address of a node
+   */
+  AdminClient(Optional<TlsIdentity> identity, UnaryOperator<String> routes) {
+    this.routes = routes;
     this.streams = StreamManager.clientOnly(NodeSettings.defaults().kernel().transport(), identity);
     this.client = new NodeClient(streams);
   }
@@ -59,7 +67,7 @@ final class AdminClient implements AutoCloseable {
       CompletableFuture<OperatorReply> pending =
           client
               .ask(
-                  NodeClient.resolve(HostPort.of(address)),
+                  NodeClient.resolve(HostPort.of(routes.apply(address))),
                   Optional.empty(),
                   request,
                   REPLY_TIMEOUT)

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -45,6 +46,29 @@ public final class Dashboard implements AutoCloseable {
     return start(settings, ownHost, identity, seeds, ClientPort.standalone());
   }
 
+  /**
+   * Binds a port of the loopback address without TLS, for a cluster on other machines. Blocks.
+   *
+   * @param identity the certificate for the queries
+   * @param routes returns the address at which this process reaches the address of a node; may
+   *     block
+   * @throws io.cusinart.api.RuntimeFailure.Invalid if the port cannot be bound
+   */
+  public static Dashboard startOnLoopback(
+      int port,
+      Optional<TlsIdentity> identity,
+      Supplier<List<String>> seeds,
+      UnaryOperator<String> routes) {
+    var settings = new DashboardSettings("127.0.0.1", port, List.of());
+    return start(
+        settings,
+        settings.host(),
+        Optional.empty(),
+        seeds,
+        ClientPort.standalone(),
+        new AdminClient(identity, routes));
+  }
+
   /** Binds the port of a node, whose browsers share the node's limits. */
   static Dashboard start(
       DashboardSettings settings,
@@ -52,10 +76,25 @@ public final class Dashboard implements AutoCloseable {
       Optional<TlsIdentity> identity,
       Supplier<List<String>> seeds,
       ClientPort limits) {
+    return start(
+        settings,
+        ownHost,
+        identity,
+        seeds,
+        limits,
+        new AdminClient(identity, UnaryOperator.identity()));
+  }
+
+  private static Dashboard start(
+      DashboardSettings settings,
+      String ownHost,
+      Optional<TlsIdentity> identity,
+      Supplier<List<String>> seeds,
+      ClientPort limits,
+      AdminClient admin) {
     var hosts =
         new AllowedHosts(
             Stream.concat(Stream.of(settings.host(), ownHost), settings.allowedHosts().stream()));
-    var admin = new AdminClient(identity);
     var state = new ClusterState(ClusterState.monotonicClock());
     var lookup = new TaskLookup(admin, state, identity.isPresent());
     var poller = new ClusterPoller(admin, state, lookup, seeds);
