@@ -17,6 +17,7 @@ import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.security.TestAuthority;
 import io.cusinart.core.security.TestAuthority.Order;
+import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +35,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +101,34 @@ final class TlsClusterTest {
         assertThatThrownBy(plain::status).isInstanceOf(RuntimeFailure.Unavailable.class);
       }
       runOnSecondNode(cluster, new byte[1]);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void workerWithAnExpiredCertificateLeavesAndReturnsWithANewOne() {
+    List.of("local-1", "local-2", "local-3").forEach(name -> authority.node(directory, name));
+    try (LocalCluster cluster = LocalCluster.start(3, settings())) {
+      var others = cluster.nodes().getFirst().services().membership();
+      TlsIdentity identity = cluster.nodes().getLast().services().service(TlsIdentity.class);
+      Instant original = identity.expires();
+
+      await("a certificate that is loaded before it expires")
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> {
+            Order brief = Order.of("local-3").valid(Instant.EPOCH, Instant.now().plusSeconds(3));
+            authority.write(directory.resolve("local-3"), authority.issue(brief));
+            boolean _ = identity.refresh();
+            return !identity.expires().equals(original);
+          });
+      await("its departure")
+          .atMost(Duration.ofSeconds(45))
+          .until(() -> others.now().others().size() == 1);
+
+      authority.node(directory, "local-3");
+      await("its return")
+          .atMost(Duration.ofSeconds(45))
+          .until(() -> others.now().trustedOthers().size() == 2);
     }
   }
 

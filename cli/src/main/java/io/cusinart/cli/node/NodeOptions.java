@@ -27,6 +27,20 @@ final class NodeOptions {
           "Node port of a member to join; may be repeated. Without it, a new cluster is formed.")
   private List<String> seeds = new ArrayList<>();
 
+  @Option(
+      names = "--host",
+      description =
+          "Name or address at which other nodes reach this one. Default: node.host, or 127.0.0.1.")
+  private @Nullable String host;
+
+  @Option(
+      names = "--bind",
+      paramLabel = "ADDRESS",
+      description =
+          "Address to listen on for other nodes and tools, such as 0.0.0.0. Default: node.bind, or"
+              + " that of --host.")
+  private @Nullable String bind;
+
   @Option(names = "--role", description = "A label that tasks can select; may be repeated.")
   private List<String> roles = new ArrayList<>();
 
@@ -56,7 +70,18 @@ final class NodeOptions {
 
   /** Returns the settings of the node. Options take precedence over the configuration file. */
   NodeSettings settings(String name) {
-    NodeSettings settings = config.settings().withName(name);
+    return applyTo(config.settings().withName(name));
+  }
+
+  /** Returns the settings with those of the options in their place. */
+  NodeSettings applyTo(NodeSettings configured) {
+    NodeSettings settings = configured;
+    if (host != null) {
+      settings = settings.withHost(host);
+    }
+    if (bind != null) {
+      settings = settings.withBind(bind);
+    }
     if (!seeds.isEmpty()) {
       settings = settings.withSeeds(seeds);
     }

@@ -44,6 +44,7 @@ public record SharedConfig(Path file, Duration formAfter, int size) {
         "health.http.port",
         "must be 0, since nodes cannot share a port");
     require(toml, settings.host().equals(LOOPBACK), "node.host", "must be " + LOOPBACK);
+    require(toml, settings.bindHost().equals(LOOPBACK), "node.bind", "must be empty");
     require(toml, settings.worker(), "node.worker", "must be true, since no node would run tasks");
     var cluster = settings.kernel().cluster();
     return new SharedConfig(file, cluster.formAfter(), cluster.size());

@@ -1,6 +1,7 @@
 package io.cusinart.core.console;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.operator.OperatorClient;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
@@ -61,12 +62,7 @@ public final class ConsoleClient implements AutoCloseable {
    *     a socket
    */
   public ConfigurationView ask(String line) {
-    int bytes = line.getBytes(StandardCharsets.UTF_8).length;
-    if (bytes > ConsoleWire.MAX_LINE_BYTES || line.contains("\n")) {
-      throw new RuntimeFailure.Invalid(
-          "a command is one line of at most %d bytes; this one has %d"
-              .formatted(ConsoleWire.MAX_LINE_BYTES, bytes));
-    }
+    requireOneLine(line);
     try {
       var file = ConsoleSocket.readAttributes(socket);
       if (file.isPresent() && !file.get().isOther()) {
@@ -78,6 +74,24 @@ public final class ConsoleClient implements AutoCloseable {
       return exchange(line);
     } catch (IOException failed) {
       throw unavailable(failed);
+    }
+  }
+
+  /**
+   * Sends a command line to the node port instead of a socket, and returns the reply. Blocks and
+   * fails like {@link OperatorClient#change}.
+   */
+  public static ConfigurationView askAt(OperatorClient node, String line) {
+    requireOneLine(line);
+    return RemoteConsole.ask(node, line, System.getProperty("user.name", "?"));
+  }
+
+  static void requireOneLine(String line) {
+    int bytes = line.getBytes(StandardCharsets.UTF_8).length;
+    if (bytes > ConsoleWire.MAX_LINE_BYTES || line.contains("\n")) {
+      throw new RuntimeFailure.Invalid(
+          "a command is one line of at most %d bytes; this one has %d"
+              .formatted(ConsoleWire.MAX_LINE_BYTES, bytes));
     }
   }
 

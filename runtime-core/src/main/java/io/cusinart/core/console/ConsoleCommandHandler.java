@@ -4,6 +4,7 @@ import static io.cusinart.core.console.ConfigurationView.Kind.DONE;
 import static io.cusinart.core.console.ConfigurationView.Kind.REFUSED;
 
 import io.cusinart.core.operator.OperatorRequest;
+import io.cusinart.core.services.Admin;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -49,6 +50,11 @@ public final class ConsoleCommandHandler {
    */
   public ConfigurationView answer(String line, String who) {
     return refuseOnFailure(() -> execute(ConsoleCommand.parse(line), who));
+  }
+
+  /** Accepts commands at the node port too, for as long as the node runs. */
+  public void registerWith(Admin admin) {
+    var _ = admin.register(RemoteConsole.SERVICE, new RemoteConsole(this));
   }
 
   private ConfigurationView execute(ConsoleCommand command, String who) {

@@ -241,7 +241,7 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
             .map(open ->
                 new ChannelOffered(
                     incarnation,
-                    open.address().getAddress().getHostAddress(),
+                    open.address().getHostString(),
                     open.address().getPort(),
                     open.grant(pools, open.replies(submitter)),
                     open.maxRequestBytes()))

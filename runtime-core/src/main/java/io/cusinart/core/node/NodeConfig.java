@@ -45,6 +45,7 @@ final class NodeConfig {
                 "pekko.cluster.roles", roles(settings, port),
                 "pekko.cluster.seed-nodes", List.of()))
         .withFallback(ConfigFactory.parseMap(actorPorts(settings.kernel().transport())))
+        .withFallback(ConfigFactory.parseMap(actorBind(settings)))
         .withFallback(ConfigFactory.defaultOverrides())
         .withFallback(ConfigFactory.defaultApplication())
         .withFallback(
@@ -78,6 +79,12 @@ final class NodeConfig {
         (long) kernel.serialization().maxBytes() + MESSAGE_OVERHEAD,
         settings.worker() ? kernel.execution().effectiveCpuThreads() : 0,
         Runtime.getRuntime().maxMemory());
+  }
+
+  private static Map<String, String> actorBind(NodeSettings settings) {
+    return settings.bind().isEmpty()
+        ? Map.of()
+        : Map.of("pekko.remote.artery.bind.hostname", settings.bind());
   }
 
   /**

@@ -37,6 +37,7 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,7 @@ final class RejoinState {
   private final StreamManager streams;
   private final OperatorService operators;
   private final NodeHandover handover;
-  private final HostPort address;
+  private final NodeAddress address;
   private final NodeDiagnostics diagnostics;
   private final AtomicReference<Runnable> drain = new AtomicReference<>(() -> {});
   private final AtomicReference<Runnable> leave = new AtomicReference<>(() -> {});
@@ -84,6 +85,7 @@ final class RejoinState {
   RejoinState(NodeSettings settings, NodeDependencies dependencies) {
     this.settings = settings;
     this.dependencies = dependencies;
+    this.address = new NodeAddress(settings, dependencies.identity());
     this.membership =
         new ClusterMembership(
             new PeerId(settings.name(), 0),
@@ -107,12 +109,11 @@ final class RejoinState {
       data.ifPresent(DataDirectory::close);
       throw failed;
     }
-    this.address = new HostPort(settings.host(), streams.advertised().getPort());
     installHandler(OperatorService.NOT_YET);
     data.ifPresent(directory -> directory.members().port(streams.address().getPort()));
     this.discovery =
         new ClusterDiscovery(
-            settings, address, nodes, data, new NodeClient(streams), () -> leave.get().run());
+            settings, advertised(), nodes, data, new NodeClient(streams), () -> leave.get().run());
   }
 
   /**
@@ -144,7 +145,7 @@ final class RejoinState {
         new NodeInfo(
             settings.name(),
             incarnation,
-            address.toString(),
+            advertised().toString(),
             settings.labels(),
             settings.worker(),
             NodeState.JOINING);
@@ -180,8 +181,21 @@ final class RejoinState {
   }
 
   private StreamManager startStreams(int port) {
-    return StreamManager.start(
-        settings.kernel().transport(), settings.host(), port, dependencies.identity());
+    try {
+      StreamManager started =
+          StreamManager.start(
+              settings.kernel().transport(), settings.bindHost(), port, dependencies.identity());
+      if (!settings.bind().isEmpty()) {
+        started.advertise(settings.host());
+      }
+      return started;
+    } catch (RuntimeFailure.Invalid unbindable) {
+      throw address.explainBindFailure(unbindable);
+    }
+  }
+
+  private HostPort advertised() {
+    return new HostPort(address.settings().host(), streams.advertised().getPort());
   }
 
   ClusterDiscovery discovery() {
@@ -288,8 +302,19 @@ final class RejoinState {
   /**
    * Prepares the start of another incarnation: counts it in the data directory, and resets the
    * registry, which a failed start has marked as leaving.
+   *
+   * @throws RuntimeFailure.Unavailable if the node has no valid certificate or address at present
    */
   void prepareNextStart() {
+    Optional<Instant> expired = identity().map(TlsIdentity::expires).filter(Instant.now()::isAfter);
+    if (expired.isPresent()) {
+      String why =
+          "its certificate expired at %s; replace it: `cusinart ca issue %s --force`"
+              .formatted(expired.get(), settings.name());
+      setOutsideReason(why);
+      throw new RuntimeFailure.Unavailable(why, Duration.ofSeconds(1));
+    }
+    address.followMachine(streams);
     nodes.removeAll();
     data.ifPresent(DataDirectory::startedAgain);
   }
@@ -312,8 +337,12 @@ final class RejoinState {
     return dependencies.live();
   }
 
-  /** Starts the console in the data directory; empty if the node has none. Blocks briefly. */
+  /**
+   * Starts the console at the node port and in the data directory; empty if the node has no such
+   * directory. Blocks briefly.
+   */
   Optional<ConsoleServer> openConsole() {
+    commandHandler().registerWith(admin());
     return dependencies.live().openConsole(commandHandler());
   }
 
@@ -338,7 +367,9 @@ final class RejoinState {
           HeartbeatConfig.configure(
               PartitionResolver.configure(
                   NodeConfig.of(
-                      settings, dependencies.identity(), streams.advertised().getPort())));
+                      address.settings(),
+                      dependencies.identity(),
+                      streams.advertised().getPort())));
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(
               NodeGuardian.create(
@@ -356,12 +387,13 @@ final class RejoinState {
         throw new RuntimeFailure.Unavailable(
             "its previous actor system has not released its port yet", Duration.ofSeconds(1));
       }
-      throw new RuntimeFailure.Invalid(
-          "cannot listen on %s:%d: %s; choose another cusinart.transport.actor-port, or 0 for a free one"
-              .formatted(
-                  settings.host(),
-                  settings.kernel().transport().actorPort(),
-                  unbindable.getMessage()));
+      throw address.explainBindFailure(
+          new RuntimeFailure.Invalid(
+              "cannot listen on %s:%d: %s; choose another cusinart.transport.actor-port, or 0 for a free one"
+                  .formatted(
+                      address.settings().bindHost(),
+                      settings.kernel().transport().actorPort(),
+                      unbindable.getMessage())));
     }
   }
 

@@ -134,6 +134,7 @@ public final class RunningNode implements AutoCloseable {
     Config config = given.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart"));
     // Read now, so that an invalid value fails before the node has joined.
     var _ = CodeSettings.from(config);
+    NodeAddress.requireReachable(requested);
     Extensions extensions = given.withPlugins(given.plugins().withConfig(config));
     LiveSettings live = LiveSettings.open(requested, extensions);
     NodeSettings settings = live.now();
@@ -187,6 +188,7 @@ public final class RunningNode implements AutoCloseable {
     rejoinState.diagnostics().watchdog().start(() -> node.current, node::abort);
     node.onMember(node.current);
     node.openConsole();
+    node.watchCertificate();
     return node;
   }
 
@@ -292,6 +294,14 @@ public final class RunningNode implements AutoCloseable {
   private void completeEnded() {
     Thread completing = Thread.ofVirtual().start(() -> ended.complete(null));
     var _ = await(() -> !completing.isAlive(), LISTENERS_TIMEOUT);
+  }
+
+  /** A worker that does not rejoin must stay, because it could not be restarted. */
+  private void watchCertificate() {
+    NodeSettings settings = rejoinState.settings();
+    if (settings.worker() && settings.kernel().cluster().comeBack()) {
+      rejoinState.identity().ifPresent(each -> CertificateWatch.start(each, services, this::down));
+    }
   }
 
   private void openConsole() {

@@ -1,15 +1,25 @@
 package io.cusinart.core.security;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.settings.DataSettings;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TlsSettings;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
+import javax.net.ssl.SSLSocket;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Loads the certificate that a node starts with, and rejects a node without TLS whose ports other
@@ -17,18 +27,23 @@ import java.util.Optional;
  */
 public final class NodeIdentity {
 
+  private static final int HANDSHAKE_TIMEOUT_MILLIS = 5_000;
+  private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
+
   private NodeIdentity() {}
 
   /**
    * Returns the identity that the settings name; empty if TLS is off.
    *
    * @throws RuntimeFailure.Invalid if the files are invalid or another node's, the certificate
-   *     lacks the role of a node, or TLS is off and the node's host is not a loopback address
+   *     lacks the role of a node or the node's host, or TLS is off and the node's host or bind
+   *     address is not a loopback address
    */
   public static Optional<TlsIdentity> of(NodeSettings settings) {
     TlsSettings tls = settings.kernel().tls();
     if (!tls.enabled()) {
       requireLoopback("cusinart.node.host", settings.host());
+      requireLoopback("cusinart.node.bind", settings.bindHost());
       return Optional.empty();
     }
     TlsIdentity identity =
@@ -38,7 +53,53 @@ public final class NodeIdentity {
           "the certificate is of %s, but a node takes the role node, even one that only submits; `cusinart ca issue %s --role node` makes one"
               .formatted(identity.self().described(), settings.name()));
     }
+    try {
+      identity.requireHost(settings.host());
+    } catch (RuntimeFailure.Invalid lacking) {
+      if (!isStandalone(settings)) {
+        throw lacking;
+      }
+      LOG.warn("No other node can join this one: {}", lacking.getMessage());
+    }
     return Optional.of(identity);
+  }
+
+  /**
+   * Tests if the node is evidently meant to run alone: it has no other seed, and it has run before
+   * or has a wildcard host. Tools and the clients of services do not check its host.
+   */
+  private static boolean isStandalone(NodeSettings settings) {
+    String own = new HostPort(settings.host(), settings.port()).toString();
+    DataSettings data = settings.kernel().data();
+    return settings.seeds().stream().allMatch(own::equals)
+        && (Set.of("0.0.0.0", "[::]").contains(settings.host())
+            || (data.isKept() && Files.exists(Path.of(data.directory(), "node.id"))));
+  }
+
+  /**
+   * Sets the new host of a node, which reloaded certificates must keep.
+   *
+   * @throws RuntimeFailure.Invalid if the current certificate lacks that host
+   */
+  public static void requireHost(TlsIdentity identity, String host) {
+    identity.requireHost(host);
+  }
+
+  /**
+   * Returns the end of the certificate that a node presents; empty if it is invalid or the node
+   * cannot be reached. This works with an expired certificate of our own, because in TLS 1.3 the
+   * server presents its certificate first. Blocks for a few seconds at most.
+   */
+  public static Optional<Instant> expiryOfPeer(TlsIdentity own, HostPort node) {
+    try (var socket = (SSLSocket) own.context().getSocketFactory().createSocket()) {
+      socket.setSoTimeout(HANDSHAKE_TIMEOUT_MILLIS);
+      socket.connect(new InetSocketAddress(node.host(), node.port()), HANDSHAKE_TIMEOUT_MILLIS);
+      var shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+      return Optional.of(shown.getNotAfter().toInstant());
+    } catch (IOException failed) {
+      LOG.debug("No valid certificate at [{}]: {}", node, failed.toString());
+      return Optional.empty();
+    }
   }
 
   /**

@@ -8,6 +8,9 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -55,6 +58,7 @@ public final class TlsIdentity {
   private volatile LoadedIdentity current;
   private String lastFailure = "";
   private Instant nextReminder = Instant.MIN;
+  private Optional<String> requiredHost = Optional.empty();
 
   private TlsIdentity(Path directory, InstantSource clock) {
     this.directory = directory;
@@ -120,6 +124,7 @@ public final class TlsIdentity {
       }
       LoadedIdentity next = LoadedIdentity.of(files, clock.instant());
       requireSameName(next);
+      requiredHost.filter(self()::isAt).ifPresent(host -> requireHost(next.self(), host));
       keys.replaceIdentity(next);
       current = next;
       lastFailure = "";
@@ -144,6 +149,29 @@ public final class TlsIdentity {
       throw new RuntimeFailure.Invalid(
           "%s is now the certificate of %s, but this node is %s; replace it by one of this node"
               .formatted(directory.resolve(CERTIFICATE_FILE), next.self().name(), self().name()));
+    }
+  }
+
+  /**
+   * Sets the node's host. A certificate that has it is not replaced by one that lacks it.
+   *
+   * @throws RuntimeFailure.Invalid if the current one lacks it
+   */
+  synchronized void requireHost(String host) {
+    requiredHost = Optional.of(host);
+    requireHost(self(), host);
+  }
+
+  private void requireHost(PeerIdentity owner, String host) {
+    if (!owner.isAt(host)) {
+      String options =
+          Stream.concat(owner.hosts().stream().sorted(), Stream.of(host))
+              .filter(each -> !each.equals("127.0.0.1") && !each.equals("localhost"))
+              .map(each -> " --host " + each.replaceAll("[\\[\\]]", ""))
+              .collect(Collectors.joining());
+      throw new RuntimeFailure.Invalid(
+          "%s lacks the host %s, at which the other nodes connect to this one; replace it: `cusinart ca issue %s --force%s`"
+              .formatted(PemFiles.find(directory, CERTIFICATE_FILE), host, owner.name(), options));
     }
   }
 
@@ -208,7 +236,7 @@ public final class TlsIdentity {
    * Creates a context for a single connection, so that no session is resumed without the
    * certificates being checked.
    */
-  private SSLContext context() {
+  SSLContext context() {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
       context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);

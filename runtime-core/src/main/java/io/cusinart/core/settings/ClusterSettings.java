@@ -12,9 +12,15 @@ import java.time.Duration;
  * @param size the number of workers in the complete cluster; 0 if unknown
  * @param leaveOnExit whether the node is closed when its JVM is stopped
  * @param removeAfter the silence after which a member is removed
+ * @param bind the address on which the node listens for other members; empty for its host
  */
 public record ClusterSettings(
-    Duration formAfter, boolean comeBack, int size, boolean leaveOnExit, Duration removeAfter) {
+    Duration formAfter,
+    boolean comeBack,
+    int size,
+    boolean leaveOnExit,
+    Duration removeAfter,
+    String bind) {
   private static final Duration DEFAULT_REMOVE_AFTER = Duration.ofSeconds(20);
   private static final Duration MAX_REMOVE_AFTER = Duration.ofHours(1);
 
@@ -31,6 +37,13 @@ public record ClusterSettings(
     SettingValidation.positiveUpTo("cusinart.cluster.form-after", formAfter, MAX_FORM_AFTER);
     SettingValidation.between("cusinart.cluster.size", size, 0, MAX_SIZE);
     SettingValidation.positiveUpTo("cusinart.cluster.remove-after", removeAfter, MAX_REMOVE_AFTER);
+    bind = HostName.normalize(bind);
+  }
+
+  /** Creates the settings of a node that listens on the address at which it is reached. */
+  public ClusterSettings(
+      Duration formAfter, boolean comeBack, int size, boolean leaveOnExit, Duration removeAfter) {
+    this(formAfter, comeBack, size, leaveOnExit, removeAfter, "");
   }
 
   /** Creates settings with which a silent member is removed after 20 s. */
@@ -57,18 +70,22 @@ public record ClusterSettings(
    * it.
    */
   public ClusterSettings withComeBack(boolean newComeBack) {
-    return new ClusterSettings(formAfter, newComeBack, size, leaveOnExit, removeAfter);
+    return new ClusterSettings(formAfter, newComeBack, size, leaveOnExit, removeAfter, bind);
+  }
+
+  ClusterSettings withBind(String newBind) {
+    return new ClusterSettings(formAfter, comeBack, size, leaveOnExit, removeAfter, newBind);
   }
 
   /** Returns a copy with this number of workers. */
   public ClusterSettings withSize(int newSize) {
-    return new ClusterSettings(formAfter, comeBack, newSize, leaveOnExit, removeAfter);
+    return new ClusterSettings(formAfter, comeBack, newSize, leaveOnExit, removeAfter, bind);
   }
 
   /**
    * Returns a copy. If {@code newLeaveOnExit} is true, the node is closed when its JVM is stopped.
    */
   public ClusterSettings withLeaveOnExit(boolean newLeaveOnExit) {
-    return new ClusterSettings(formAfter, comeBack, size, newLeaveOnExit, removeAfter);
+    return new ClusterSettings(formAfter, comeBack, size, newLeaveOnExit, removeAfter, bind);
   }
 }

@@ -15,7 +15,7 @@ public record KernelSettings(
 
   static KernelSettings from(Config root) {
     return new KernelSettings(
-        ClusterSettings.from(root.getConfig("cluster")),
+        ClusterSettings.from(root.getConfig("cluster")).withBind(root.getString("node.bind")),
         SchedulingSettings.from(root.getConfig("scheduling")),
         ExecutionSettings.from(root.getConfig("execution")),
         HealthSettings.from(root.getConfig("health")),

@@ -12,7 +12,7 @@ import java.util.Set;
  *
  * @param name the name of the node, unique in the cluster
  * @param cluster the name of the cluster; nodes of other clusters are rejected
- * @param host the address to bind and to be reached at
+ * @param host the address at which other nodes reach this one
  * @param port the port for other nodes, tools and tasks; 0 for a free one
  * @param seeds members to join, as {@code HOST:PORT}; the node forms a cluster if the list is
  *     empty, or if it is the first in the list and no other seed is a member
@@ -99,6 +99,16 @@ public record NodeSettings(
         KernelSettings.from(root));
   }
 
+  /** Returns the address to listen on; empty for {@link #host}. */
+  public String bind() {
+    return kernel.cluster().bind();
+  }
+
+  /** Returns the address that the node's two ports listen on. */
+  public String bindHost() {
+    return bind().isEmpty() ? host : bind();
+  }
+
   /** Returns a copy with this name of the node. */
   public NodeSettings withName(String newName) {
     return new NodeSettings(
@@ -133,6 +143,11 @@ public record NodeSettings(
   /** Returns a copy with this address. */
   public NodeSettings withHost(String newHost) {
     return new NodeSettings(name, cluster, newHost, port, seeds, labels, worker, kernel);
+  }
+
+  /** Returns a copy that listens on this address, such as 0.0.0.0; empty for {@link #host}. */
+  public NodeSettings withBind(String newBind) {
+    return withKernel(kernel.withCluster(kernel.cluster().withBind(newBind)));
   }
 
   /** Returns a copy with TLS enabled and the certificate in this directory. */

@@ -22,7 +22,7 @@ final class ServerBinding {
 
   private final EventLoopGroup group;
   private final Consumer<Channel> accepted;
-  private final InetSocketAddress address;
+  private volatile InetSocketAddress address;
   private volatile Channel bound;
   private volatile boolean ended;
 
@@ -64,6 +64,21 @@ final class ServerBinding {
 
   InetSocketAddress address() {
     return address;
+  }
+
+  /**
+   * Listens at the same port of another address instead. Blocks.
+   *
+   * @throws RuntimeFailure.Invalid if that cannot be bound; the old socket then stays open
+   */
+  void moveTo(String host) {
+    Channel old = bound;
+    bound = bind(new InetSocketAddress(host, address.getPort()));
+    address = (InetSocketAddress) bound.localAddress();
+    var _ = old.close();
+    if (ended) {
+      var _ = stop();
+    }
   }
 
   /** Stops listening until {@link #rebind} is called. */

@@ -55,6 +55,7 @@ public final class StreamManager implements AutoCloseable {
   private final Connector connector;
   private final ConnectionPools pools;
   private final boolean readsZstd;
+  private volatile Optional<String> advertisedHost = Optional.empty();
 
   private StreamManager(
       TransportSettings settings, Optional<String> host, int port, Optional<TlsIdentity> identity) {
@@ -140,11 +141,32 @@ public final class StreamManager implements AutoCloseable {
     return listening;
   }
 
-  /** Returns the address that other nodes connect to. */
+  /** Sets the host that other nodes connect to, if it is not the address that is bound. */
+  public void advertise(String host) {
+    advertisedHost = Optional.of(host);
+  }
+
+  /**
+   * Returns the address that other nodes connect to. An {@linkplain #advertise advertised} host is
+   * not resolved, since its name may have another address on this machine than on theirs.
+   */
   public InetSocketAddress advertised() {
     InetSocketAddress bound = address();
-    int port = settings.advertisedPort();
-    return port == 0 ? bound : new InetSocketAddress(bound.getAddress(), port);
+    int port = settings.advertisedPort() == 0 ? bound.getPort() : settings.advertisedPort();
+    return advertisedHost
+        .map(host -> InetSocketAddress.createUnresolved(host, port))
+        .orElseGet(() -> new InetSocketAddress(bound.getAddress(), port));
+  }
+
+  /**
+   * Listens at the same port of another address, and closes the connections of the old one. Blocks.
+   *
+   * @throws io.cusinart.api.RuntimeFailure.Invalid if the address cannot be bound
+   */
+  public void moveTo(String host) {
+    listening().moveTo(host);
+    pools.close();
+    connections.sayGoodbye("the node has another address");
   }
 
   /** Returns the current settings. */

@@ -1,0 +1,64 @@
+package io.cusinart.core.console;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.services.Admin;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of the console at the node port, for tools on other machines. Thread-safe. */
+final class RemoteConsole implements Admin.Handler {
+
+  static final String SERVICE = "cusinart-console";
+
+  private static final String READ = "read";
+  private static final String CHANGE = "change";
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
+
+  /**
+   * A command line.
+   *
+   * @param by the user named in the history
+   */
+  record Request(@Nullable String line, @Nullable String by) {}
+
+  private final ConsoleCommandHandler commands;
+
+  RemoteConsole(ConsoleCommandHandler commands) {
+    this.commands = commands;
+  }
+
+  /** Sends a command line to a node. Blocks. */
+  static ConfigurationView ask(OperatorClient node, String line, String by) {
+    String json = CommandJson.write(new Request(line, by));
+    return CommandJson.read(
+        ConsoleCommand.changes(line)
+            ? node.change(SERVICE, CHANGE, json, TIMEOUT)
+            : node.query(SERVICE, READ, json, TIMEOUT),
+        ConfigurationView.class);
+  }
+
+  @Override
+  public boolean changes(String verb) {
+    return !verb.equals(READ);
+  }
+
+  @Override
+  public CompletionStage<String> handle(Admin.Command command) {
+    Request request = CommandJson.read(command.json(), Request.class);
+    String line = Objects.requireNonNullElse(request.line(), "");
+    ConsoleClient.requireOneLine(line);
+    // The verb has decided the role that the caller needs.
+    String verb = ConsoleCommand.changes(line) ? CHANGE : READ;
+    if (!command.verb().equals(verb)) {
+      throw new RuntimeFailure.Invalid("the verb of this command must be " + verb);
+    }
+    String by = RecordConfigurator.clip(Objects.requireNonNullElse(request.by(), "?"));
+    return CompletableFuture.completedStage(
+        CommandJson.write(commands.answer(line, by.replaceAll("\\p{Cntrl}", "?"))));
+  }
+}
