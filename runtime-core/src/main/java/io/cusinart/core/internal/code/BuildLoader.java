@@ -207,6 +207,14 @@ public final class BuildLoader {
     }
   }
 
+  /** Returns the file with this hash if a loaded build has it, whose hash was therefore checked. */
+  Optional<CodeFile> findLoadedFile(String hash) {
+    return builds.all().stream()
+        .flatMap(build -> build.files().stream())
+        .filter(file -> file.hash().equals(hash))
+        .findFirst();
+  }
+
   /**
    * Returns the next chunk of a file of a build. Blocks.
    *

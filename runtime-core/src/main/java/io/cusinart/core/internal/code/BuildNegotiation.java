@@ -6,6 +6,7 @@ import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
+import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 record BuildNegotiation(
     BuildSelector.Parts worker,
     PeerClient<CodeMessage, CodeMessage> peers,
+    BuildRelay relay,
     PeerId client,
     long stamp) {
   private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
@@ -87,8 +89,25 @@ record BuildNegotiation(
           "its certificate lacks the role deploy; issue one with `cusinart ca issue %s --role node --role deploy`"
               .formatted(client));
     }
-    List<CodeFile> files =
-        call(new CodeMessage.ListFiles(stamp), CodeMessage.FileList.class).files();
+    // Begins before the client can name this worker to the others.
+    Runnable endDownload = relay.beginDownload(stamp);
+    try {
+      var list = call(new CodeMessage.ListFiles(stamp), CodeMessage.FileList.class);
+      MembershipView view = worker.kernel().membership().now();
+      Optional<PeerId> other = view.member(list.relay()).filter(each -> !each.equals(view.self()));
+      if (other.isEmpty()) {
+        return load(list.files(), this::read, sender);
+      }
+      endDownload.run();
+      var source = new BuildRelay.RelayedSource(peers, other.get(), stamp, this::read);
+      return load(list.files(), source, sender);
+    } finally {
+      endDownload.run();
+    }
+  }
+
+  private LoadedBuild load(
+      List<CodeFile> files, CodeStore.Source source, Optional<PeerIdentity> sender) {
     long bytes = files.stream().mapToLong(CodeFile::size).sum();
     if (bytes > worker.settings().maxBuildBytes()) {
       throw new RuntimeFailure.Invalid(
@@ -101,7 +120,7 @@ record BuildNegotiation(
             CodeFile.idOf(files),
             each.described(),
             files.stream().map(file -> file.name() + " " + file.hash()).toList()));
-    return worker.loader().load(files, this::read, client);
+    return worker.loader().load(files, source, client);
   }
 
   private byte[] read(CodeFile file, long offset) {

@@ -53,6 +53,7 @@ public final class BuildSelector {
 
   private final Parts parts;
   private final LocalBuild own;
+  private final BuildRelay relay;
   private final PeerClient<CodeMessage, CodeMessage> peers;
   private final Map<Key, CompletableFuture<BuildChoice>> choices = new ConcurrentHashMap<>();
 
@@ -60,7 +61,8 @@ public final class BuildSelector {
   public BuildSelector(Parts parts, ClassPath classPath) {
     this.parts = parts;
     this.own = new LocalBuild(classPath, parts.settings().maxBuildBytes(), false);
-    this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onAnnounced);
+    this.relay = new BuildRelay(parts.loader());
+    this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onRequest);
     parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isRetired));
     var _ =
         parts
@@ -75,7 +77,10 @@ public final class BuildSelector {
     return build != null && build.isRetired();
   }
 
-  private CompletionStage<CodeMessage> onAnnounced(PeerId from, CodeMessage request) {
+  private CompletionStage<CodeMessage> onRequest(PeerId from, CodeMessage request) {
+    if (request instanceof CodeMessage.Read read) {
+      return relay.answer(read);
+    }
     if (request instanceof CodeMessage.Announce(long stamp) && stamp != own.stamp()) {
       var _ = choiceOf(new Key(from.incarnation(), stamp));
     }
@@ -149,7 +154,7 @@ public final class BuildSelector {
               .orElseThrow(() ->
                   new RuntimeFailure.Unavailable(
                       "it is not a member of the cluster", FAILURE_LIFETIME));
-      choice.complete(new BuildNegotiation(parts, peers, client, key.stamp()).run(own));
+      choice.complete(new BuildNegotiation(parts, peers, relay, client, key.stamp()).run(own));
     } catch (RuntimeException | Error failed) { // the waiting tasks need an answer in any case
       if (parts.settings().shipping()) {
         choice.completeExceptionally(

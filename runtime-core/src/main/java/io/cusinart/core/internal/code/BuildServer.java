@@ -2,10 +2,12 @@ package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,11 +18,15 @@ public final class BuildServer {
   private final CodeSettings settings;
   private final PeerClient<CodeMessage, CodeMessage> workers;
   private final AtomicBoolean warned = new AtomicBoolean();
+  private final UploadProgress progress = new UploadProgress();
+  private final Membership membership;
+  private final AtomicLong relay = new AtomicLong();
   private volatile LocalBuild build;
 
   /** Starts to serve the build on a class path. */
   public BuildServer(KernelServices kernel, CodeSettings settings, ClassPath classPath) {
     this.settings = settings;
+    this.membership = kernel.membership();
     this.build = new LocalBuild(classPath, settings.maxBuildBytes(), true);
     this.workers =
         kernel.peers().register(CodeMessage.PROTOCOL, PeerHandler.blocking(this::answer));
@@ -29,6 +35,7 @@ public final class BuildServer {
   /** Serves another build in place of the previous one. */
   public void replace(ClassPath classPath) {
     build = new LocalBuild(classPath, settings.maxBuildBytes(), true);
+    relay.set(0);
   }
 
   /**
@@ -42,12 +49,28 @@ public final class BuildServer {
     return switch (request) {
       case CodeMessage.GetDigest(long stamp) ->
           new CodeMessage.Digest(buildOf(stamp).digest().sums(), buildOf(stamp).sample());
-      case CodeMessage.ListFiles(long stamp) -> new CodeMessage.FileList(buildOf(stamp).files());
+      case CodeMessage.ListFiles(long stamp) ->
+          new CodeMessage.FileList(buildOf(stamp).files(), relayFor(from));
       case CodeMessage.Read(long stamp, String hash, long offset) ->
-          new CodeMessage.Chunk(buildOf(stamp).readChunk(hash, offset));
+          new CodeMessage.Chunk(read(buildOf(stamp), hash, offset));
       case CodeMessage.NotShipped notice -> warnOnce(from, notice);
       default -> throw new RuntimeFailure.Invalid("a client does not answer this request");
     };
+  }
+
+  /** Returns the first worker that has asked for the files and is still a member. */
+  private long relayFor(PeerId asking) {
+    return relay.updateAndGet(
+        known -> membership.now().member(known).isPresent() ? known : asking.incarnation());
+  }
+
+  private byte[] read(LocalBuild from, String hash, long offset) {
+    from.files().stream()
+        .filter(file -> file.hash().equals(hash))
+        .findFirst()
+        .flatMap(file -> progress.onChunk(file, offset, System.nanoTime()))
+        .ifPresent(sent -> LOG.warn("Tasks wait for the upload of the program: {}", sent));
+    return from.readChunk(hash, offset);
   }
 
   private LocalBuild buildOf(long stamp) {

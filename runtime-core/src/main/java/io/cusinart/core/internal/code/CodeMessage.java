@@ -27,9 +27,14 @@ sealed interface CodeMessage {
   /** Asks a client for the {@link FileList} of its build. */
   record ListFiles(long build) implements CodeMessage {}
 
-  record FileList(List<CodeFile> files) implements CodeMessage {}
+  /**
+   * The files of a build.
+   *
+   * @param relay the incarnation of the worker from which the others read large files; 0 for none
+   */
+  record FileList(List<CodeFile> files, long relay) implements CodeMessage {}
 
-  /** Asks a client for a {@link Chunk} of a file. */
+  /** Asks a client, or the relay of its build, for a {@link Chunk} of a file. */
   record Read(long build, String hash, long offset) implements CodeMessage {}
 
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
