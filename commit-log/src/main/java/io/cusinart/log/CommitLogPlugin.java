@@ -1,6 +1,7 @@
 package io.cusinart.log;
 
 import com.typesafe.config.Config;
+import io.cusinart.core.Cusinart;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.services.Registration;
@@ -46,7 +47,9 @@ public final class CommitLogPlugin implements NodePlugin, AutoCloseable {
 
   @Override
   public void start(KernelServices node) {
-    var settings = LogServiceSettings.from(node.config());
+    var settings =
+        LogServiceSettings.from(
+            node.config(), node.findService(Cusinart.class).flatMap(Cusinart::probes));
     try {
       AccessList access = AccessList.open(node, settings.acl());
       parts.push(access::close);

@@ -134,7 +134,7 @@ public final class HttpEndpoint implements AutoCloseable {
     if (failure.isPresent()) {
       var _ = await(vertx.close(), GRACE_PERIOD);
       throw new RuntimeFailure.Invalid(
-          "port %s on %s cannot be bound (%s); stop the program that uses it, or choose another with --port or %s.port"
+          "port %s on %s cannot be bound (%s); stop the program that uses it, which may be another service of this node, or choose another %s.port"
               .formatted(
                   binding.port(), binding.host(), failure.get().getMessage(), binding.section()));
     }

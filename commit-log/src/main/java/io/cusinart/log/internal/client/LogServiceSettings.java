@@ -1,8 +1,11 @@
 package io.cusinart.log.internal.client;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.settings.HostName;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The settings {@code cusinart.log-service}, as {@code reference.conf} describes them. Immutable.
@@ -39,6 +42,28 @@ public record LogServiceSettings(
       throw new IllegalArgumentException(
           "%s.%s must be %s to %s but is %s".formatted(SECTION, key, min, max, value));
     }
+  }
+
+  /**
+   * Reads the settings of a node that serves probes at this address. The default port gives way to
+   * them, since 8080 is the usual port of both.
+   */
+  public static LogServiceSettings from(Config config, Optional<InetSocketAddress> probes) {
+    LogServiceSettings settings = from(config);
+    String key = SECTION + ".port";
+    boolean isDefault = config.getValue(key).origin().description().contains("reference.conf");
+    return isDefault && probes.filter(settings::collidesWith).isPresent()
+        ? from(config.withValue(key, ConfigValueFactory.fromAnyRef(settings.port() + 1)))
+        : settings;
+  }
+
+  private boolean collidesWith(InetSocketAddress other) {
+    var own = new InetSocketAddress(host, port);
+    return port == other.getPort()
+        && !own.isUnresolved()
+        && (own.equals(other)
+            || own.getAddress().isAnyLocalAddress()
+            || other.getAddress().isAnyLocalAddress());
   }
 
   public static LogServiceSettings from(Config config) {
