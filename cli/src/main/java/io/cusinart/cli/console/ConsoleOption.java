@@ -1,11 +1,18 @@
 package io.cusinart.cli.console;
 
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.SupervisorConsole;
 import io.cusinart.core.console.ConsoleClient;
 import io.cusinart.core.console.ConsoleSocket;
+import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.OperatorReply;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -15,16 +22,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Selects a node's console: that of a data directory, or of a node started by {@code up}. */
+/**
+ * Selects a node's console: that of a data directory, of a node started by {@code up}, or of a node
+ * on another machine.
+ */
 final class ConsoleOption {
 
   @Option(
       names = "--dir",
-      defaultValue = "cusinart-data",
-      description = "The --dir of `up`, or the --data of one node; default: ${DEFAULT-VALUE}.")
-  private Path directory = Path.of("cusinart-data");
+      description = "The --dir of `up`, or the --data of one node; default: cusinart-data.")
+  private @Nullable Path given;
+
+  @Option(names = "--at", paramLabel = "HOST:PORT", description = "Address of the node to ask.")
+  private @Nullable String at;
+
+  @Mixin private TlsOption tls = new TlsOption();
 
   @Option(names = "--node", paramLabel = "NAME", description = "Name of a node started by `up`.")
   private @Nullable String node;
@@ -38,9 +53,9 @@ final class ConsoleOption {
    */
   private ConsoleClient client(PrintWriter err) {
     if (node == null && isDataDirectory()) {
-      return new ConsoleClient(directory);
+      return new ConsoleClient(directory());
     }
-    List<NodeStatus> known = ClusterFile.read(directory).nodes();
+    List<NodeStatus> known = ClusterFile.read(directory()).nodes();
     NodeStatus chosen = choose(known);
     if (node == null && known.size() > 1) {
       err.printf("cusinart ctl: connected to %s; --node NAME selects another%n", chosen.name());
@@ -51,22 +66,79 @@ final class ConsoleOption {
 
   /** Returns the selected node's console together with that of {@code up}, if one runs there. */
   ConsoleRouter router(PrintWriter err) {
+    if (at != null && (given != null || node != null)) {
+      throw new IllegalArgumentException("--at names the node; omit --dir and --node");
+    }
+    if (at != null || usesProfile()) {
+      return new ConsoleRouter(Optional.empty(), () -> remoteConsole(err));
+    }
     Optional<ConsoleClient> supervisor =
-        Files.exists(directory.resolve(SupervisorConsole.SOCKET))
-            ? Optional.of(new ConsoleClient(directory, SupervisorConsole.SOCKET))
+        Files.exists(directory().resolve(SupervisorConsole.SOCKET))
+            ? Optional.of(new ConsoleClient(directory(), SupervisorConsole.SOCKET))
             : Optional.empty();
-    return new ConsoleRouter(supervisor, () -> client(err));
+    return new ConsoleRouter(
+        supervisor,
+        () -> {
+          ConsoleClient client = client(err);
+          return new ConsoleRouter.NodeConsole(client::ask, client::close);
+        });
+  }
+
+  private Path directory() {
+    return given == null ? Path.of("cusinart-data") : given;
+  }
+
+  private boolean usesProfile() {
+    return given == null
+        && (ClusterProfile.isNamed() || !isDataDirectory())
+        && UpClusters.ofUser().findProfile(Path.of("")).isPresent();
+  }
+
+  /** Connects to the node of {@code --at}, or else to one of the profile's cluster. */
+  private ConsoleRouter.NodeConsole remoteConsole(PrintWriter err) {
+    ClusterAccess access = ClusterAccess.select(at, null, tls);
+    try {
+      OperatorClient client =
+          node == null ? access.openClient() : access.openClient(addressOf(node, access));
+      if (at == null && node == null) {
+        err.printf(
+            "cusinart ctl: connected to %s; --node NAME selects another%n",
+            client.introduction().node());
+      }
+      return new ConsoleRouter.NodeConsole(
+          line -> ConsoleClient.askAt(client, line),
+          () -> {
+            client.close();
+            access.close();
+          });
+    } catch (RuntimeFailure failed) {
+      access.close();
+      throw failed;
+    }
+  }
+
+  private static String addressOf(String name, ClusterAccess access) {
+    try (OperatorClient any = access.openClient()) {
+      return any.status().nodes().stream()
+          .map(OperatorReply.NodeLine::node)
+          .filter(each -> each.id().value().equals(name))
+          .map(NodeInfo::address)
+          .findFirst()
+          .orElseThrow(() ->
+              new RuntimeFailure.Invalid(
+                  "there is no node [%s]; `cusinart status` lists the nodes".formatted(name)));
+    }
   }
 
   private boolean isDataDirectory() {
-    return Files.exists(directory.resolve(ConsoleSocket.NAME), LinkOption.NOFOLLOW_LINKS);
+    return Files.exists(directory().resolve(ConsoleSocket.NAME), LinkOption.NOFOLLOW_LINKS);
   }
 
   private NodeStatus choose(List<NodeStatus> known) {
     if (node != null && known.stream().noneMatch(each -> each.name().equals(node))) {
       throw new RuntimeFailure.Invalid(
           "there is no node [%s] in %s; there are %s"
-              .formatted(node, directory, known.stream().map(NodeStatus::name).toList()));
+              .formatted(node, directory(), known.stream().map(NodeStatus::name).toList()));
     }
     return known.stream()
         .filter(each -> node == null || each.name().equals(node))
@@ -75,7 +147,7 @@ final class ConsoleOption {
         .orElseThrow(() ->
             new RuntimeFailure.Unavailable(
                 "%s is not up; `cusinart status --dir %s` shows the nodes, try again in a few seconds"
-                    .formatted(node == null ? "no node of " + directory : node, directory),
+                    .formatted(node == null ? "no node of " + directory() : node, directory()),
                 Duration.ofSeconds(2)));
   }
 }

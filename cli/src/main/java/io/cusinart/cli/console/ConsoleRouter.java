@@ -7,6 +7,7 @@ import io.cusinart.core.console.ConsoleClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,12 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConsoleRouter implements AutoCloseable {
 
+  /** The console of a node, at its socket or at its port. */
+  record NodeConsole(Function<String, ConfigurationView> ask, Runnable close) {}
+
   private final Optional<ConsoleClient> supervisor;
-  private final Supplier<ConsoleClient> nodeSelector;
-  private @Nullable ConsoleClient node;
+  private final Supplier<NodeConsole> nodeSelector;
+  private @Nullable NodeConsole node;
 
   /** Creates a router. With a supervisor, a node is selected only when a command needs one. */
-  ConsoleRouter(Optional<ConsoleClient> supervisor, Supplier<ConsoleClient> nodeSelector) {
+  ConsoleRouter(Optional<ConsoleClient> supervisor, Supplier<NodeConsole> nodeSelector) {
     this.supervisor = supervisor;
     this.nodeSelector = nodeSelector;
     this.node = supervisor.isEmpty() ? nodeSelector.get() : null;
@@ -63,14 +67,14 @@ final class ConsoleRouter implements AutoCloseable {
     if (node == null) {
       node = nodeSelector.get();
     }
-    return node.ask(line);
+    return node.ask().apply(line);
   }
 
   @Override
   public void close() {
     supervisor.ifPresent(ConsoleClient::close);
     if (node != null) {
-      node.close();
+      node.close().run();
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.cusinart.cli.options;
 
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.Cusinart;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Collections;
@@ -10,8 +12,16 @@ import java.util.Set;
 public final class ProgramFailure {
   private ProgramFailure() {}
 
-  /** Prints an exception and its causes, without the frames of the command that ran the code. */
+  /**
+   * Prints an exception and its causes, without the frames of the command that ran the code. A
+   * failure to connect is no fault of that code, and is printed as one line.
+   */
   public static void print(Throwable thrown, PrintWriter err) {
+    if (isFailureToConnect(thrown)) {
+      err.println("cusinart: the program cannot connect: " + thrown.getMessage());
+      err.flush();
+      return;
+    }
     Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     for (Throwable each = thrown; each != null && seen.add(each); each = each.getCause()) {
       each.setStackTrace(
@@ -26,5 +36,13 @@ public final class ProgramFailure {
     }
     thrown.printStackTrace(err);
     err.flush();
+  }
+
+  private static boolean isFailureToConnect(Throwable thrown) {
+    return (thrown instanceof RuntimeFailure || thrown instanceof IllegalArgumentException)
+        && Arrays.stream(thrown.getStackTrace())
+            .anyMatch(frame ->
+                frame.getClassName().equals(Cusinart.class.getName())
+                    && frame.getMethodName().equals("connect"));
   }
 }

@@ -246,8 +246,7 @@ public final class OperatorClient implements AutoCloseable {
       case NoReplyException late -> late;
       case NegotiationFailure none ->
           new RuntimeFailure.Unavailable(
-              "no node answers at %s (%s); check the address, which `cusinart up` prints"
-                  .formatted(node, none.getMessage()),
+              "no node answers at %s (%s); %s".formatted(node, none.getMessage(), adviceOn(none)),
               RETRY_DELAY);
       default ->
           new RuntimeFailure.Unavailable(
@@ -255,6 +254,15 @@ public final class OperatorClient implements AutoCloseable {
                   .formatted(node, cause.getMessage()),
               RETRY_DELAY);
     };
+  }
+
+  private String adviceOn(NegotiationFailure failure) {
+    if (failure.kind() != NegotiationFailure.Kind.CONNECTION_REFUSED) {
+      return "check the address, the firewall, and that the certificate (--tls) is of that cluster";
+    }
+    return address.getAddress().isLoopbackAddress()
+        ? "check that the node runs, and its address, which `cusinart up` and `cusinart node` print"
+        : "check that the node runs, and listens on this address (node.host or node.bind) and port";
   }
 
   /** Closes the connections. Blocks briefly. */
