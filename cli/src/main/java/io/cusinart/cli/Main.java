@@ -18,6 +18,8 @@ import io.cusinart.cli.admin.StatusCommand;
 import io.cusinart.cli.admin.TasksCommand;
 import io.cusinart.cli.admin.WhyCommand;
 import io.cusinart.cli.ca.CaCommand;
+import io.cusinart.cli.ca.InviteCommand;
+import io.cusinart.cli.ca.JoinCommand;
 import io.cusinart.cli.console.CtlCommand;
 import io.cusinart.cli.demo.DemoCommand;
 import io.cusinart.cli.drill.DrillCommand;
@@ -91,7 +93,9 @@ public final class Main implements Runnable {
           HealCommand.class,
           DrillCommand.class,
           CtlCommand.class,
-          CaCommand.class);
+          CaCommand.class,
+          InviteCommand.class,
+          JoinCommand.class);
 
   /** Commands that run a node in this process, and with it the code of users. */
   private static final Set<String> NODE_COMMANDS = Set.of("node", "chat", "kvs-server");

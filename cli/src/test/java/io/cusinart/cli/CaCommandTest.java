@@ -136,6 +136,21 @@ final class CaCommandTest extends CommandFixture {
   }
 
   @Test
+  void renewalKeepsHostsAndRolesUnlessOthersAreGiven() {
+    assertThat(init()).isZero();
+    assertThat(issue("a", "--host", "a.example", "--host", "fd00::1", "--role", "deploy")).isZero();
+    PeerIdentity first = identity("a").self();
+
+    assertThat(issue("a", "--force")).isZero();
+    assertThat(identity("a").self()).isEqualTo(first);
+
+    assertThat(issue("a", "--force", "--host", "b.example")).isZero();
+    assertThat(out).contains("a (roles deploy; hosts 127.0.0.1, b.example, localhost)");
+    assertThat(issue("a", "--force", "--role", "node")).isZero();
+    assertThat(out).contains("a (roles node; hosts 127.0.0.1, b.example, localhost)");
+  }
+
+  @Test
   void invalidOptionsOfCaAreMisuseInOneLine() {
     assertThat(init("--days", "0")).isEqualTo(2);
     assertError("cusinart ca init: --days must be 1 to 36530 but is 0");

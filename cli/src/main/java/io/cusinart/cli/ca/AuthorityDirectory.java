@@ -78,8 +78,8 @@ public final class AuthorityDirectory {
     createDirectory(directory);
     write(
         List.of(
-            new PemFile(key, pemOfKey(created), OWNER_ONLY),
-            new PemFile(certificate, pem(created.certificate()), READABLE)));
+            new TextFile(key, pemOfKey(created), OWNER_ONLY),
+            new TextFile(certificate, pem(created.certificate()), READABLE)));
     return new AuthorityDirectory(directory, created);
   }
 
@@ -146,9 +146,9 @@ public final class AuthorityDirectory {
     Path trusted = folder.resolve(TlsIdentity.AUTHORITY_FILE);
     write(
         List.of(
-            new PemFile(trusted, pem(authority.certificate()), READABLE),
-            new PemFile(key, pemOfKey(issued), OWNER_ONLY),
-            new PemFile(certificate, pem(issued.certificate()), READABLE)));
+            new TextFile(trusted, pem(authority.certificate()), READABLE),
+            new TextFile(key, pemOfKey(issued), OWNER_ONLY),
+            new TextFile(certificate, pem(issued.certificate()), READABLE)));
     return folder;
   }
 
@@ -169,7 +169,7 @@ public final class AuthorityDirectory {
     }
   }
 
-  private static void createDirectory(Path created) {
+  static void createDirectory(Path created) {
     try {
       Files.createDirectories(created, PosixFilePermissions.asFileAttribute(OWNER_DIRECTORY));
     } catch (IOException broken) {
@@ -177,17 +177,21 @@ public final class AuthorityDirectory {
     }
   }
 
-  private record PemFile(Path file, String text, Set<PosixFilePermission> permissions) {}
+  record TextFile(Path file, String text, Set<PosixFilePermission> permissions) {
+    static TextFile secret(Path file, String text) {
+      return new TextFile(file, text, OWNER_ONLY);
+    }
+  }
 
   /**
    * Writes temporary files first and then moves each one into place atomically. A node that reads a
    * file meanwhile sees the old or the new content, and a full disk does not leave a key without
    * its certificate.
    */
-  private static void write(List<PemFile> files) {
+  static void write(List<TextFile> files) {
     Map<Path, Path> written = new LinkedHashMap<>();
     try {
-      for (PemFile each : files) {
+      for (TextFile each : files) {
         written.put(writeTemporary(each), each.file());
       }
       for (Map.Entry<Path, Path> each : written.entrySet()) {
@@ -203,7 +207,7 @@ public final class AuthorityDirectory {
     }
   }
 
-  private static Path writeTemporary(PemFile file) throws IOException {
+  private static Path writeTemporary(TextFile file) throws IOException {
     Path temporary =
         Files.createTempFile(
             file.file().toAbsolutePath().getParent(),
@@ -211,7 +215,7 @@ public final class AuthorityDirectory {
             "",
             PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     try {
-      Files.writeString(temporary, file.text(), StandardCharsets.US_ASCII);
+      Files.writeString(temporary, file.text(), StandardCharsets.UTF_8);
       Files.setPosixFilePermissions(temporary, file.permissions());
       return temporary;
     } catch (IOException broken) {
@@ -228,7 +232,7 @@ public final class AuthorityDirectory {
     }
   }
 
-  private static String read(Path file) {
+  static String read(Path file) {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException broken) {
@@ -254,7 +258,7 @@ public final class AuthorityDirectory {
     return pem("PRIVATE KEY", issued.key().getEncoded());
   }
 
-  private static String pem(String type, byte[] bytes) {
+  static String pem(String type, byte[] bytes) {
     String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(bytes);
     return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(type, text, type);
   }

@@ -1,13 +1,18 @@
 package io.cusinart.cli.node;
 
+import io.cusinart.cli.ca.InvitedNode;
 import io.cusinart.cli.up.SupervisorClient;
 import io.cusinart.core.membership.DebuggedMembers;
+import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.healing.HealingPlugin;
 import io.cusinart.healing.NodeProvisioner;
 import io.cusinart.healing.kubernetes.KubernetesProvisioner;
 import io.cusinart.healing.kubernetes.KubernetesSettings;
+import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -16,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Runs one node in this process until SIGTERM, or until the cluster removes it. */
@@ -27,11 +33,21 @@ import picocli.CommandLine.Spec;
             + " leaves.")
 public final class NodeCommand implements Callable<Integer> {
 
+  private static final String INVITED_DATA = "cusinart-node";
+
   @Option(
       names = "--name",
-      required = true,
-      description = "Name of the node, unique in the cluster.")
-  private String name = "";
+      description = "Name of the node, unique in the cluster. Required, unless it was invited.")
+  private @Nullable String name;
+
+  @Option(
+      names = "--join",
+      paramLabel = "FILE",
+      description =
+          "A file of `cusinart invite`, which is stored in --data (default: "
+              + INVITED_DATA
+              + "). Later starts need only that --data.")
+  private @Nullable Path invitation;
 
   @Option(
       names = "--port",
@@ -59,7 +75,8 @@ public final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     options.load();
-    NodeSettings settings = settings();
+    Optional<InvitedNode> invited = findInvitedNode();
+    NodeSettings settings = settings(invited);
     Optional<NodeProcess.OwnPlugin> healing =
         openProvisioner(options.config().healing().kubernetes())
             // Self-healing would restart a node that a debugger has suspended.
@@ -76,10 +93,38 @@ public final class NodeCommand implements Callable<Integer> {
                 .printf(
                     Locale.ROOT,
                     "node %s answers probes at http://%s:%d/ready%n",
-                    name,
+                    settings.name(),
                     endpoint.getAddress().getHostAddress(),
                     endpoint.getPort()));
+    if (invited.isPresent()) {
+      printNextSteps(settings, process.node().services().membership().now());
+    }
     return process.awaitEnd();
+  }
+
+  private Optional<InvitedNode> findInvitedNode() {
+    if (invitation == null) {
+      return Optional.ofNullable(data).flatMap(InvitedNode::in);
+    }
+    Path directory = data == null ? Path.of(INVITED_DATA) : data;
+    return Optional.of(InvitedNode.join(invitation, directory, Instant.now()));
+  }
+
+  private void printNextSteps(NodeSettings settings, MembershipView view) {
+    PrintWriter out = spec.commandLine().getOut();
+    if (invitation != null && Files.isRegularFile(invitation)) {
+      out.printf(
+          "node %s has stored its invitation; delete %s, and restart it with `cusinart node --data %s`%n",
+          settings.name(), invitation, settings.kernel().data().directory());
+    }
+    int workers = view.others().size() + 1;
+    if (view.expectedWorkers() > 0 && workers > view.expectedWorkers()) {
+      out.printf(
+          Locale.ROOT,
+          "cluster.size is %d; if this node is to stay, run `cusinart ctl --all-nodes set Membership::Size %d`%n",
+          view.expectedWorkers(),
+          workers);
+    }
   }
 
   /** Returns the node's provisioner, which lasts as long as its process; empty if it has none. */
@@ -92,8 +137,26 @@ public final class NodeCommand implements Callable<Integer> {
         : Optional.of(new KubernetesProvisioner(kubernetes));
   }
 
-  private NodeSettings settings() {
-    NodeSettings settings = options.settings(name);
+  private NodeSettings namedSettings() {
+    if (name == null) {
+      throw new ParameterException(
+          spec.commandLine(), "Missing required option: '--name=<name>' (or '--join=FILE')");
+    }
+    return options.settings(name);
+  }
+
+  private NodeSettings invitedSettings(InvitedNode invited) {
+    if (name != null && !name.equals(invited.name())) {
+      throw new IllegalArgumentException(
+          "--name is %s, but the node was invited as %s; omit --name"
+              .formatted(name, invited.name()));
+    }
+    options.config().setDefaultFile(invited.settingsFile());
+    return options.applyTo(invited.applyTo(options.config().settings()));
+  }
+
+  private NodeSettings settings(Optional<InvitedNode> invited) {
+    NodeSettings settings = invited.map(this::invitedSettings).orElseGet(this::namedSettings);
     if (port != null) {
       settings = settings.withPort(port);
     }

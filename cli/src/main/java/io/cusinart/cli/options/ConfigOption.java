@@ -33,6 +33,13 @@ public final class ConfigOption {
   private @Nullable ClusterToml parsed;
   private @Nullable Config values;
 
+  /** Sets the file that is read without {@code --config}. Must be called before it is read. */
+  public void setDefaultFile(Path path) {
+    if (file == null) {
+      file = path;
+    }
+  }
+
   /** Reads the file only once, because it may be a pipe or change meanwhile. */
   private ClusterToml read(Path path) {
     if (parsed == null) {
