@@ -93,7 +93,8 @@ final class DriversIT {
     JavaProcess second = start("node", "--name", "b", "--tls", "ca", "--seed", a);
     String b = addressOf(second);
 
-    JavaProcess detached = start("submit", "--at", b, "--tls", "ca/dev", "--detach", "App.java", "x");
+    JavaProcess detached =
+        start("submit", "--at", b, "--tls", "ca/dev", "--detach", "App.java", "x");
     assertThat(detached.awaitExit(TIMEOUT)).isZero();
     JavaProcess attached = start("attach", "--at", a, "--tls", "ca/dev", nameOf(detached));
     assertThat(attached.awaitExit(TIMEOUT)).as("%s", attached.lines()).isEqualTo(7);

@@ -43,15 +43,15 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
    * Returns the command.
    *
    * @param jars the class path of the program
-   * @param seed the address of the worker
+   * @param seeds the addresses of the workers that the driver asks to join
    * @param port the first of the driver's two ports; 0 for any free ones
    * @throws RuntimeFailure.Invalid if a text cannot be passed to a process on this machine
    */
-  ProcessBuilder create(ProgramLaunch launch, List<Path> jars, String seed, int port) {
-    Map<String, String> fixed = fixedProperties(port);
+  ProcessBuilder create(ProgramLaunch launch, List<Path> jars, List<String> seeds, int port) {
+    Map<String, String> fixed = fixedProperties(seeds, port);
     var own = new TreeMap<>(launch.properties());
     own.keySet().removeAll(fixed.keySet());
-    var arguments = new ArrayList<>(List.of("submit", "--local", "--at=" + seed));
+    var arguments = new ArrayList<>(List.of("submit", "--local"));
     certificate().ifPresent(directory -> arguments.add("--tls=" + directory));
     arguments.addAll(definitions(own));
     launch.variables().keySet().forEach(name -> arguments.add("--env=" + name));
@@ -86,10 +86,14 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
   }
 
   /** Returns the properties that a program cannot change, because they depend on its worker. */
-  private Map<String, String> fixedProperties(int port) {
+  private Map<String, String> fixedProperties(List<String> seeds, int port) {
     return Map.of(
         ClientSettings.DRIVER_OF,
         worker.name().value(),
+        ClientSettings.ADDRESSES,
+        String.join(",", seeds),
+        "cusinart.node.bind",
+        worker.bind(),
         "cusinart.node.host",
         worker.host(),
         "cusinart.node.port",

@@ -223,12 +223,19 @@ final class DriverCommands implements CallerHandler {
 
   private DriverProtocol.Started start(ProgramName name, ProgramLaunch launch, String user) {
     requirePrerequisites();
-    String seed =
+    String own =
         addressOf(host.worker())
             .orElseThrow(() ->
                 DriverClient.unavailable(
                     "worker %s is not in the cluster".formatted(host.worker())));
-    DriverProtocol.Started started = host.start(name, user, launch, seed);
+    // Another worker comes first, so that the driver notices a firewall in front of its ports.
+    Stream<String> other =
+        workers()
+            .filter(node -> node.state() == NodeState.UP && !node.id().equals(host.worker()))
+            .map(NodeInfo::address)
+            .limit(1);
+    DriverProtocol.Started started =
+        host.start(name, user, launch, Stream.concat(other, Stream.of(own)).toList());
     if (started.missing().isEmpty()) {
       AUDIT.warn(
           "accepted program {} from {}: {}",

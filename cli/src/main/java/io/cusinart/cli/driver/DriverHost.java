@@ -93,10 +93,11 @@ final class DriverHost {
   /**
    * Starts a program, unless it has been started before or files are missing. Blocks.
    *
-   * @param seed the address of this worker
+   * @param seeds the addresses of the workers that the program asks to join
    * @throws RuntimeFailure.Invalid if the program cannot be started
    */
-  synchronized Started start(ProgramName name, String owner, ProgramLaunch launch, String seed) {
+  synchronized Started start(
+      ProgramName name, String owner, ProgramLaunch launch, List<String> seeds) {
     if (programs.containsKey(name.toString())) {
       return new Started(Map.of());
     }
@@ -112,7 +113,7 @@ final class DriverHost {
             new DriverOutput(own, settings.maxOutputBytes(), disk),
             clock);
     try {
-      Started started = installAndStart(program, launch, seed);
+      Started started = installAndStart(program, launch, seeds);
       if (started.missing().isEmpty()) {
         programs.put(name.toString(), program);
         listener.accept(program.status());
@@ -128,7 +129,7 @@ final class DriverHost {
     }
   }
 
-  private Started installAndStart(HostedProgram program, ProgramLaunch launch, String seed)
+  private Started installAndStart(HostedProgram program, ProgramLaunch launch, List<String> seeds)
       throws IOException {
     List<Path> jars;
     // The lock keeps other uploads from displacing the files before they are installed.
@@ -141,7 +142,7 @@ final class DriverHost {
       jars = program.install(launch, uploads);
     }
     int port = choosePort();
-    program.start(commandLine.create(launch, jars, seed, port), port);
+    program.start(commandLine.create(launch, jars, seeds, port), port);
     return new Started(Map.of());
   }
 

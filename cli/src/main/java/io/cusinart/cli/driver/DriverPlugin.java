@@ -74,6 +74,9 @@ public final class DriverPlugin implements NodePlugin {
             TemporaryDirectory.delete(directory);
           }
         });
+    // A supervisor may signal the worker and its drivers at once, and they must not count as
+    // failed.
+    Runtime.getRuntime().addShutdownHook(new Thread(host::close, "cusinart-stop-drivers"));
     tickLater(node, host, reporter);
   }
 

@@ -119,7 +119,9 @@ public final class SubmitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    ParentWatch.exitWithParent();
+    if (isDriver()) {
+      ParentWatch.exitWithParent();
+    }
     placement.check();
     files.forEach(SubmitCommand::requireExists);
     if (!Files.isRegularFile(file) || !(isSource() || hasExtension(".jar"))) {
@@ -149,6 +151,11 @@ public final class SubmitCommand implements Callable<Integer> {
     } catch (IOException failed) {
       throw new UncheckedIOException("%s cannot be prepared: %s".formatted(file, failed), failed);
     }
+  }
+
+  /** Tests if a worker has started this process. */
+  private static boolean isDriver() {
+    return System.getProperty(ClientSettings.DRIVER_OF) != null;
   }
 
   private static void requireExists(Path path) {
@@ -190,8 +197,7 @@ public final class SubmitCommand implements Callable<Integer> {
 
   /** Returns the cluster, unless the program runs here without a look at it, as with {@code up}. */
   private Optional<ClusterAccess> findCluster() {
-    if (System.getProperty(ClientSettings.DRIVER_OF) != null
-        || (at == null && directory != null && !placement.isClusterRequested())) {
+    if (isDriver() || (at == null && directory != null && !placement.isClusterRequested())) {
       return Optional.empty();
     }
     try {

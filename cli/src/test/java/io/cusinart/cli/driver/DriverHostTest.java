@@ -30,7 +30,7 @@ final class DriverHostTest {
 
   private static final Duration RETENTION = Duration.ofHours(1);
   private static final ProgramName NAME = ProgramName.parse("App-1@ada");
-  private static final String SEED = "127.0.0.1:1";
+  private static final List<String> SEEDS = List.of("127.0.0.1:1");
   private static final String SOURCE =
       """
       void main(String[] args) throws Exception {
@@ -56,7 +56,16 @@ final class DriverHostTest {
     Path source = Files.writeString(build.resolve("App.java"), SOURCE);
     assertThat(
             javax.tools.ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-cp", "" + classes, "-d", "" + classes, "" + source))
+                .run(
+                    null,
+                    null,
+                    null,
+                    "-proc:none",
+                    "-cp",
+                    "" + classes,
+                    "-d",
+                    "" + classes,
+                    "" + source))
         .isZero();
     jar = PackedBuild.of(List.of(classes), 1 << 20, build).jars().getFirst();
     data = Files.writeString(build.resolve("data"), "text");
@@ -92,10 +101,10 @@ final class DriverHostTest {
             Map.of("p", "q", "cusinart.node.port", "1"),
             Map.of(),
             true);
-    assertThat(host.start(NAME, "me", launch, SEED).missing()).hasSize(2);
+    assertThat(host.start(NAME, "me", launch, SEEDS).missing()).hasSize(2);
     host.upload(ofJar, 0, ByteBuffer.wrap(Files.readAllBytes(jar)));
     host.upload(ofData, 0, ByteBuffer.wrap(Files.readAllBytes(data)));
-    assertThat(host.start(NAME, "me", launch, SEED).missing()).isEmpty();
+    assertThat(host.start(NAME, "me", launch, SEEDS).missing()).isEmpty();
     return launch;
   }
 
@@ -111,7 +120,7 @@ final class DriverHostTest {
     DriverHost host = open(directory);
     ProgramLaunch launch = start(host, "a b", "--", "x.jar");
     ProgramStatus last = host.find(NAME).whenEnded().get();
-    host.start(NAME, "me", launch, SEED);
+    host.start(NAME, "me", launch, SEEDS);
 
     assertThat(last).isEqualTo(new ProgramStatus("App-1@ada", "me", "failed", 7, 0, 0, ""));
     assertThat(host.list()).containsExactly(last);
@@ -131,7 +140,7 @@ final class DriverHostTest {
     DriverHost host = open(directory);
     ProgramLaunch launch = start(host, "wait");
 
-    assertThatThrownBy(() -> host.start(ProgramName.parse("App-2@ada"), "me", launch, SEED))
+    assertThatThrownBy(() -> host.start(ProgramName.parse("App-2@ada"), "me", launch, SEEDS))
         .hasMessageContainingAll("runs 1 programs", "max-running");
     Files.copy(
         directory.resolve("programs/App-1/status.json"),

@@ -41,7 +41,8 @@ final class DriverOutputTest {
     while (!page.end()) {
       page = output.read(page.next(), Duration.ZERO);
       Optional.of(page.gap()).filter(gap -> !gap.isEmpty()).ifPresent(all::add);
-      page.chunks().forEach(each -> all.add((each.stderr() ? "!" : "") + UTF_8.decode(each.bytes())));
+      page.chunks()
+          .forEach(each -> all.add((each.stderr() ? "!" : "") + UTF_8.decode(each.bytes())));
     }
     return all;
   }

@@ -42,20 +42,27 @@ final class DriverProtocolTest {
   void aFileOutsideTheWorkingDirectoryIsRefused(String path) {
     List<CodeFile> files = List.of(new CodeFile(path, JAR.hash(), 1));
     assertThatThrownBy(() ->
-            new ProgramLaunch("A", List.of(JAR), files, List.of(), Map.of(), Map.of(), Map.of(), true))
+            new ProgramLaunch(
+                "A", List.of(JAR), files, List.of(), Map.of(), Map.of(), Map.of(), true))
         .hasMessageContaining("must be relative");
   }
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"{}", "[]", "{\"name\":\"a@b\"}", "{\"name\":\"a@b\",\"user\":\"u\",\"offset\":-1}"})
+      strings = {
+        "{}",
+        "[]",
+        "{\"name\":\"a@b\"}",
+        "{\"name\":\"a@b\",\"user\":\"u\",\"offset\":-1}"
+      })
   void anIncompleteRequestIsInvalid(String json) {
     assertThatThrownBy(() -> CommandJson.read(json, DriverProtocol.Request.class))
         .isInstanceOf(RuntimeFailure.Invalid.class);
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"max-running = -1", "max-heap = 1M", "first-port = 65535", "retention = 0"})
+  @ValueSource(
+      strings = {"max-running = -1", "max-heap = 1M", "first-port = 65535", "retention = 0"})
   void aSettingOutOfRangeIsNamed(String line) {
     Config config =
         ConfigFactory.parseString(DriverSettings.SECTION + line)

@@ -81,7 +81,8 @@ final class UploadStoreTest {
     store.append(file, 0, bytes("abc"));
     usableBytes = DriverDisk.RESERVE_BYTES + 2;
 
-    assertThatThrownBy(() -> store.append(file, 3, bytes("d"))).hasMessageContaining("disk is full");
+    assertThatThrownBy(() -> store.append(file, 3, bytes("d")))
+        .hasMessageContaining("disk is full");
     assertThatThrownBy(() -> store.findMissing(List.of(file))).hasMessageContaining("6 bytes");
     assertThat(directory.resolve("store")).isEmptyDirectory();
   }

@@ -1,5 +1,8 @@
 package io.cusinart.testkit.process;
 
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
 /**
  * Ends a child process when its parent has ended. For parents that are killed with SIGKILL and
  * cannot end their children themselves. Stateless and thread-safe.
@@ -11,6 +14,8 @@ public final class ParentWatch {
 
   /** Exit status of a child whose parent has ended. */
   public static final int EXIT_STATUS = 75;
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private ParentWatch() {}
 
@@ -29,8 +34,19 @@ public final class ParentWatch {
     ProcessHandle.of(parse(pid)).ifPresentOrElse(ParentWatch::watch, ParentWatch::halt);
   }
 
+  // ProcessHandle.onExit needs a thread of the common pool, all of which a program may keep busy.
   private static void watch(ProcessHandle parent) {
-    var _ = parent.onExit().thenRun(ParentWatch::halt);
+    Thread.ofPlatform()
+        .daemon()
+        .name("cusinart-parent-watch")
+        .start(() -> {
+          while (parent.isAlive()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            // A program may interrupt all threads of its group, which would end every wait at once.
+            boolean _ = Thread.interrupted();
+          }
+          halt();
+        });
   }
 
   private static long parse(String pid) {

@@ -51,10 +51,11 @@ public final class ClientSettings {
     NodeSettings client = withAddress(seeded);
     Contact contact = profile.isPresent() ? contactProfile(client) : contactSeed(client);
     if (contact.problem().isPresent()) {
-      throw new RuntimeFailure.Unavailable(
-          "%s, as behind NAT, a firewall or a forwarded port; `cusinart submit` without --local runs the program in the cluster instead"
-              .formatted(contact.problem().get()),
-          RETRY_DELAY);
+      String advice =
+          System.getProperty(DRIVER_OF) == null
+              ? ", as behind NAT, a firewall or a forwarded port; `cusinart submit` without --local runs the program in the cluster instead"
+              : ", where main runs; set cusinart.drivers.first-port on the workers, and let them reach each other at those ports";
+      throw new RuntimeFailure.Unavailable(contact.problem().get() + advice, RETRY_DELAY);
     }
     return client.withCluster(contact.cluster()).withName(nameOf(client));
   }

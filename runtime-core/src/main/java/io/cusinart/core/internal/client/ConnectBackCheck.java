@@ -54,9 +54,9 @@ final class ConnectBackCheck {
 
   private static boolean isReached(
       OperatorClient worker, Introduction introduction, NodeSettings client) throws IOException {
-    InetAddress own = InetAddress.getByName(client.host());
-    try (ServerSocket nodePort = listen(own, client.port());
-        ServerSocket actorPort = listen(own, client.kernel().transport().actorPort())) {
+    InetAddress bound = InetAddress.getByName(client.bindHost());
+    try (ServerSocket nodePort = listen(bound, client.port());
+        ServerSocket actorPort = listen(bound, client.kernel().transport().actorPort())) {
       var ports =
           new ConnectBackService.Ports(
               client.host(), List.of(nodePort.getLocalPort(), actorPort.getLocalPort()));
@@ -67,7 +67,7 @@ final class ConnectBackCheck {
       return Boolean.parseBoolean(reply) && hasConnection(nodePort);
     } catch (RuntimeFailure.Unavailable _) {
       // A node of an older release lacks the service.
-      return !own.isLoopbackAddress() || isOnThisMachine(HostPort.of(introduction.actors()));
+      return !bound.isLoopbackAddress() || isOnThisMachine(HostPort.of(introduction.actors()));
     }
   }
 
