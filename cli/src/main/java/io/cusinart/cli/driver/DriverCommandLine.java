@@ -33,7 +33,12 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
           "--sun-misc-unsafe-memory-access=allow",
           // The profiles in the AOT cache are those of a node, and would mislead the compiler.
           "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-AOTReplayTraining");
+          "-XX:-AOTReplayTraining",
+          // Keeps the C2 compiler from slowing the start, as the launcher does for submit.
+          "-XX:Tier4InvocationThreshold=150000",
+          "-XX:Tier4MinInvocationThreshold=8000",
+          "-XX:Tier4CompileThreshold=500000",
+          "-XX:Tier4BackEdgeThreshold=600000");
 
   /** These variables hold the worker's own heap, agents and ports. */
   private static final List<String> JVM_VARIABLES =

@@ -61,7 +61,7 @@ final class HostedProgram {
           CommandJson.read(Files.readString(directory.resolve(STATUS_FILE)), ProgramStatus.class);
       var program = new HostedProgram(directory, stored, output, clock);
       if (stored.runs()) {
-        program.end(stored.lost("its worker has died and was restarted", clock.getAsLong()));
+        program.end(stored.lost("its worker has died", clock.getAsLong()));
       }
       output.close();
       return Optional.of(program);

@@ -72,7 +72,7 @@ final class ProgramFollower {
   private int exitStatusOf(ProgramStatus status) {
     if (status.state().equals(ProgramStatus.LOST)) {
       throw new RuntimeFailure.Indeterminate(
-          "%s is lost: %s; it is not restarted, so check its effects before you submit it again"
+          "%s is lost: %s; programs are not restarted, so check its effects before you submit it again"
               .formatted(name, status.detail()));
     }
     if (status.state().equals(ProgramStatus.CANCELLED)) {
