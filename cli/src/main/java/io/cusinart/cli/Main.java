@@ -23,6 +23,8 @@ import io.cusinart.cli.ca.JoinCommand;
 import io.cusinart.cli.console.CtlCommand;
 import io.cusinart.cli.demo.DemoCommand;
 import io.cusinart.cli.drill.DrillCommand;
+import io.cusinart.cli.hosts.DownCommand;
+import io.cusinart.cli.hosts.OpenDashboardCommand;
 import io.cusinart.cli.kvs.KvsCommand;
 import io.cusinart.cli.log.LogCommand;
 import io.cusinart.cli.node.ChatCommand;
@@ -73,6 +75,8 @@ public final class Main implements Runnable {
           DemoCommand.class,
           NodeCommand.class,
           UpCommand.class,
+          DownCommand.class,
+          OpenDashboardCommand.class,
           SubmitCommand.class,
           AttachCommand.class,
           CancelCommand.class,

@@ -72,6 +72,15 @@ final class JvmOptions {
    * @throws IllegalArgumentException if the heap is malformed, out of range or set twice
    */
   List<String> arguments() {
+    return arguments(machineMemoryBytes() >> 20);
+  }
+
+  /** Returns these options for JVMs on other machines, whose memory is not known. */
+  List<String> remoteArguments() {
+    return arguments(Long.MAX_VALUE);
+  }
+
+  private List<String> arguments(long memoryMib) {
     // The JVM needs `--add-opens VALUE` as two words or with an equals sign.
     Stream<String> given = options.stream().map(each -> each.replaceFirst("^(--[a-z-]+) +", "$1="));
     if (heap == null) {
@@ -80,7 +89,7 @@ final class JvmOptions {
     if (options.stream().anyMatch(MAX_HEAP.asMatchPredicate())) {
       throw new IllegalArgumentException("--heap and --jvm-option both set the heap; remove one");
     }
-    return Stream.concat(Stream.of("-Xmx" + mebibytesOf(heap) + "m"), given).toList();
+    return Stream.concat(Stream.of("-Xmx" + mebibytesOf(heap, memoryMib) + "m"), given).toList();
   }
 
   /** Tests if the user has sized the heap, by these options or in the environment. */
@@ -92,14 +101,13 @@ final class JvmOptions {
   Optional<String> describeOvercommit(int nodes) {
     long memoryMib = machineMemoryBytes() >> 20;
     return Optional.ofNullable(heap)
-        .filter(size -> mebibytesOf(size) * nodes > memoryMib)
+        .filter(size -> mebibytesOf(size, memoryMib) * nodes > memoryMib)
         .map(size ->
             "%s heaps of %s exceed the memory of %s MiB, so the system may kill nodes; lower --heap or --nodes"
                 .formatted(nodes, size, memoryMib));
   }
 
-  private static long mebibytesOf(String size) {
-    long memoryMib = machineMemoryBytes() >> 20;
+  private static long mebibytesOf(String size, long memoryMib) {
     Matcher parts = SIZE.matcher(size);
     double mebibytes = 0;
     if (parts.matches()) {
@@ -108,9 +116,10 @@ final class JvmOptions {
       mebibytes = Double.parseDouble(parts.group(1)) * Math.pow(1_024, power - 2);
     }
     if (mebibytes < MIN_HEAP_MIB || mebibytes > memoryMib) {
+      String limit = memoryMib == Long.MAX_VALUE ? "a host" : memoryMib + "m";
       throw new IllegalArgumentException(
-          "--heap must be a size such as 512m or 4g, from %sm to the memory of %sm, but is [%s]"
-              .formatted(MIN_HEAP_MIB, memoryMib, size));
+          "--heap must be a size such as 512m or 4g, from %sm to the memory of %s, but is [%s]"
+              .formatted(MIN_HEAP_MIB, limit, size));
     }
     return (long) mebibytes;
   }

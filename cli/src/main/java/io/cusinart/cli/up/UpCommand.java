@@ -1,5 +1,6 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.cli.hosts.UpOnHosts;
 import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
@@ -35,15 +36,35 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "up",
     mixinStandardHelpOptions = true,
-    description = "Runs a supervised cluster on this machine. Ctrl-C stops it cleanly.")
+    description =
+        "Runs a supervised cluster on this machine until Ctrl-C, or starts one on other machines.")
 public final class UpCommand implements Callable<Integer> {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+
+  private static final List<String> LOCAL_OPTIONS =
+      List.of(
+          "--nodes",
+          "--again",
+          "--dir",
+          "--tls",
+          "--http",
+          "--relays",
+          "--debug",
+          "--no-dashboard");
 
   @Option(
       names = "--nodes",
       description = "Number of nodes, 1 to 100. A cluster that has grown keeps its size.")
   private int nodes;
+
+  @Option(
+      names = "--hosts",
+      split = ",",
+      paramLabel = "[USER@]HOST[=ADDRESS]",
+      description =
+          "Starts a node on each host over SSH, writes a profile for later commands, and exits. Repeat it to add hosts, renew certificates or upgrade.")
+  private @Nullable List<String> hosts;
 
   @Option(
       names = "--again",
@@ -97,14 +118,28 @@ public final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (hosts != null) {
+      refuseLocalOptions();
+      return new UpOnHosts(hosts, jvm.remoteArguments(), services, config, lib).run(spec);
+    }
     if (again != null) {
       return startAgain(again);
     }
     if (nodes == 0) {
       throw new ParameterException(
-          spec.commandLine(), "Missing required option: '--nodes=<nodes>'");
+          spec.commandLine(), "Missing required option: '--nodes=<nodes>' or '--hosts'");
     }
     return runNodes();
+  }
+
+  private void refuseLocalOptions() {
+    for (String option : LOCAL_OPTIONS) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw new ParameterException(
+            spec.commandLine(),
+            option + " is for nodes on this machine, and cannot be used with --hosts");
+      }
+    }
   }
 
   private int startAgain(String node) {

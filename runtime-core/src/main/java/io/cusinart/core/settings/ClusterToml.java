@@ -68,6 +68,11 @@ public final class ClusterToml {
     }
   }
 
+  /** Returns only the values of the file, below {@code cusinart}. They are not validated. */
+  public Config values() {
+    return values;
+  }
+
   private NodeSettings read(Config first) {
     return SettingsLoader.read(resolved(first).getConfig(NodeSettings.ROOT), file);
   }

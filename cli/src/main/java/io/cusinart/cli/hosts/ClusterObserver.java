@@ -1,0 +1,91 @@
+package io.cusinart.cli.hosts;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.remote.ClusterAccess;
+import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.operator.OperatorReply.Status;
+import io.cusinart.core.settings.NodeSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Asks the nodes of a profile about their cluster. Not thread-safe; methods block. */
+final class ClusterObserver implements AutoCloseable {
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The part of a reply of the service {@code drivers} that matters here. */
+  private record Program(String name, String state) {}
+
+  private final ClusterAccess access;
+
+  ClusterObserver(ClusterProfile profile) {
+    // The profile's certificate is used even if CUSINART_OPTS names another.
+    this.access =
+        ClusterAccess.of(profile, NodeSettings.defaults().withTls(profile.tls().toString()));
+  }
+
+  /** Returns the cluster as a member sees it; empty if none replies. */
+  Optional<Status> findStatus() {
+    try (OperatorClient client = access.openClient()) {
+      return Optional.of(client.status());
+    } catch (RuntimeFailure.Unavailable _) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Waits until a node reports a status without an obstacle, and returns that status.
+   *
+   * @param advice the end of the message if the time runs out
+   * @throws HostFailureException with the obstacle if the time runs out
+   */
+  Status await(
+      String address, Function<ClusterReadiness, Optional<String>> obstacle, String advice) {
+    long end = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      String reason;
+      try (OperatorClient client = access.openClient(address)) {
+        Status status = client.status();
+        Optional<String> found = obstacle.apply(new ClusterReadiness(status));
+        if (found.isEmpty()) {
+          return status;
+        }
+        reason = found.get();
+      } catch (RuntimeFailure.Unavailable silent) {
+        reason = String.valueOf(silent.getMessage());
+      }
+      if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
+        throw new HostFailureException(
+            List.of("after %d s, %s; %s".formatted(TIMEOUT.toSeconds(), reason, advice)));
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    }
+  }
+
+  /** Returns the names of the programs whose {@code main} runs on a node. */
+  List<String> programsOn(String node, String address) {
+    try (OperatorClient client = access.openClient(address)) {
+      String reply = client.query("drivers", "list", "{}", REPLY_TIMEOUT);
+      return Stream.of(CommandJson.read(reply, Program[].class))
+          .filter(each -> "running".equals(each.state()) && each.name().endsWith("@" + node))
+          .map(Program::name)
+          .toList();
+    } catch (RuntimeFailure.Unavailable | RuntimeFailure.Invalid _) {
+      // A node that is broken must not prevent the restart that repairs it.
+      return List.of();
+    }
+  }
+
+  @Override
+  public void close() {
+    access.close();
+  }
+}

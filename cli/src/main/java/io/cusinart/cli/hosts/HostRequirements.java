@@ -1,0 +1,93 @@
+package io.cusinart.cli.hosts;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * The conditions under which a host can run a node. Pure.
+ *
+ * @param ports the ports of the node, with their settings
+ * @param releaseBytes the size of the files to install
+ * @param authority the SHA-256 of the cluster's {@code authority.pem}; empty if there is none yet
+ */
+record HostRequirements(SortedMap<Integer, String> ports, long releaseBytes, String authority) {
+
+  /** Space for the AOT caches of a release. */
+  private static final long CACHE_MIB = 256;
+
+  /** Space for the first files of a node. */
+  private static final long NODE_MIB = 64;
+
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
+
+  /** Returns one line for each condition that a host does not meet. */
+  List<String> problemsOf(HostFacts host) {
+    if (!host.text("system").equals("Linux")) {
+      return List.of("a node needs Linux, but the system is [%s]".formatted(host.text("system")));
+    }
+    var problems = new ArrayList<String>();
+    if (!host.has("java")) {
+      problems.add("has no Java 25 or newer; install one, or set JAVA_HOME for SSH commands");
+    } else if (host.has("java-error")) {
+      problems.add(
+          "its Java does not start (%s); check --heap and --jvm-option"
+              .formatted(host.text("java-error")));
+    }
+    if (host.has("lacks")) {
+      problems.add("lacks programs; install " + String.join(", ", host.words("lacks")));
+    }
+    if (host.has("authority") && !host.text("authority").equals(authority)) {
+      problems.add(
+          "%s has the node of another authority; restore that cluster's profile, or stop the node and delete the directory"
+              .formatted(host.text("directory")));
+    }
+    Stream.of(checkDisk(host), checkClock(host), checkPorts(host))
+        .forEach(problem -> problem.ifPresent(problems::add));
+    return problems;
+  }
+
+  private Optional<String> checkDisk(HostFacts host) {
+    if (!host.has("writable")) {
+      return Optional.of(
+          "%s cannot be written; correct its permissions, or set XDG_DATA_HOME for SSH commands"
+              .formatted(host.text("directory")));
+    }
+    long needed = NODE_MIB + (host.has("installed") ? 0 : (releaseBytes >> 20) + CACHE_MIB);
+    long free = host.number("free-kib").orElse(Long.MAX_VALUE) >> 10;
+    return free >= needed
+        ? Optional.empty()
+        : Optional.of(
+            "%s has %d MiB free, but needs %d MiB; free some space"
+                .formatted(host.text("directory"), free, needed));
+  }
+
+  /** The host has read its clock at some time between the request and the reply. */
+  private static Optional<String> checkClock(HostFacts host) {
+    long time = host.number("time").orElse(host.asked().getEpochSecond());
+    long ahead = time - host.answered().getEpochSecond();
+    long behind = host.asked().getEpochSecond() - time;
+    return Math.max(ahead, behind) <= MAX_CLOCK_SKEW.toSeconds()
+        ? Optional.empty()
+        : Optional.of(
+            "its clock is %d s %s this machine's, and the limit is %d s; synchronize both with NTP"
+                .formatted(
+                    Math.max(ahead, behind),
+                    ahead > 0 ? "ahead of" : "behind",
+                    MAX_CLOCK_SKEW.toSeconds()));
+  }
+
+  private Optional<String> checkPorts(HostFacts host) {
+    return ports.entrySet().stream()
+        .filter(each -> host.words("listening").contains(each.getKey().toString()))
+        .filter(each -> !host.words("ports").contains(each.getKey().toString()))
+        .map(each -> "%d (%s)".formatted(each.getKey(), each.getValue()))
+        .reduce((first, next) -> first + " and " + next)
+        .map(
+            "another program listens at port %s; stop it, or change the setting with --config"
+                ::formatted);
+  }
+}

@@ -1,0 +1,213 @@
+package io.cusinart.cli.hosts;
+
+import io.cusinart.cli.remote.OutputTail;
+import io.cusinart.cli.remote.SshDestination;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Runs the steps of {@code host.sh} on hosts. Thread-safe; methods block.
+ *
+ * <p>The remote command is always {@code bash -s}. The script and its quoted arguments follow on
+ * the standard input, so no value reaches the user's login shell or the list of processes.
+ */
+final class HostShell {
+
+  /** A jump host's {@code sshd} drops connections when more than ten are being opened. */
+  private static final int MAX_PARALLEL = 8;
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(2);
+
+  /**
+   * A call of a step.
+   *
+   * @param input a file that the step reads from its standard input
+   */
+  record Step(List<String> words, Optional<Path> input, Duration timeout) {
+
+    static Step of(String name, List<String> arguments) {
+      return new Step(
+          Stream.concat(Stream.of(name), arguments.stream()).toList(), Optional.empty(), TIMEOUT);
+    }
+
+    static Step of(String name, String... arguments) {
+      return of(name, List.of(arguments));
+    }
+
+    static Step stop(HostedSettings settings) {
+      Duration timeout = settings.stopTimeout();
+      return of("stop", String.valueOf(timeout.toSeconds())).plusTime(timeout);
+    }
+
+    Step withInput(Path file) {
+      return new Step(words, Optional.of(file), timeout);
+    }
+
+    Step plusTime(Duration more) {
+      return new Step(words, input, timeout.plus(more));
+    }
+  }
+
+  private final String profile;
+  private final String functions;
+  private final List<String> members;
+
+  /**
+   * Creates a shell for the nodes of a profile.
+   *
+   * @param launcher the functions of the launcher, which only the step {@code inspect} needs
+   * @param members the hosts that the profile has
+   */
+  HostShell(String profile, String launcher, List<SshHost> members) {
+    this.members = members.stream().map(SshHost::name).toList();
+    this.profile = profile;
+    this.functions = launcher + resource("host.sh");
+  }
+
+  static String resource(String name) {
+    try (InputStream in = Objects.requireNonNull(HostShell.class.getResourceAsStream(name), name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(name + " cannot be read from the jar: " + failed, failed);
+    }
+  }
+
+  /** Returns the words as a POSIX shell reads them back. */
+  static String quote(List<String> words) {
+    return words.stream()
+        .map(word -> "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" "));
+  }
+
+  /** Returns the input of {@code bash -s}. The shell reads no further than the last line. */
+  String scriptOf(SshHost host, Step step) {
+    return "%s\nrun_step %s %s; exit\n"
+        .formatted(functions, quote(List.of(profile, host.name())), quote(step.words()));
+  }
+
+  /**
+   * Runs a step.
+   *
+   * @throws HostFailureException if it fails, or SSH does
+   */
+  HostFacts run(SshHost host, Step step) {
+    Instant asked = Instant.now();
+    Process ssh = host.destination().start(List.of("-o", "ClearAllForwardings=yes"), "bash -s");
+    OutputTail output = OutputTail.of(ssh.getInputStream());
+    OutputTail errors = OutputTail.of(ssh.getErrorStream());
+    Thread.ofPlatform().daemon().name("ssh-input").start(() -> send(ssh, host, step));
+    try {
+      if (!ssh.waitFor(step.timeout())) {
+        throw new HostFailureException(
+            host,
+            "the step %s has not ended within %d s; check the host, and repeat the command"
+                .formatted(step.words().getFirst(), step.timeout().toSeconds()));
+      }
+      output.awaitEnd(OUTPUT_TIMEOUT);
+      if (ssh.exitValue() != 0) {
+        errors.awaitEnd(OUTPUT_TIMEOUT);
+        throw failure(host, ssh.exitValue(), errors.lastLineOr("status " + ssh.exitValue()));
+      }
+      return HostFacts.parse(output.lines(), asked, Instant.now());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new HostFailureException(host, "interrupted");
+    } finally {
+      ssh.destroy();
+    }
+  }
+
+  private void send(Process ssh, SshHost host, Step step) {
+    try (OutputStream in = ssh.getOutputStream()) {
+      in.write(scriptOf(host, step).getBytes(StandardCharsets.UTF_8));
+      if (step.input().isPresent()) {
+        Files.copy(step.input().get(), in);
+      }
+    } catch (IOException _) {
+      // The step has ended early, or notices that its input is incomplete, and says why.
+    }
+  }
+
+  private HostFailureException failure(SshHost host, int status, String reason) {
+    if (status == SshDestination.FAILED) {
+      return new HostFailureException(
+          host,
+          "SSH has failed (%s); check that `ssh %s` logs in without a prompt%s"
+              .formatted(
+                  reason.replaceFirst("^ssh: ", ""),
+                  host.ssh(),
+                  members.contains(host.name())
+                      ? ", or if the host is lost, run `cusinart down --remove %s`"
+                          .formatted(host.name())
+                      : ""));
+    }
+    boolean isFull = reason.matches(".*(No space left|quota exceeded).*");
+    return new HostFailureException(
+        host, isFull ? reason + "; free some space there, and repeat the command" : reason);
+  }
+
+  /** Tests if a host's {@code sshd} refuses to forward connections to an address. */
+  boolean refusesTunnels(SshHost host, String target) {
+    Process ssh = host.destination().start(List.of("-W", target), "true");
+    try {
+      ssh.getOutputStream().close();
+      return OutputTail.of(ssh.getErrorStream())
+          .await("administratively prohibited", TIMEOUT.dividedBy(4));
+    } catch (IOException _) {
+      return false;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    } finally {
+      ssh.destroy();
+    }
+  }
+
+  /**
+   * Runs an action for several hosts at a time, and waits for all of them.
+   *
+   * @throws HostFailureException with the problems of all hosts
+   */
+  static void forEach(List<SshHost> hosts, Consumer<SshHost> action) {
+    var problems = new ArrayList<String>();
+    try (ExecutorService threads = Executors.newFixedThreadPool(MAX_PARALLEL)) {
+      List<CompletableFuture<Void>> results =
+          hosts.stream()
+              .map(host -> CompletableFuture.runAsync(() -> action.accept(host), threads))
+              .toList();
+      for (CompletableFuture<Void> result : results) {
+        try {
+          result.join();
+        } catch (CompletionException failed) {
+          switch (failed.getCause()) {
+            case HostFailureException known -> problems.addAll(known.problems());
+            case RuntimeException other -> throw other;
+            case null, default -> throw failed;
+          }
+        }
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new HostFailureException(problems);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.cusinart.cli.hosts;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The command line of the node on one host, as the file {@code launch} that {@code supervisor.sh}
+ * reads. Immutable.
+ *
+ * @param fingerprint a digest of all that only a restart can change; seeds and size are not part of
+ *     it
+ */
+record NodeLaunch(String text, String fingerprint) {
+
+  private static final String ALL_ADDRESSES = "0.0.0.0";
+
+  /**
+   * Creates the launch of a node.
+   *
+   * @param libraries the paths of the user's jars in the release
+   */
+  static NodeLaunch of(
+      SshHost host,
+      HostFacts facts,
+      HostedSettings settings,
+      String release,
+      List<String> libraries) {
+    // A public address behind NAT is on no interface, and a name may resolve to the loopback.
+    String bind = facts.hasAddress(host.address()) ? host.address() : ALL_ADDRESSES;
+    var arguments =
+        new ArrayList<>(List.of("--name", host.name(), "--host", host.address(), "--bind", bind));
+    libraries.forEach(jar -> arguments.addAll(List.of("--lib", "releases/" + release + "/" + jar)));
+    var jvm = new ArrayList<String>();
+    settings.publishedHostKeys().forEach(key -> jvm.add("-Dcusinart." + key + "=" + bind));
+    jvm.addAll(settings.options().jvm());
+    String ports =
+        Stream.concat(Stream.of(settings.nodePort()), settings.ports().keySet().stream())
+            .distinct()
+            .map(String::valueOf)
+            .collect(Collectors.joining(" "));
+    String command =
+        assignment("release", release)
+            + assignment("ports", ports)
+            + assignment("export CUSINART_OPTS", String.join(" ", jvm))
+            + "arguments=(%s)\n".formatted(HostShell.quote(arguments));
+    String fingerprint = Sha256.of(command + settings.fixedText());
+    return new NodeLaunch(
+        command
+            + assignment("export JAVA_HOME", facts.text("java"))
+            + assignment("fingerprint", fingerprint),
+        fingerprint);
+  }
+
+  private static String assignment(String variable, String value) {
+    return variable + "=" + HostShell.quote(List.of(value)) + "\n";
+  }
+}

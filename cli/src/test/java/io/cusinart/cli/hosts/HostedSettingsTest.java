@@ -1,0 +1,89 @@
+package io.cusinart.cli.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.core.settings.ClusterToml;
+import io.cusinart.core.settings.NodeSettings;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class HostedSettingsTest {
+
+  private static final SshHost ADA = SshHost.parse("ada=10.0.0.1");
+  private static final HostInventory ONE =
+      new HostInventory("me", List.of(ADA), 1, false, HostedOptions.NONE);
+
+  private static HostedSettings settings(String toml, String... services) {
+    return new HostedSettings(
+        HostedOptions.NONE
+            .withSettings(HostedSettings.valuesOf(ClusterToml.parse("mine.toml", toml)))
+            .plusServices(List.of(services)));
+  }
+
+  private static NodeLaunch launch(HostedSettings settings, String release, String addresses) {
+    var facts = new HostFacts(Map.of("addresses", addresses), Instant.EPOCH, Instant.EPOCH);
+    return NodeLaunch.of(ADA, facts, settings, release, List.of());
+  }
+
+  @Test
+  void fileHasTheUsersSettingsAndThoseOfTheCluster() {
+    HostedSettings settings =
+        settings(
+            "[node]\nport = 9100\n[code]\nshipping = false\n[kvs]\npassword = 'a\"\\ $b'\n", "kvs");
+    ClusterToml file =
+        ClusterToml.parse("cluster.toml", settings.fileOf(ONE.plus(SshHost.parse("bo=fd00::2"))));
+
+    NodeSettings node = file.alone();
+    assertThat(node.seeds()).containsExactly("10.0.0.1:9100", "[fd00::2]:9100");
+    assertThat(node.kernel().cluster().size()).isEqualTo(2);
+    assertThat(node.kernel().transport().actorPort()).isEqualTo(9101);
+    assertThat(file.values().getBoolean("cusinart.code.shipping")).isFalse();
+    assertThat(file.values().getString("cusinart.kvs.password")).isEqualTo("a\"\\ $b");
+  }
+
+  @Test
+  void emptyFileGivesTheDefaults() {
+    assertThat(settings("").fixedText()).contains("node.port = 7000\n", "code.shipping = true\n");
+  }
+
+  @Test
+  void settingsThatDifferBetweenHostsAndPortsThatCollideAreRefused() {
+    assertThatThrownBy(() -> settings("\nnode.host = 'ada'"))
+        .hasMessageContaining("mine.toml:2: node.host is chosen by");
+    assertThatThrownBy(() -> settings("kvs.port = 7001", "kvs"))
+        .hasMessageContaining("both use port 7001");
+  }
+
+  @Test
+  void onlyServicesThatAuthenticateListenOnTheHostsAddress() {
+    assertThat(settings("", "kvs", "log", "files").publishedHostKeys())
+        .containsExactly("files.host", "kvs.host", "log-service.host");
+    assertThat(
+            settings("kvs.tls = false\nfiles.host = '127.0.0.1'", "kvs", "files")
+                .publishedHostKeys())
+        .isEmpty();
+  }
+
+  @Test
+  void addressThatIsOnNoInterfaceIsOnlyAdvertised() {
+    assertThat(launch(settings(""), "r", "10.0.0.1").text()).contains("'--bind' '10.0.0.1'");
+    assertThat(launch(settings(""), "r", "172.16.0.1").text())
+        .contains("'--host' '10.0.0.1' '--bind' '0.0.0.0'");
+  }
+
+  @Test
+  void releaseSettingsAndServicesChangeTheFingerprint() {
+    assertThat(
+            Stream.of(
+                    launch(settings(""), "r", "10.0.0.1"),
+                    launch(settings(""), "s", "10.0.0.1"),
+                    launch(settings("", "chat"), "r", "10.0.0.1"),
+                    launch(settings("execution.cpu-threads = 2"), "r", "10.0.0.1"))
+                .map(NodeLaunch::fingerprint))
+        .doesNotHaveDuplicates();
+  }
+}
