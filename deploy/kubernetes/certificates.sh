@@ -17,7 +17,7 @@ fi
 # Nothing is printed before all certificates exist: half a Secret must not replace a whole one.
 [[ -f $ca/authority-key.pem ]] || "$cusinart" ca init --dir "$ca" >&2
 for ((i = 0; i < pods; i++)); do
-  "$cusinart" ca issue "cusinart-$i" --dir "$ca" --force \
+  "$cusinart" ca issue "cusinart-$i" --dir "$ca" --force --role node --role deploy \
     --host "cusinart-$i.cusinart.$namespace.svc.cluster.local" >&2
 done
 
