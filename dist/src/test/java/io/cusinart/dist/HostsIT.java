@@ -256,4 +256,19 @@ final class HostsIT {
     assertThat(run("up --hosts ada")).contains("3 nodes are up");
     assertThat(run("kvs get greeting")).isEqualToIgnoringWhitespace("hello");
   }
+
+  @Test
+  @Order(12)
+  void noNodeIsRestartedWhileOneRunsAProgram() throws IOException {
+    List<Long> running = lab().pidsOf(FIRST);
+    Files.writeString(
+        lab().work().resolve("Idle.java"),
+        "void main() throws Exception { Thread.currentThread().join(); }");
+    run("submit --detach Idle.java");
+    assertThat(errorsOf("up --hosts ada --heap 300m"))
+        .singleElement()
+        .asString()
+        .contains("needs a restart", "Idle-");
+    assertThat(lab().pidsOf(FIRST)).isEqualTo(running);
+  }
 }

@@ -41,6 +41,17 @@ final class ClusterObserver implements AutoCloseable {
     }
   }
 
+  /** Tests if a node is known not to be up: by its own reply, or without one by another node's. */
+  boolean isOutside(String node, String address) {
+    Optional<Status> status;
+    try (OperatorClient client = access.openClient(address)) {
+      status = Optional.of(client.status());
+    } catch (RuntimeFailure.Unavailable _) {
+      status = findStatus();
+    }
+    return status.filter(each -> !new ClusterReadiness(each).isUp(node)).isPresent();
+  }
+
   /**
    * Waits until a node reports a status without an obstacle, and returns that status.
    *

@@ -37,15 +37,13 @@ record ClusterReadiness(Status status) {
 
   /**
    * Returns the reason why a node must not be restarted now: another node is missing or not ready,
-   * or a shard is not complete. A node that is not up may always be restarted.
+   * or a shard is not complete.
    */
   Optional<String> findObstacleToRestart(String node, List<String> all) {
     boolean redundant = all.size() >= MIN_REDUNDANT_NODES;
-    return isUp(node)
-        ? findObstacle(
-            all.stream().filter(each -> !each.equals(node)).toList(),
-            issue -> issue.blocking() || (redundant && issue.check().startsWith("shards-")))
-        : Optional.empty();
+    return findObstacle(
+        all.stream().filter(each -> !each.equals(node)).toList(),
+        issue -> issue.blocking() || (redundant && issue.check().startsWith("shards-")));
   }
 
   private Optional<String> findObstacle(List<String> nodes, Predicate<HealthIssue> matters) {

@@ -4,12 +4,10 @@ import io.cusinart.cli.hosts.HostShell.Step;
 import io.cusinart.core.operator.OperatorReply.Status;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -152,25 +150,25 @@ final class Rollout {
     out.accept("%s is up at %s".formatted(host.name(), addressOf(host)));
   }
 
-  /** Asks the node that was restarted last, because the others may not know its problems yet. */
+  /**
+   * Restarts first the nodes that are outside the cluster, which depends on none of them. Before
+   * each other restart, it asks the node that was started last, whose problems the others may not
+   * know yet.
+   */
   private void restart(List<SshHost> outdated, HostInventory inventory, ClusterObserver cluster) {
-    Optional<ClusterReadiness> before =
-        outdated.isEmpty() ? Optional.empty() : cluster.findStatus().map(ClusterReadiness::new);
-    List<SshHost> brokenFirst =
-        outdated.stream()
-            .sorted(
-                Comparator.comparing(
-                    host -> before.filter(each -> each.isUp(host.name())).isPresent()))
-            .toList();
+    List<SshHost> outside =
+        outdated.stream().filter(host -> cluster.isOutside(host.name(), addressOf(host))).toList();
     SshHost witness = null;
-    for (SshHost host : brokenFirst) {
-      var _ =
-          cluster.await(
-              addressOf(witness == null ? host : witness),
-              status -> status.findObstacleToRestart(host.name(), namesOf(inventory.hosts())),
-              "%s was not restarted; repeat the command when the cluster is healthy, or after `cusinart down`"
-                  .formatted(host.name()));
-      requireNoPrograms(host, cluster);
+    for (SshHost host : Stream.concat(outside.stream(), outdated.stream()).distinct().toList()) {
+      if (!outside.contains(host)) {
+        var _ =
+            cluster.await(
+                addressOf(witness == null ? host : witness),
+                status -> status.findObstacleToRestart(host.name(), namesOf(inventory.hosts())),
+                "%s was not restarted; repeat the command when the cluster is healthy, or after `cusinart down`"
+                    .formatted(host.name()));
+        requireNoPrograms(host, cluster);
+      }
       out.accept("restarting " + host.name());
       start(host, inventory);
       witness = host;

@@ -27,6 +27,8 @@ public final class ClusterAccess implements AutoCloseable {
 
   private static final int MAX_REPORTED = 3;
 
+  private record Contact(String address, boolean isMember) {}
+
   /** The addresses of the workers, beginning with the one that replied last. */
   private volatile List<String> candidates;
 
@@ -136,25 +138,36 @@ public final class ClusterAccess implements AutoCloseable {
 
   /**
    * Returns an address at which a worker has just replied. Tries each worker once, beginning with
-   * the one that replied last. Call it again after a lost connection: it opens new tunnels.
+   * the one that replied last. Of a profile, it prefers workers that are members. Call it again
+   * after a lost connection: it opens new tunnels.
    *
    * @throws RuntimeFailure.Unavailable if none replies
    * @throws RuntimeFailure.Invalid if the certificate cannot be used
    */
   public synchronized String connect() {
     var failures = new ArrayList<String>();
+    Optional<String> joining = Optional.empty();
     for (int left = candidates.size(); left > 0; left--) {
       String node = candidates.getFirst();
       try {
-        return connect(node);
+        Contact contact = connect(node);
+        if (contact.isMember() || profile.isEmpty()) {
+          return contact.address();
+        }
+        joining = joining.or(() -> Optional.of(node));
       } catch (RuntimeFailure.Unavailable silent) {
         if (profile.isEmpty() && left == 1) {
           throw silent;
         }
         failures.add(
             nodeAt(node).map(ClusterProfile.Node::name).orElse(node) + ": " + silent.getMessage());
-        candidates = Stream.concat(candidates.stream().skip(1), Stream.of(node)).toList();
       }
+      candidates = Stream.concat(candidates.stream().skip(1), Stream.of(node)).toList();
+    }
+    if (joining.isPresent()) {
+      String node = joining.get();
+      candidates = Stream.concat(Stream.of(node), candidates.stream()).distinct().toList();
+      return routeTo(node);
     }
     String start =
         "`cusinart up --hosts %s`"
@@ -171,7 +184,7 @@ public final class ClusterAccess implements AutoCloseable {
     return new RuntimeFailure.Unavailable(message, Duration.ofSeconds(1));
   }
 
-  private String connect(String node) {
+  private Contact connect(String node) {
     Optional<NodeRoute> found = routeOf(node);
     if (found.isEmpty()) {
       return introduce(node);
@@ -195,10 +208,9 @@ public final class ClusterAccess implements AutoCloseable {
     }
   }
 
-  private String introduce(String route) {
+  private Contact introduce(String route) {
     try (var client = OperatorClient.of(route, settings)) {
-      var _ = client.introduction();
-      return route;
+      return new Contact(route, client.introduction().member());
     }
   }
 

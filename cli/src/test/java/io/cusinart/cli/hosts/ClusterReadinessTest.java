@@ -45,7 +45,6 @@ final class ClusterReadinessTest {
             up("cy"));
     assertThat(cluster.findObstacleToRestart("ada", ALL)).isEmpty();
     assertThat(cluster.findObstacleToRestart("bo", ALL)).hasValue("ada reports: stuck");
-    assertThat(cluster(up("ada")).findObstacleToRestart("cy", ALL)).isEmpty();
   }
 
   @Test

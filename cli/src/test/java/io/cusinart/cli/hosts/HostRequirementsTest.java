@@ -83,6 +83,15 @@ final class HostRequirementsTest {
   }
 
   @Test
+  void directoryMustLeaveRoomForTheConsolesSocket() {
+    assertThat(problemsWith(Map.of("directory", "/" + "d".repeat(87)))).isEmpty();
+    assertThat(problemsWith(Map.of("directory", "/" + "d".repeat(88))))
+        .singleElement()
+        .asString()
+        .contains("89 bytes");
+  }
+
+  @Test
   void installedReleaseNeedsLittleSpace() {
     assertThat(problemsWith(Map.of("free-kib", "102400", "installed", "yes"))).isEmpty();
   }
