@@ -35,6 +35,9 @@ final class DriverOutput {
   private static final byte STDERR = 2;
   private static final String PREFIX = "output-";
 
+  /** The time after its last request for which a reader holds up the program. */
+  private static final Duration READER_TIMEOUT = Duration.ofSeconds(30);
+
   private final Path directory;
   private final long maxBytes;
   private final DriverDisk disk;
@@ -43,7 +46,10 @@ final class DriverOutput {
   private final TreeSet<Long> segments = new TreeSet<>();
 
   private long end;
+  private boolean exited;
   private boolean closed;
+  private long readerOffset = Long.MAX_VALUE;
+  private long readerDeadlineNanos;
 
   /** The notice about output that could not be written since the last frame; empty if none. */
   private String unwritten = "";
@@ -63,8 +69,18 @@ final class DriverOutput {
     }
   }
 
-  /** Appends bytes. If the disk is full, they are dropped, and readers are told so. */
-  synchronized void append(boolean stderr, byte[] bytes, int length) {
+  /**
+   * Appends bytes. Like a pipe, waits instead of displacing output that the latest reader still
+   * lacks. If the disk is full, the bytes are dropped, and readers are told so.
+   */
+  synchronized void append(boolean stderr, byte[] bytes, int length) throws InterruptedException {
+    while (!exited
+        && segments.size() > 1
+        && !fits(length)
+        && readerOffset < segments.getLast()
+        && readerDeadlineNanos - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, readerDeadlineNanos - System.nanoTime());
+    }
     if (closed) {
       return;
     }
@@ -85,7 +101,7 @@ final class DriverOutput {
   private void writeFrame(byte kind, byte[] bytes, int length) throws IOException {
     var frame = ByteBuffer.allocate(HEADER_BYTES + length);
     frame.put(kind).putInt(length).put(bytes, 0, length);
-    if (segments.isEmpty() || end - segments.getLast() + frame.capacity() > maxBytes / 2) {
+    if (segments.isEmpty() || !(exited || fits(length))) {
       if (segments.size() > 1) {
         Files.deleteIfExists(fileOf(segments.removeFirst()));
       }
@@ -99,8 +115,18 @@ final class DriverOutput {
     end += frame.capacity();
   }
 
+  private boolean fits(int length) {
+    return end - segments.getLast() + HEADER_BYTES + length <= maxBytes / 2;
+  }
+
   private Path fileOf(long start) {
     return directory.resolve(PREFIX + start);
+  }
+
+  /** Lets the little that is left in the pipes of an ended process exceed the limit at once. */
+  synchronized void onExit() {
+    exited = true;
+    notifyAll();
   }
 
   /** Marks the end of the output. */
@@ -113,6 +139,9 @@ final class DriverOutput {
    * Returns the frames from an offset on, after waiting for at most this time if there are none.
    */
   synchronized Page read(long offset, Duration wait) throws IOException, InterruptedException {
+    readerOffset = offset;
+    readerDeadlineNanos = System.nanoTime() + READER_TIMEOUT.toNanos();
+    notifyAll();
     long deadlineNanos = System.nanoTime() + wait.toNanos();
     while (offset >= end && !closed && deadlineNanos - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());

@@ -31,7 +31,7 @@ final class DriverProcess {
         List.of(
             threads.start(() -> copy(started.getInputStream(), false, output)),
             threads.start(() -> copy(started.getErrorStream(), true, output)));
-    threads.start(() -> onExit.accept(awaitExit(started, readers)));
+    threads.start(() -> onExit.accept(awaitExit(started, readers, output)));
   }
 
   private static void copy(InputStream pipe, boolean stderr, DriverOutput output) {
@@ -40,15 +40,16 @@ final class DriverProcess {
       for (int length; (length = pipe.read(buffer)) > 0; ) {
         output.append(stderr, buffer, length);
       }
-    } catch (IOException _) {
+    } catch (IOException | InterruptedException _) {
       // A broken pipe is the end of the output.
     }
   }
 
-  private static int awaitExit(Process process, List<Thread> readers) {
+  private static int awaitExit(Process process, List<Thread> readers, DriverOutput output) {
     while (true) {
       try {
         int status = process.waitFor();
+        output.onExit();
         for (Thread reader : readers) {
           var _ = reader.join(DRAIN_TIMEOUT);
         }

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,7 +31,8 @@ final class DriverOutputTest {
     return new DriverOutput(directory, maxBytes, new DriverDisk(_ -> usableBytes));
   }
 
-  private static void append(DriverOutput output, boolean stderr, String text) {
+  private static void append(DriverOutput output, boolean stderr, String text)
+      throws InterruptedException {
     byte[] bytes = text.getBytes(UTF_8);
     output.append(stderr, bytes, bytes.length);
   }
@@ -64,13 +67,37 @@ final class DriverOutputTest {
   @Test
   void outputBeyondTheLimitDisplacesTheOldest() throws Exception {
     DriverOutput output = open(40);
-    IntStream.range(0, 10).forEach(i -> append(output, false, "line" + i));
+    for (int i = 0; i < 10; i++) {
+      append(output, false, "line" + i);
+    }
     output.close();
 
     List<String> read = readAll(output, 0);
     assertThat(read.getFirst()).contains("max-output-bytes 40");
     assertThat(read.stream().skip(1)).containsExactly("line6", "line7", "line8", "line9");
     assertThat(DriverDisk.list(directory)).hasSize(2);
+  }
+
+  @Test
+  void aSlowReaderHoldsUpTheProgramAndMissesNothing() throws Exception {
+    DriverOutput output = open(40);
+    output.read(0, Duration.ZERO);
+    List<String> lines = IntStream.range(0, 10).mapToObj(i -> "line" + i).toList();
+    var program =
+        new FutureTask<>(() -> {
+          for (String line : lines) {
+            append(output, false, line);
+          }
+          output.close();
+          return true;
+        });
+    Thread writer = Thread.ofPlatform().daemon().start(program);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> program.isDone() || writer.getState() == Thread.State.TIMED_WAITING);
+
+    assertThat(readAll(output, 0)).isEqualTo(lines);
+    assertThat(program.get()).isTrue();
   }
 
   @Test
