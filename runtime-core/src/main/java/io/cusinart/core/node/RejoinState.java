@@ -40,7 +40,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -74,8 +73,8 @@ final class RejoinState {
   private volatile Optional<String> outsideReason = Optional.of(STARTING);
   private volatile long incarnation;
 
-  /** The termination of the latest actor system, which a bad network can delay. */
-  private volatile CompletableFuture<?> systemTerminated = CompletableFuture.completedFuture(true);
+  /** The latest actor system, whose termination a bad network can delay. */
+  private volatile Optional<ActorSystem<?>> latestSystem = Optional.empty();
 
   /**
    * Opens the node's data directory, if it has one, and its port.
@@ -306,6 +305,7 @@ final class RejoinState {
    * @throws RuntimeFailure.Unavailable if the node has no valid certificate or address at present
    */
   void prepareNextStart() {
+    unterminatedSystem().ifPresent(ActorPort::release);
     Optional<Instant> expired = identity().map(TlsIdentity::expires).filter(Instant.now()::isAfter);
     if (expired.isPresent()) {
       String why =
@@ -317,6 +317,10 @@ final class RejoinState {
     address.followMachine(streams);
     nodes.removeAll();
     data.ifPresent(DataDirectory::startedAgain);
+  }
+
+  private Optional<ActorSystem<?>> unterminatedSystem() {
+    return latestSystem.filter(each -> !each.whenTerminated().isCompleted());
   }
 
   NodeDirectory nodes() {
@@ -361,7 +365,7 @@ final class RejoinState {
    * @throws RuntimeFailure.Unavailable if the previous actor system may still hold the port
    */
   ActorSystem<NodeGuardian.Command> createSystem(NodeGuardian.Progress progress) {
-    boolean portReleased = systemTerminated.isDone();
+    boolean portReleased = unterminatedSystem().isEmpty();
     try {
       Config config =
           HeartbeatConfig.configure(
@@ -380,7 +384,7 @@ final class RejoinState {
               ArteryTls.setup(
                   dependencies.identity(), streams.audit(), programs().withRoles(config)));
       diagnostics.setPing(() -> NodeGuardian.echo(system));
-      systemTerminated = system.getWhenTerminated().toCompletableFuture();
+      latestSystem = Optional.of(system);
       return system;
     } catch (org.apache.pekko.remote.RemoteTransportException unbindable) {
       if (!portReleased) {
