@@ -17,11 +17,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Workers fetch the large files of a build from each other. */
+@Tag("long")
 @Timeout(120)
 final class BuildRelayTest {
 

@@ -74,7 +74,8 @@ final class NodeAddressTest {
     var address = new NodeAddress(client, identity, InetAddress.ofLiteral("127.0.0.1")::equals);
 
     try (var streams = StreamManager.start(TLS.kernel().transport(), "127.0.0.2")) {
-      var moved = new InetSocketAddress("127.0.0.1", streams.address().getPort());
+      var moved =
+          new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), streams.address().getPort());
       assertThatThrownBy(() -> address.followMachine(streams))
           .isInstanceOf(RuntimeFailure.Unavailable.class)
           .hasMessageStartingWith("its address is now 127.0.0.1: ")

@@ -4,8 +4,8 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,10 +25,12 @@ final class BuildRelay {
 
   private static final Logger LOG = LoggerFactory.getLogger(BuildRelay.class);
 
+  private record Download(long stamp, CompletableFuture<Boolean> ended) {}
+
   private final BuildLoader loader;
 
-  /** The downloads that other workers may wait for, with the stamps of their builds. */
-  private final Map<CompletableFuture<Boolean>, Long> downloads = new ConcurrentHashMap<>();
+  /** The downloads that other workers may wait for. */
+  private final Set<Download> downloads = ConcurrentHashMap.newKeySet();
 
   BuildRelay(BuildLoader loader) {
     this.loader = loader;
@@ -39,11 +41,11 @@ final class BuildRelay {
    * worker must run it before it waits for another one, or they could wait for each other.
    */
   Runnable beginDownload(long stamp) {
-    var download = new CompletableFuture<Boolean>();
-    downloads.put(download, stamp);
+    var download = new Download(stamp, new CompletableFuture<>());
+    downloads.add(download);
     return () -> {
       downloads.remove(download);
-      download.complete(true);
+      download.ended().complete(true);
     };
   }
 
@@ -53,9 +55,9 @@ final class BuildRelay {
    */
   CompletionStage<CodeMessage> answer(CodeMessage.Read read) {
     CompletableFuture<?>[] running =
-        downloads.entrySet().stream()
-            .filter(each -> each.getValue() == read.build())
-            .map(Map.Entry::getKey)
+        downloads.stream()
+            .filter(each -> each.stamp() == read.build())
+            .map(Download::ended)
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(running)
         .thenApply(_ -> true)
