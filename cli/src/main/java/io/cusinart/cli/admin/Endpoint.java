@@ -78,7 +78,11 @@ public final class Endpoint {
   }
 
   /** Creates a client of the selected node, for several requests. */
-  OperatorClient openClient() {
+  synchronized OperatorClient openClient() {
+    if (access != null && !access.hasProfile()) {
+      // The nodes of `up` may have changed since the last call.
+      access = null;
+    }
     return access().openClient();
   }
 
