@@ -18,14 +18,20 @@ import io.cusinart.cli.admin.StatusCommand;
 import io.cusinart.cli.admin.TasksCommand;
 import io.cusinart.cli.admin.WhyCommand;
 import io.cusinart.cli.ca.CaCommand;
+import io.cusinart.cli.ca.InviteCommand;
+import io.cusinart.cli.ca.JoinCommand;
 import io.cusinart.cli.console.CtlCommand;
 import io.cusinart.cli.demo.DemoCommand;
 import io.cusinart.cli.drill.DrillCommand;
+import io.cusinart.cli.hosts.DownCommand;
+import io.cusinart.cli.hosts.OpenDashboardCommand;
 import io.cusinart.cli.kvs.KvsCommand;
 import io.cusinart.cli.log.LogCommand;
 import io.cusinart.cli.node.ChatCommand;
 import io.cusinart.cli.node.KvsServerCommand;
 import io.cusinart.cli.node.NodeCommand;
+import io.cusinart.cli.submit.AttachCommand;
+import io.cusinart.cli.submit.CancelCommand;
 import io.cusinart.cli.submit.SubmitCommand;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.PlainWriter;
@@ -69,7 +75,11 @@ public final class Main implements Runnable {
           DemoCommand.class,
           NodeCommand.class,
           UpCommand.class,
+          DownCommand.class,
+          OpenDashboardCommand.class,
           SubmitCommand.class,
+          AttachCommand.class,
+          CancelCommand.class,
           StatusCommand.class,
           EventsCommand.class,
           TasksCommand.class,
@@ -91,7 +101,9 @@ public final class Main implements Runnable {
           HealCommand.class,
           DrillCommand.class,
           CtlCommand.class,
-          CaCommand.class);
+          CaCommand.class,
+          InviteCommand.class,
+          JoinCommand.class);
 
   /** Commands that run a node in this process, and with it the code of users. */
   private static final Set<String> NODE_COMMANDS = Set.of("node", "chat", "kvs-server");

@@ -6,11 +6,10 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.kvs.KvsStore.CompareAndSetResult;
 import io.cusinart.cli.kvs.KvsStore.VersionedValue;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.cli.terminal.TextInput;
-import io.cusinart.core.operator.OperatorClient;
-import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.BackupFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -57,6 +57,8 @@ public final class KvsCommand implements Callable<Integer> {
 
   /** Node port of the first server on a machine: that for Redis clients and 10,000. */
   static final int DEFAULT_NODE_PORT = 16_379;
+
+  private static final String DEFAULT_NODE = "127.0.0.1:" + DEFAULT_NODE_PORT;
 
   /** A hundred years. */
   private static final long MAX_TTL_SECONDS = 3_153_600_000L;
@@ -93,10 +95,12 @@ public final class KvsCommand implements Callable<Integer> {
 
   @Option(
       names = "--at",
-      defaultValue = "127.0.0.1:" + DEFAULT_NODE_PORT,
       paramLabel = "HOST:PORT",
-      description = "Address of a node of the store; default: ${DEFAULT-VALUE}.")
-  private String at = "";
+      description =
+          "Address of a node of the store; default: "
+              + DEFAULT_NODE
+              + ", or a node of the profile.")
+  private @Nullable String at;
 
   @Option(
       names = "--ttl",
@@ -134,13 +138,15 @@ public final class KvsCommand implements Callable<Integer> {
     if (ttlSeconds > 0 && action == Action.CAS) {
       throw misuse("cas cannot set --ttl; use `redis-cli set KEY VALUE nx ex SECONDS` for a lock");
     }
-    try (var node = OperatorClient.of(at, tls.applyTo(NodeSettings.defaults()))) {
-      run(new KvsStore(node));
+    try (var access =
+            ClusterAccess.selectServer(at, tls, DEFAULT_NODE, () -> List.of(DEFAULT_NODE));
+        var node = access.openClient()) {
+      run(new KvsStore(node), access);
     }
     return ExitStatus.DONE;
   }
 
-  private void run(KvsStore store) {
+  private void run(KvsStore store, ClusterAccess access) {
     String first = arguments.isEmpty() ? "*" : arguments.getFirst();
     switch (action) {
       case GET -> print(first, store.get(first).orElseThrow(() -> noSuchKey(first)));
@@ -148,7 +154,7 @@ public final class KvsCommand implements Callable<Integer> {
       case CAS -> compareAndSet(store, first);
       case DELETE -> delete(store, first);
       case SCAN -> store.scan(first, key -> println(json ? text(key) : printable(key)));
-      case WATCH -> watch(store, first);
+      case WATCH -> watch(store, first, access);
       case BACKUP -> backup(store, Path.of(first));
       case RESTORE -> printBytes(KvsBackupFile.restore(Path.of(first), store), "restored");
       case SHELL -> runShell(store, first);
@@ -194,14 +200,15 @@ public final class KvsCommand implements Callable<Integer> {
   }
 
   /** Prints the value and every change, forever. */
-  private void watch(KvsStore store, String key) {
+  private void watch(KvsStore store, String key, ClusterAccess access) {
     store.watch(
         key,
         now -> now.ifPresentOrElse(value -> print(key, value), () -> printAbsent(key)),
         () ->
             spec.commandLine()
                 .getErr()
-                .println("the watch fell behind and may have skipped changes"));
+                .println("the watch fell behind and may have skipped changes"),
+        access::reopen);
   }
 
   private void runShell(KvsStore store, String file) {

@@ -37,9 +37,9 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.transport.StreamManager;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -65,7 +65,7 @@ final class RejoinState {
   private final StreamManager streams;
   private final OperatorService operators;
   private final NodeHandover handover;
-  private final HostPort address;
+  private final NodeAddress address;
   private final NodeDiagnostics diagnostics;
   private final AtomicReference<Runnable> drain = new AtomicReference<>(() -> {});
   private final AtomicReference<Runnable> leave = new AtomicReference<>(() -> {});
@@ -73,8 +73,8 @@ final class RejoinState {
   private volatile Optional<String> outsideReason = Optional.of(STARTING);
   private volatile long incarnation;
 
-  /** The termination of the latest actor system, which a bad network can delay. */
-  private volatile CompletableFuture<?> systemTerminated = CompletableFuture.completedFuture(true);
+  /** The latest actor system, whose termination a bad network can delay. */
+  private volatile Optional<ActorSystem<?>> latestSystem = Optional.empty();
 
   /**
    * Opens the node's data directory, if it has one, and its port.
@@ -84,6 +84,7 @@ final class RejoinState {
   RejoinState(NodeSettings settings, NodeDependencies dependencies) {
     this.settings = settings;
     this.dependencies = dependencies;
+    this.address = new NodeAddress(settings, dependencies.identity());
     this.membership =
         new ClusterMembership(
             new PeerId(settings.name(), 0),
@@ -107,12 +108,11 @@ final class RejoinState {
       data.ifPresent(DataDirectory::close);
       throw failed;
     }
-    this.address = new HostPort(settings.host(), streams.advertised().getPort());
     installHandler(OperatorService.NOT_YET);
     data.ifPresent(directory -> directory.members().port(streams.address().getPort()));
     this.discovery =
         new ClusterDiscovery(
-            settings, address, nodes, data, new NodeClient(streams), () -> leave.get().run());
+            settings, advertised(), nodes, data, new NodeClient(streams), () -> leave.get().run());
   }
 
   /**
@@ -144,7 +144,7 @@ final class RejoinState {
         new NodeInfo(
             settings.name(),
             incarnation,
-            address.toString(),
+            advertised().toString(),
             settings.labels(),
             settings.worker(),
             NodeState.JOINING);
@@ -180,8 +180,21 @@ final class RejoinState {
   }
 
   private StreamManager startStreams(int port) {
-    return StreamManager.start(
-        settings.kernel().transport(), settings.host(), port, dependencies.identity());
+    try {
+      StreamManager started =
+          StreamManager.start(
+              settings.kernel().transport(), settings.bindHost(), port, dependencies.identity());
+      if (!settings.bind().isEmpty()) {
+        started.advertise(settings.host());
+      }
+      return started;
+    } catch (RuntimeFailure.Invalid unbindable) {
+      throw address.explainBindFailure(unbindable);
+    }
+  }
+
+  private HostPort advertised() {
+    return new HostPort(address.settings().host(), streams.advertised().getPort());
   }
 
   ClusterDiscovery discovery() {
@@ -288,10 +301,26 @@ final class RejoinState {
   /**
    * Prepares the start of another incarnation: counts it in the data directory, and resets the
    * registry, which a failed start has marked as leaving.
+   *
+   * @throws RuntimeFailure.Unavailable if the node has no valid certificate or address at present
    */
   void prepareNextStart() {
+    unterminatedSystem().ifPresent(ActorPort::release);
+    Optional<Instant> expired = identity().map(TlsIdentity::expires).filter(Instant.now()::isAfter);
+    if (expired.isPresent()) {
+      String why =
+          "its certificate expired at %s; replace it: `cusinart ca issue %s --force`"
+              .formatted(expired.get(), settings.name());
+      setOutsideReason(why);
+      throw new RuntimeFailure.Unavailable(why, Duration.ofSeconds(1));
+    }
+    address.followMachine(streams);
     nodes.removeAll();
     data.ifPresent(DataDirectory::startedAgain);
+  }
+
+  private Optional<ActorSystem<?>> unterminatedSystem() {
+    return latestSystem.filter(each -> !each.whenTerminated().isCompleted());
   }
 
   NodeDirectory nodes() {
@@ -312,8 +341,12 @@ final class RejoinState {
     return dependencies.live();
   }
 
-  /** Starts the console in the data directory; empty if the node has none. Blocks briefly. */
+  /**
+   * Starts the console at the node port and in the data directory; empty if the node has no such
+   * directory. Blocks briefly.
+   */
   Optional<ConsoleServer> openConsole() {
+    commandHandler().registerWith(admin());
     return dependencies.live().openConsole(commandHandler());
   }
 
@@ -332,13 +365,15 @@ final class RejoinState {
    * @throws RuntimeFailure.Unavailable if the previous actor system may still hold the port
    */
   ActorSystem<NodeGuardian.Command> createSystem(NodeGuardian.Progress progress) {
-    boolean portReleased = systemTerminated.isDone();
+    boolean portReleased = unterminatedSystem().isEmpty();
     try {
       Config config =
           HeartbeatConfig.configure(
               PartitionResolver.configure(
                   NodeConfig.of(
-                      settings, dependencies.identity(), streams.advertised().getPort())));
+                      address.settings(),
+                      dependencies.identity(),
+                      streams.advertised().getPort())));
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(
               NodeGuardian.create(
@@ -349,19 +384,20 @@ final class RejoinState {
               ArteryTls.setup(
                   dependencies.identity(), streams.audit(), programs().withRoles(config)));
       diagnostics.setPing(() -> NodeGuardian.echo(system));
-      systemTerminated = system.getWhenTerminated().toCompletableFuture();
+      latestSystem = Optional.of(system);
       return system;
     } catch (org.apache.pekko.remote.RemoteTransportException unbindable) {
       if (!portReleased) {
         throw new RuntimeFailure.Unavailable(
             "its previous actor system has not released its port yet", Duration.ofSeconds(1));
       }
-      throw new RuntimeFailure.Invalid(
-          "cannot listen on %s:%d: %s; choose another cusinart.transport.actor-port, or 0 for a free one"
-              .formatted(
-                  settings.host(),
-                  settings.kernel().transport().actorPort(),
-                  unbindable.getMessage()));
+      throw address.explainBindFailure(
+          new RuntimeFailure.Invalid(
+              "cannot listen on %s:%d: %s; choose another cusinart.transport.actor-port, or 0 for a free one"
+                  .formatted(
+                      address.settings().bindHost(),
+                      settings.kernel().transport().actorPort(),
+                      unbindable.getMessage())));
     }
   }
 
