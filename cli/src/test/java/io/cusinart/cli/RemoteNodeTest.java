@@ -12,6 +12,7 @@ import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ final class RemoteNodeTest extends CommandFixture {
     var printed = new StringWriter();
 
     try (var notListening = new Socket()) {
-      notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+      notListening.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
       String at = "127.0.0.1:" + notListening.getLocalPort();
       ProgramFailure.print(
           catchThrowable(() -> Cusinart.connect(at).close()), new PrintWriter(printed));
