@@ -1,7 +1,6 @@
 package io.cusinart.core.security;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.settings.DataSettings;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TlsSettings;
@@ -9,14 +8,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.Set;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,15 +62,12 @@ public final class NodeIdentity {
   }
 
   /**
-   * Tests if the node is evidently meant to run alone: it has no other seed, and it has run before
-   * or has a wildcard host. Tools and the clients of services do not check its host.
+   * Tests if the node has no other seed. It may be meant to run alone, and tools and the clients of
+   * services do not check its host.
    */
   private static boolean isStandalone(NodeSettings settings) {
     String own = new HostPort(settings.host(), settings.port()).toString();
-    DataSettings data = settings.kernel().data();
-    return settings.seeds().stream().allMatch(own::equals)
-        && (Set.of("0.0.0.0", "[::]").contains(settings.host())
-            || (data.isKept() && Files.exists(Path.of(data.directory(), "node.id"))));
+    return settings.seeds().stream().allMatch(own::equals);
   }
 
   /**

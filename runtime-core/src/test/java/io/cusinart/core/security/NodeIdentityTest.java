@@ -37,7 +37,9 @@ final class NodeIdentityTest {
   void workersAndClientsRefuseACertificateWithoutTheirHost() {
     issueFor("127.0.0.1", "a.example");
 
-    for (NodeSettings each : List.of(nodeAt("fd00::1"), nodeAt("fd00::1").asClient())) {
+    NodeSettings joining = nodeAt("fd00::1").withSeeds(List.of("[fd00::2]:7000"));
+
+    for (NodeSettings each : List.of(joining, joining.asClient())) {
       assertThatThrownBy(() -> NodeIdentity.of(each))
           .isInstanceOf(RuntimeFailure.Invalid.class)
           .hasMessageContaining("certificate.pem lacks the host [fd00::1]")
@@ -46,14 +48,13 @@ final class NodeIdentityTest {
   }
 
   @Test
-  void nodeThatRunsAloneStartsWithoutItsHost() throws IOException {
+  void nodeThatRunsAloneStartsWithoutItsHost() {
     issueFor("127.0.0.1");
-    Files.createFile(directory.resolve("node.id"));
-    NodeSettings restarted = nodeAt("192.0.2.1").withData(directory.toString());
+    NodeSettings alone = nodeAt("192.0.2.1");
 
     assertThat(NodeIdentity.of(nodeAt("0.0.0.0"))).isPresent();
-    assertThat(NodeIdentity.of(restarted)).isPresent();
-    assertThatThrownBy(() -> NodeIdentity.of(restarted.withSeeds(List.of("192.0.2.2:7000"))))
+    assertThat(NodeIdentity.of(alone)).isPresent();
+    assertThatThrownBy(() -> NodeIdentity.of(alone.withSeeds(List.of("192.0.2.2:7000"))))
         .hasMessageContaining("lacks the host 192.0.2.1");
   }
 
