@@ -63,8 +63,9 @@ final class ConnectBackCheck {
       String reply =
           worker.query(
               ConnectBackService.NAME, ConnectBackService.VERB, CommandJson.write(ports), TIMEOUT);
-      // In the worker's network, the address may belong to another machine.
-      return Boolean.parseBoolean(reply) && hasConnection(nodePort);
+      // In the worker's network, the address may belong to another machine. A busy worker may
+      // give up on a connection that has arrived, and no firewall is in front of the loopback.
+      return (Boolean.parseBoolean(reply) || bound.isLoopbackAddress()) && hasConnection(nodePort);
     } catch (RuntimeFailure.Unavailable _) {
       // A node of an older release lacks the service.
       return !bound.isLoopbackAddress() || isOnThisMachine(HostPort.of(introduction.actors()));
