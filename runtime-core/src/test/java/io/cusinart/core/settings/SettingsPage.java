@@ -34,7 +34,8 @@ final class SettingsPage {
       bytes or strings with a unit, such as `"64 MiB"`. *Live* gives the name under which `cusinart ctl` changes a
       setting [while the node runs](live-settings.md).
 
-      The `cusinart` command also has the section `[log]`, with [`log.format` and `log.level`](metrics.md#logs-as-json).
+      The `cusinart` command also has the sections `[log]`, with [`log.format` and `log.level`](metrics.md#logs-as-json),
+      and [`[drivers]`](guide/edit-and-run.md#running-main-in-the-cluster).
 
       This page is generated from `reference.conf` and from the range checks in the code. To update it, run:
 
