@@ -75,7 +75,7 @@ final class ClusterObserver implements AutoCloseable {
       }
       if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
         throw new HostFailureException(
-            List.of("after %d s, %s; %s".formatted(TIMEOUT.toSeconds(), reason, advice)));
+            List.of("after %s s, %s; %s".formatted(TIMEOUT.toSeconds(), reason, advice)));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }

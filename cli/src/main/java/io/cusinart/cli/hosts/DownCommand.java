@@ -126,7 +126,7 @@ public final class DownCommand implements Callable<Integer> {
           each -> shell.run(each, Step.of("configure", settings.fileOf(smaller))));
     }
     println(
-        "%s is removed, and cluster.size is %d; its files stay on the host"
+        "%s is removed, and cluster.size is %s; its files stay on the host"
             .formatted(host.name(), smaller.size()));
   }
 

@@ -62,7 +62,7 @@ record HostInventory(
     }
     if (all.size() > MAX_HOSTS) {
       throw new IllegalArgumentException(
-          "a cluster may have %d hosts, but this one would have %d"
+          "a cluster may have %s hosts, but this one would have %s"
               .formatted(MAX_HOSTS, all.size()));
     }
     return List.copyOf(all.values());

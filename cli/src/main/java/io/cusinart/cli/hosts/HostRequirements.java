@@ -59,7 +59,7 @@ record HostRequirements(SortedMap<Integer, String> ports, long releaseBytes, Str
     return bytes <= MAX_DIRECTORY_BYTES
         ? Optional.empty()
         : Optional.of(
-            "the path %s has %d bytes, and the limit is %d; set XDG_DATA_HOME for SSH commands to a shorter one"
+            "the path %s has %s bytes, and the limit is %s; set XDG_DATA_HOME for SSH commands to a shorter one"
                 .formatted(host.text("directory"), bytes, MAX_DIRECTORY_BYTES));
   }
 
@@ -74,7 +74,7 @@ record HostRequirements(SortedMap<Integer, String> ports, long releaseBytes, Str
     return free >= needed
         ? Optional.empty()
         : Optional.of(
-            "%s has %d MiB free, but needs %d MiB; free some space"
+            "%s has %s MiB free, but needs %s MiB; free some space"
                 .formatted(host.text("directory"), free, needed));
   }
 
@@ -86,7 +86,7 @@ record HostRequirements(SortedMap<Integer, String> ports, long releaseBytes, Str
     return Math.max(ahead, behind) <= MAX_CLOCK_SKEW.toSeconds()
         ? Optional.empty()
         : Optional.of(
-            "its clock is %d s %s this machine's, and the limit is %d s; synchronize both with NTP"
+            "its clock is %s s %s this machine's, and the limit is %s s; synchronize both with NTP"
                 .formatted(
                     Math.max(ahead, behind),
                     ahead > 0 ? "ahead of" : "behind",
@@ -97,7 +97,7 @@ record HostRequirements(SortedMap<Integer, String> ports, long releaseBytes, Str
     return ports.entrySet().stream()
         .filter(each -> host.words("listening").contains(each.getKey().toString()))
         .filter(each -> !host.words("ports").contains(each.getKey().toString()))
-        .map(each -> "%d (%s)".formatted(each.getKey(), each.getValue()))
+        .map(each -> "%s (%s)".formatted(each.getKey(), each.getValue()))
         .reduce((first, next) -> first + " and " + next)
         .map(
             "another program listens at port %s; stop it, or change the setting with --config"

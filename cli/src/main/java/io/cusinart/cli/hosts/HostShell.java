@@ -119,7 +119,7 @@ final class HostShell {
       if (!ssh.waitFor(step.timeout())) {
         throw new HostFailureException(
             host,
-            "the step %s has not ended within %d s; check the host, and repeat the command"
+            "the step %s has not ended within %s s; check the host, and repeat the command"
                 .formatted(step.words().getFirst(), step.timeout().toSeconds()));
       }
       output.awaitEnd(OUTPUT_TIMEOUT);

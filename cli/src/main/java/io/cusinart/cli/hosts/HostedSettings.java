@@ -119,7 +119,7 @@ final class HostedSettings {
             String other = users.put(port, key);
             if (other != null) {
               throw new IllegalArgumentException(
-                  "%s and %s both use port %d; change one in the file of --config"
+                  "%s and %s both use port %s; change one in the file of --config"
                       .formatted(other, key, port));
             }
           }
@@ -199,7 +199,7 @@ final class HostedSettings {
             portKeysOf(service).stream()
                 .filter(key -> key.indexOf('.') == key.lastIndexOf('.') && config.getInt(key) != 0)
                 .map(
-                    key -> "each node serves %s at port %d".formatted(service, config.getInt(key))))
+                    key -> "each node serves %s at port %s".formatted(service, config.getInt(key))))
         .toList();
   }
 
@@ -212,7 +212,7 @@ final class HostedSettings {
   String fileOf(HostInventory inventory) {
     List<String> seeds = inventory.hosts().stream().map(host -> host.endpoint(nodePort())).toList();
     return "# Written by `cusinart up --hosts`. To change it, run that command with --config FILE.\n"
-        + "cluster.size = %d\nnode.seeds = %s\n".formatted(inventory.size(), render(seeds))
+        + "cluster.size = %s\nnode.seeds = %s\n".formatted(inventory.size(), render(seeds))
         + fixedText();
   }
 }

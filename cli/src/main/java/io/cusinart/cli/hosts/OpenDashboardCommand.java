@@ -69,7 +69,7 @@ public final class OpenDashboardCommand implements Callable<Integer> {
     } catch (RuntimeFailure.Invalid taken) {
       if (port != null) {
         throw new RuntimeFailure.Invalid(
-            "port %d of 127.0.0.1 cannot be bound; choose another with --port".formatted(port));
+            "port %s of 127.0.0.1 cannot be bound; choose another with --port".formatted(port));
       }
       return at.apply(0);
     }

@@ -77,7 +77,7 @@ final class Rollout {
         all.stream().filter(host -> !survey.factsOf(host).has("installed")).toList();
     if (!lacking.isEmpty()) {
       out.accept(
-          "installing %d MiB on %s"
+          "installing %s MiB on %s"
               .formatted(release.bytes() >> 20, String.join(", ", namesOf(lacking))));
       Step install =
           Step.of("install", release.id()).withInput(release.pack()).plusTime(INSTALL_TIME);

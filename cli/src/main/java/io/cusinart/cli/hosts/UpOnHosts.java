@@ -108,7 +108,7 @@ public record UpOnHosts(
             .filter(node -> node.worker() && node.state() == NodeState.UP)
             .count();
     out.accept(
-        "%d %s up; the profile and the authority are in %s"
+        "%s %s up; the profile and the authority are in %s"
             .formatted(up, up == 1 ? "node is" : "nodes are", store.directory()));
   }
 
