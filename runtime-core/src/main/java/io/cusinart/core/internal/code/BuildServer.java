@@ -66,7 +66,7 @@ public final class BuildServer {
 
   private byte[] read(LocalBuild from, String hash, long offset) {
     from.files().stream()
-        .filter(file -> file.hash().equals(hash))
+        .filter(file -> file.hash().equals(hash) && file.size() > CodeFile.CHUNK_BYTES)
         .findFirst()
         .flatMap(file -> progress.onChunk(file, offset, System.nanoTime()))
         .ifPresent(sent -> LOG.warn("Tasks wait for the upload of the program: {}", sent));
