@@ -11,6 +11,8 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,8 @@ record BuildNegotiation(
     BuildRelay relay,
     PeerId client,
     long stamp) {
+  static final int MAX_ATTEMPTS = 5;
+
   private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
   private static final String SHIPPING_OFF =
       "restart the workers with this build, or turn on " + CodeSettings.SHIPPING + " there";
@@ -135,6 +139,25 @@ record BuildNegotiation(
   }
 
   private <R> R call(CodeMessage request, Class<R> reply) {
-    return reply.cast(Stages.join(peers.call(client, request)));
+    return reply.cast(
+        callWithRetries(
+            () -> Stages.join(peers.call(client, request)),
+            () -> worker.kernel().membership().now().member(client.incarnation()).isPresent()));
+  }
+
+  /**
+   * Makes an idempotent call. A client on busy processors may lose a connection, which must not
+   * fail its tasks while it remains a member.
+   */
+  static <R> R callWithRetries(Supplier<R> call, BooleanSupplier isMember) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call.get();
+      } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate lost) {
+        if (attempt == MAX_ATTEMPTS || !isMember.getAsBoolean()) {
+          throw lost;
+        }
+      }
+    }
   }
 }
