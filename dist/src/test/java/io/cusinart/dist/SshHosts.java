@@ -2,12 +2,10 @@ package io.cusinart.dist;
 
 import io.cusinart.dist.Installation.Started;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The hosts and the laptop of {@code ssh-hosts.sh}, with the archive on the laptop. */
@@ -20,11 +18,7 @@ final class SshHosts implements AutoCloseable {
   SshHosts(Path directory, String... hosts) throws IOException {
     installation = new Installation(directory);
     lab = directory.resolve("lab");
-    script = directory.resolve("ssh-hosts.sh");
-    try (InputStream in =
-        Objects.requireNonNull(SshHosts.class.getResourceAsStream("/ssh-hosts.sh"))) {
-      Files.copy(in, script);
-    }
+    script = Files.copy(Path.of("src/test/ssh-hosts.sh"), directory.resolve("ssh-hosts.sh"));
     boolean created = false;
     try {
       act("create");
