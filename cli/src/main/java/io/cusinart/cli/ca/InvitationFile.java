@@ -37,7 +37,7 @@ final class InvitationFile {
     byte[] json = CommandJson.write(invitation).getBytes(UTF_8);
     var bytes = ByteBuffer.allocate(1 + json.length + Integer.BYTES).put(VERSION).put(json);
     bytes.putInt(checksum(bytes.array()));
-    return "SECRET: whoever has this file can act as %s until %s.\nUse it with `%s FILE`, and then delete it.\n%s"
+    return "SECRET: This file lets its holder act as %s until %s.\nUse it with `%s FILE`, and then delete it.\n%s"
         .formatted(
             invitation.name(),
             invitation.validUntil(),

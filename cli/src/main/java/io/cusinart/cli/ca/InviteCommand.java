@@ -91,7 +91,7 @@ public final class InviteCommand implements Callable<Integer> {
     AuthorityDirectory.write(List.of(TextFile.secret(file, InvitationFile.format(invitation))));
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "%s is secret: whoever has it can act as %s until %s%n",
+        "%s is secret: it lets its holder act as %s until %s%n",
         file, certificate.describe(id), invitation.validUntil());
     out.printf(
         "copy it over a secure channel, and run there: %s %s%n",
