@@ -1,6 +1,8 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.driver.DriverProtocol;
+import io.cusinart.cli.driver.ProgramStatus;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.internal.debug.CommandJson;
@@ -20,9 +22,6 @@ final class ClusterObserver implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
-
-  /** The part of a reply of the service {@code drivers} that matters here. */
-  private record Program(String name, String state) {}
 
   private final ClusterAccess access;
 
@@ -84,10 +83,10 @@ final class ClusterObserver implements AutoCloseable {
   /** Returns the names of the programs whose {@code main} runs on a node. */
   List<String> programsOn(String node, String address) {
     try (OperatorClient client = access.openClient(address)) {
-      String reply = client.query("drivers", "list", "{}", REPLY_TIMEOUT);
-      return Stream.of(CommandJson.read(reply, Program[].class))
-          .filter(each -> "running".equals(each.state()) && each.name().endsWith("@" + node))
-          .map(Program::name)
+      String reply = client.query(DriverProtocol.SERVICE, DriverProtocol.LIST, "{}", REPLY_TIMEOUT);
+      return Stream.of(CommandJson.read(reply, ProgramStatus[].class))
+          .filter(each -> each.runs() && each.name().endsWith("@" + node))
+          .map(ProgramStatus::name)
           .toList();
     } catch (RuntimeFailure.Unavailable | RuntimeFailure.Invalid _) {
       // A node that is broken must not prevent the restart that repairs it.

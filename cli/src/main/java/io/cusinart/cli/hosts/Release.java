@@ -3,6 +3,7 @@ package io.cusinart.cli.hosts;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.OutputTail;
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.code.CodeFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,7 +38,7 @@ final class Release {
     var sums = new StringBuilder();
     long total = 0;
     for (Map.Entry<String, Path> each : files.entrySet()) {
-      sums.append(Sha256.of(each.getValue())).append("  ").append(each.getKey()).append('\n');
+      sums.append(CodeFile.hashOf(each.getValue())).append("  ").append(each.getKey()).append('\n');
       total += Files.size(each.getValue());
     }
     this.checksums = sums.toString();

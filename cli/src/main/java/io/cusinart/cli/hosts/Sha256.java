@@ -1,11 +1,6 @@
 package io.cusinart.cli.hosts;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -17,14 +12,6 @@ final class Sha256 {
 
   static String of(String text) {
     return HexFormat.of().formatHex(newDigest().digest(text.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  static String of(Path file) throws IOException {
-    MessageDigest digest = newDigest();
-    try (var out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
-      Files.copy(file, out);
-    }
-    return HexFormat.of().formatHex(digest.digest());
   }
 
   private static MessageDigest newDigest() {
