@@ -47,8 +47,11 @@ final class DowningPolicy {
     NO_DIRECT_MAJORITY(200, "no direct connection to a majority of workers"),
     CLIENT_LINK(100, "a client without a connection to another member"),
     SILENT_CLIENT(100, "a client that no worker reaches"),
-    /** A client of an earlier release publishes its reports, which keep new members out. */
-    REPORTING_CLIENT(600, "a client of an earlier release that cannot reach another member"),
+    /**
+     * A client publishes a report if it is of an earlier release, or has quarantined a member. The
+     * report keeps new members out.
+     */
+    REPORTING_CLIENT(600, "a client that has lost its connection to another member"),
     /** Workers of earlier releases leave all decisions to the leader, even if it is a client. */
     FOR_WORKERS(100, "reported as unreachable by workers");
 

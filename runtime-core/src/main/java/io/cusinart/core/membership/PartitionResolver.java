@@ -55,8 +55,7 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
   /**
    * Returns the configuration in which this resolver decides in place of Pekko's, unless the
    * application has chosen another provider or strategy. Pekko's resolver stays installed with a
-   * delay that never expires: nodes refuse to join members with another provider, and it still
-   * stops a node that was quarantined.
+   * delay that never expires: nodes refuse to join members with another provider.
    */
   public static Config configure(Config config) {
     if (!config

@@ -11,6 +11,7 @@ import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.PartitionResolver;
+import io.cusinart.core.membership.QuarantineHandler;
 import io.cusinart.core.settings.ClusterSettings;
 import io.cusinart.core.transport.StreamManager;
 import java.util.Optional;
@@ -44,6 +45,7 @@ final class MembershipActors {
 
     guardian.spawn(MemberObserver.create(nodes), MemberObserver.NAME);
     guardian.spawn(PartitionResolver.create(observations::evidence), PartitionResolver.NAME);
+    guardian.spawn(QuarantineHandler.create(), QuarantineHandler.NAME);
     guardian.spawn(GossipPacer.create(nodes), GossipPacer.NAME);
     ActorRef<DeathWitness.Command> witness =
         guardian.spawn(

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
@@ -16,14 +17,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorPaths;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import scala.Option;
 
 /** Seven workers, which is two more than the largest cluster in which all monitor each other. */
 @Timeout(180)
@@ -109,6 +114,50 @@ final class LargerClusterTest {
                     .withSeeds(List.of(seed.self().address())))) {
       await().atMost(SOON).until(() -> client.self().incarnation() != removed.join());
     }
+  }
+
+  @Test
+  void workerStaysAndClientRejoinsWhenTheClientQuarantinesTheWorker() {
+    Cusinart worker = cluster.nodes().get(3);
+    long workerBefore = worker.self().incarnation();
+
+    try (Cusinart client = startClient("quarantining")) {
+      long clientBefore = client.self().incarnation();
+      quarantine(client, worker);
+
+      await().atMost(SOON).until(() -> client.self().incarnation() != clientBefore);
+    }
+
+    assertThat(worker.self().incarnation()).isEqualTo(workerBefore);
+    assertThat(worker.self().state()).isEqualTo(NodeState.UP);
+  }
+
+  @Test
+  @Tag("long")
+  void memberRejoinsWhenAWorkerQuarantinesIt() {
+    try (Cusinart client = startClient("quarantined")) {
+      long before = client.self().incarnation();
+      quarantine(cluster.nodes().getFirst(), client);
+
+      await().atMost(SOON).until(() -> client.self().incarnation() != before);
+    }
+  }
+
+  private static Cusinart startClient(String name) {
+    return Cusinart.start(
+        NodeSettings.defaults()
+            .withName(name)
+            .asClient()
+            .withSeeds(List.of(cluster.nodes().getFirst().self().address())));
+  }
+
+  /** Artery quarantines only a member with which it has completed a handshake. */
+  private static void quarantine(Cusinart observer, Cusinart subject) {
+    Cluster from = Cluster.get(actorsOf(observer));
+    Address address = Cluster.get(actorsOf(subject)).selfAddress();
+    from.system().actorSelection(address + "/user").resolveOne(SOON).toCompletableFuture().join();
+    ((RemoteActorRefProvider) from.system().provider())
+        .quarantine(address, Option.apply(subject.self().incarnation()), "asked for by a test");
   }
 
   private static void down(Cusinart seed, NodeInfo node) {
