@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,8 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  * {@link HealthReports}.
  *
  * <p>A check is a call over a channel. If the call fails or takes half a round, the check is sent
- * as the actor message {@link AskLoad}, so that a worker is not suspected for a broken channel.
+ * as the actor message {@link AskLoad}, so that a worker is not suspected for a broken channel. In
+ * a larger cluster, calls get more time, and {@link FirstContacts} limits these messages.
  */
 public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.Command> {
 
@@ -105,6 +107,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
   private final NodeDirectory.Listening nodeListener;
   private final Registration watchListener;
   private final Map<Long, MonitoredNode> monitored = new HashMap<>();
+  private final FirstContacts firstContacts = new FirstContacts();
   private Set<Long> neighbors = Set.of();
   private long roundNanos = System.nanoTime();
 
@@ -226,6 +229,12 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
       storeHealthReport(report, calledMillis.isPresent() ? calledMillis : node.takeOldestMessage());
       collaborators.reports().accept(report.with(null));
       node.onAnswer(report);
+      if (calledMillis.isPresent()) {
+        firstContacts.onCallAnswered(report.incarnation());
+      } else {
+        firstContacts.onMessageAnswered(report.incarnation());
+        sendAdmittedMessages();
+      }
     }
     return this;
   }
@@ -265,6 +274,8 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     monitored.clear();
     monitored.putAll(stillMonitored);
     collaborators.healthReports().others().retainAll(monitored.keySet());
+    firstContacts.retainAll(monitored.keySet());
+    sendAdmittedMessages();
     return this;
   }
 
@@ -366,7 +377,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     ActorRef<Command> self = getContext().getSelf();
     var calledMillis = OptionalLong.of(nowMillis());
     var _ =
-        call.apply(node.info, interval.dividedBy(2))
+        call.apply(node.info, callTimeout())
             .whenComplete((report, failed) ->
                 self.tell(
                     failed == null
@@ -374,12 +385,30 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
                         : new CallFailed(incarnation)));
   }
 
+  /**
+   * In a larger cluster, a call ends just in time for an actor message to prevent the suspicion.
+   * Few workers are sent such a message at once, so the late replies of the others must count.
+   */
+  private Duration callTimeout() {
+    Duration half = interval.dividedBy(2);
+    return monitored.size() <= FirstContacts.MAX_PENDING + 1
+        ? half
+        : half.plus(interval.multipliedBy(settings.get().failures() - 1L));
+  }
+
   private Behavior<Command> onCallFailed(long incarnation) {
     MonitoredNode node = monitored.get(incarnation);
-    if (node != null) {
+    if (node != null && firstContacts.request(incarnation)) {
       sendAskLoad(node);
     }
     return this;
+  }
+
+  private void sendAdmittedMessages() {
+    firstContacts.admit().stream()
+        .map(monitored::get)
+        .filter(Objects::nonNull)
+        .forEach(this::sendAskLoad);
   }
 
   private void sendAskLoad(MonitoredNode node) {

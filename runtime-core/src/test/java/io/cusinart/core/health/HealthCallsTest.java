@@ -135,6 +135,27 @@ final class HealthCallsTest {
   }
 
   @Test
+  void failedCallsToManyWorkersOpenFewAssociationsAtATime() throws Exception {
+    for (long id = 10; id < 20; id++) {
+      nodes.enrol(id);
+      nodes.register(
+          new NodeInfo(new NodeId("w" + id), id, "h:" + id, Set.of(), true, NodeState.UP), "");
+      peer.expectMessageClass(AskLoad.class);
+    }
+    Call first = nextRound();
+
+    first.reply().completeExceptionally(new TimeoutException());
+    calls.forEach(each -> each.reply().completeExceptionally(new TimeoutException()));
+    awaitMonitor();
+
+    assertThat(calls).hasSize(10);
+    assertThat(first.timeout()).isEqualTo(SETTINGS.checkInterval().multipliedBy(3).dividedBy(2));
+    // One more message goes to the worker that has answered one before.
+    peer.receiveSeveralMessages(FirstContacts.MAX_PENDING + 1);
+    peer.expectNoMessage(Duration.ZERO);
+  }
+
+  @Test
   void callIsAnsweredWithTheOwnLoadAndHealth() throws Exception {
     LoadReport own = awaitMonitor();
 

@@ -125,7 +125,11 @@ public final class SwimDetector {
 
   /** Updates the monitored members, and returns those that are added to prepare a removal. */
   private Set<Long> selectMembers(View view) {
-    Set<Long> own = new HashSet<>(view.suspected());
+    // Many suspicions at once point to this node's own load, or to a partition that the neighbors
+    // reveal too. Heartbeats to all of these members would only add to the load.
+    Set<Long> own =
+        new HashSet<>(
+            view.suspected().size() > MonitoringRing.MONITORS ? Set.of() : view.suspected());
     view.ring()
         .neighbors(each -> !isUnreachable(each, view))
         .forEach(each -> own.add(each.incarnation()));

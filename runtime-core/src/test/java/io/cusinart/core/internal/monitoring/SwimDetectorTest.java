@@ -26,6 +26,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   private final Set<Long> pinged = new HashSet<>();
   private final Set<Long> silent = new HashSet<>();
   private Map<Long, Integer> reports = Map.of();
+  private Set<Long> suspected = Set.of();
   private boolean refuses;
   private boolean fullMesh;
 
@@ -50,7 +51,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   }
 
   private Evidence tick(Duration elapsed) {
-    var view = new SwimDetector.View(new MonitoringRing(0, members), reports, Set.of(), fullMesh);
+    var view = new SwimDetector.View(new MonitoringRing(0, members), reports, suspected, fullMesh);
     Evidence evidence = detector.onTick(view, elapsed.toNanos());
     replies.forEach(Runnable::run);
     replies.clear();
@@ -77,6 +78,18 @@ final class SwimDetectorTest implements SwimDetector.Effects {
     run(5);
 
     assertThat(pinged).containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L);
+  }
+
+  @Test
+  void suspectedMembersAreMonitoredOnlyWhileTheyAreFew() {
+    grow();
+    suspected = Set.of(5L, 6L, 7L, 8L, 9L);
+    run(5);
+    assertThat(pinged).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
+
+    suspected = Set.of(8L, 9L);
+    run(5);
+    assertThat(pinged).containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 8L, 9L);
   }
 
   @Test
