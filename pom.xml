@@ -25,6 +25,7 @@
     <module>chat-server</module>
     <module>sharding</module>
     <module>healing</module>
+    <module>dataflow</module>
     <module>kvs-sample</module>
     <module>http</module>
     <module>commit-log</module>

@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>dataflow</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>file-store</artifactId>
     </dependency>
     <dependency>
@@ -144,6 +148,7 @@
                     <include>io.cusinart:dashboard</include>
                     <include>io.cusinart:sharding</include>
                     <include>io.cusinart:kvs-sample</include>
+                    <include>io.cusinart:dataflow</include>
                     <include>io.cusinart:http</include>
                     <include>io.cusinart:commit-log</include>
                     <include>io.cusinart:peers-common</include>

@@ -74,6 +74,11 @@
       </dependency>
       <dependency>
         <groupId>io.cusinart</groupId>
+        <artifactId>dataflow</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
         <artifactId>kvs-sample</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -44,6 +44,10 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>dataflow</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>file-store</artifactId>
     </dependency>
     <dependency>

@@ -85,6 +85,7 @@ final class LauncherTest {
             "ddata-state",
             "chat-server",
             "sharding",
+            "dataflow",
             "kvs-sample",
             "http",
             "commit-log",

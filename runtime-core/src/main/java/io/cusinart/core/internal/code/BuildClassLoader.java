@@ -27,6 +27,7 @@ public sealed class BuildClassLoader extends URLClassLoader permits ShippedClass
           "io.cusinart.chat.",
           "io.cusinart.core.",
           "io.cusinart.dashboard.",
+          "io.cusinart.dataflow.",
           "io.cusinart.files.",
           "io.cusinart.healing.",
           "io.cusinart.kvs.",
