@@ -119,6 +119,55 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!--
+              Records the last commit that changed the product, or none without git. Other commits
+              leave the jar untouched, and with it the AOT caches and the release on other hosts.
+            -->
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="git.root" location="${project.basedir}/.."/>
+                <property name="git.ceiling" location="${git.root}/.."/>
+                <property name="git.paths" value="*pom.xml */src/main/* dist/files :!benchmarks :!examples"/>
+                <exec executable="git" dir="${git.root}" outputproperty="git.commit"
+                      errorproperty="git.error" failifexecutionfails="false">
+                  <env key="GIT_CEILING_DIRECTORIES" file="${git.ceiling}"/>
+                  <arg line="rev-list -1 --abbrev-commit --abbrev=8 HEAD -- ${git.paths}"/>
+                </exec>
+                <exec executable="git" dir="${git.root}" outputproperty="git.changes"
+                      errorproperty="git.error" failifexecutionfails="false">
+                  <env key="GIT_CEILING_DIRECTORIES" file="${git.ceiling}"/>
+                  <arg line="--no-optional-locks status --porcelain -- ${git.paths}"/>
+                </exec>
+                <property name="git.commit" value=""/>
+                <property name="git.changes" value=""/>
+                <condition property="git.build" value="${git.commit}" else="${git.commit}.dirty">
+                  <or>
+                    <equals arg1="${git.commit}" arg2=""/>
+                    <equals arg1="${git.changes}" arg2=""/>
+                  </or>
+                </condition>
+                <echo file="${project.build.directory}/commit.properties" message="commit=${git.build}"/>
+                <property name="git.resources" location="${project.build.outputDirectory}/META-INF/cusinart"/>
+                <copy todir="${git.resources}" overwrite="true">
+                  <fileset dir="${project.build.directory}" includes="commit.properties">
+                    <different targetdir="${git.resources}"/>
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

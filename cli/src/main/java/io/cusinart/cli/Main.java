@@ -40,6 +40,7 @@ import io.cusinart.cli.up.DirectoryInUseException;
 import io.cusinart.cli.up.UpCommand;
 import io.cusinart.core.internal.code.CommonPoolThreads;
 import io.cusinart.core.internal.debug.TaskStreams;
+import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.settings.WrongSettingsException;
 import io.cusinart.testkit.process.ProcessFailure;
 import java.io.PrintWriter;
@@ -63,7 +64,6 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cusinart",
     mixinStandardHelpOptions = true,
-    version = "cusinart 0.1.0-SNAPSHOT",
     description = "Runs Java computations on a cluster as if it were one machine.",
     synopsisSubcommandLabel = "COMMAND",
     // The launcher runs `bench` from its own module, on which this module must not depend.
@@ -182,11 +182,18 @@ public final class Main implements Runnable {
 
   /** Makes the command and its subcommands print errors in the style of this command. */
   static CommandLine configure(CommandLine line, PrintWriter out, PrintWriter err) {
+    provideVersion(line);
     line.setOut(new PlainWriter(out));
     line.setErr(new PlainWriter(err));
     line.setParameterExceptionHandler((misuse, _) -> reportMisuse(misuse));
     line.setExecutionExceptionHandler((thrown, failing, _) -> reportFailure(thrown, failing));
     return line;
+  }
+
+  /** Gives the option {@code --version} of a command and its subcommands its text. */
+  private static void provideVersion(CommandLine line) {
+    line.getCommandSpec().versionProvider(() -> new String[] {"cusinart " + NodeVersion.current()});
+    line.getSubcommands().values().forEach(Main::provideVersion);
   }
 
   /** Reports that a subcommand is missing. */

@@ -10,6 +10,7 @@ import io.cusinart.cli.up.LocalClusterSupervisor;
 import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.cli.up.SupervisorEvent;
 import io.cusinart.core.configuration.SettingsFile;
+import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
@@ -76,6 +77,7 @@ final class CommandsIT extends CommandFixture {
       String at = line.replaceAll(".* up at (\\S+),.*", "$1");
 
       assertThat(run("status", "--at", at, "--tls", observer)).as(err).isZero();
+      assertThat(out).contains(NodeVersion.current());
       assertThat(out).contains("only");
       assertThat(run("run", "any.Name", "--at", at, "--tls", observer)).isEqualTo(1);
       assertThat(err)

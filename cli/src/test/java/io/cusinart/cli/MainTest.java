@@ -9,6 +9,7 @@ import io.cusinart.cli.console.CtlCommand;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.core.console.ConfigurationView;
+import io.cusinart.core.internal.monitoring.NodeVersion;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -39,6 +40,13 @@ final class MainTest extends CommandFixture {
         new String[] {"demo", "node", "up", "status", "tasks", "why", "run", "ca"}) {
       assertThat(run(command, "--help")).as(command).isZero();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--version", "status --version", "log serve -V"})
+  void everyCommandPrintsTheVersion(String command) {
+    assertThat(run(command.split(" ", -1))).isZero();
+    assertThat(out).isEqualTo("cusinart " + NodeVersion.current() + "\n");
   }
 
   @Test

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class NodeTable {
 
   private static final List<String> HEADER =
-      List.of("NODE", "ADDRESS", "STATE", "CPU", "HEAP", "QUEUED", "RUNNING", "DONE", "");
+      List.of(
+          "NODE", "ADDRESS", "STATE", "CPU", "HEAP", "QUEUED", "RUNNING", "DONE", "VERSION", "");
   private static final int TEXT_COLUMNS = 3;
   private static final int NOTES_COLUMN = HEADER.size() - 1;
 
@@ -35,6 +36,7 @@ final class NodeTable {
 
   private final List<NodeLine> nodes;
   private final String leader;
+  private final String self;
 
   NodeTable(Status status) {
     this.nodes =
@@ -44,6 +46,7 @@ final class NodeTable {
                     .thenComparing(line -> line.node().id().value(), BY_NAME))
             .toList();
     this.leader = status.leader();
+    this.self = status.self();
   }
 
   /** Returns the header and a line for each node. Each column is as wide as its longest cell. */
@@ -72,7 +75,7 @@ final class NodeTable {
     String notes =
         (line.node().worker() ? "" : "client ")
             + (line.node().address().equals(leader) ? "leads membership " : "")
-            + (load == null || load.stuck() == 0 ? "" : "stuck bodies: " + load.stuck() + " ")
+            + (load == null || load.stuck() == 0 ? "" : "stuck tasks: " + load.stuck() + " ")
             + String.join(" ", line.node().labels().stream().sorted().toList());
     return List.of(
         line.node().id().value(),
@@ -85,7 +88,17 @@ final class NodeTable {
         load == null ? "-" : Integer.toString(load.queued()),
         load == null ? "-" : Integer.toString(load.running()),
         load == null ? "-" : Long.toString(load.completed()),
+        versionOf(line),
         notes);
+  }
+
+  /** A node of an earlier release reports neither its own version nor those of the others. */
+  private String versionOf(NodeLine line) {
+    if (line.version() != null) {
+      return line.version();
+    }
+    boolean reported = nodes.stream().anyMatch(each -> each.version() != null);
+    return reported || line.node().id().value().equals(self) ? "earlier" : "unknown";
   }
 
   /**

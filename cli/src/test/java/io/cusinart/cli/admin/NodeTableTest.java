@@ -56,7 +56,23 @@ final class NodeTableTest {
 
     assertThat(rows.subList(1, 25))
         .allSatisfy(row -> assertThat(row.substring(0, endOfHeap)).endsWith("/14000 MB"));
-    assertThat(rows.get(24)).matches("node-24 +h:24 +up +100% +12000/14000 MB +24 +2 +23976");
+    assertThat(rows.get(24))
+        .matches("node-24 +h:24 +up +100% +12000/14000 MB +24 +2 +23976 +unknown");
+  }
+
+  @Test
+  void nodeWithoutAVersionIsEarlierUnlessTheAskedNodeReportsNone() {
+    var upgraded = new NodeLine(worker(1).node(), null, List.of(), "1.2.3+0a1b2c3d");
+
+    assertThat(versionsSeenFrom("node-1", upgraded, worker(2)))
+        .containsExactly("VERSION", "1.2.3+0a1b2c3d", "earlier");
+    assertThat(versionsSeenFrom("node-2", worker(1), worker(2)))
+        .containsExactly("VERSION", "unknown", "earlier");
+  }
+
+  private static Stream<String> versionsSeenFrom(String self, NodeLine... lines) {
+    return new NodeTable(new Status("c", self, "", List.of(lines)))
+        .rows().stream().map(row -> row.substring(row.lastIndexOf(' ') + 1));
   }
 
   @Test

@@ -81,7 +81,11 @@ public final class NodeManager implements NodeDirectory {
   }
 
   private record Entry(
-      NodeInfo info, String actors, Optional<MemberProfile> profile, Set<Suspicion> suspicions) {
+      NodeInfo info,
+      String actors,
+      Optional<MemberProfile> profile,
+      Optional<String> version,
+      Set<Suspicion> suspicions) {
     NodeInfo describe(boolean hasExecutor, boolean drains) {
       if (info.state() != NodeState.UP) {
         return info;
@@ -102,18 +106,24 @@ public final class NodeManager implements NodeDirectory {
    * @param actors prefix of the paths of its actors; empty if they cannot be addressed
    */
   public void register(NodeInfo info, String actors) {
-    register(info, actors, Optional.empty());
+    register(info, actors, Optional.empty(), Optional.empty());
   }
 
-  /** Adds or updates a node together with the profile that it has announced. */
-  synchronized void register(NodeInfo info, String actors, Optional<MemberProfile> profile) {
+  /** Adds or updates a node together with the profile and the version that it has announced. */
+  synchronized void register(
+      NodeInfo info, String actors, Optional<MemberProfile> profile, Optional<String> version) {
     Entry known = entries.get(info.incarnation());
-    put(new Entry(info, actors, profile, known == null ? Set.of() : known.suspicions()));
+    put(new Entry(info, actors, profile, version, known == null ? Set.of() : known.suspicions()));
   }
 
   /** Returns the profile of an incarnation; empty if it has none or is not known. */
   public synchronized Optional<MemberProfile> profileOf(long incarnation) {
     return Optional.ofNullable(entries.get(incarnation)).flatMap(Entry::profile);
+  }
+
+  /** Returns the version of an incarnation; empty if it has announced none or is not known. */
+  public synchronized Optional<String> versionOf(long incarnation) {
+    return Optional.ofNullable(entries.get(incarnation)).flatMap(Entry::version);
   }
 
   /**
@@ -330,7 +340,9 @@ public final class NodeManager implements NodeDirectory {
       Set<Suspicion> reasons = EnumSet.noneOf(Suspicion.class);
       reasons.addAll(known.suspicions());
       change.accept(reasons);
-      put(new Entry(known.info(), known.actors(), known.profile(), Set.copyOf(reasons)));
+      put(
+          new Entry(
+              known.info(), known.actors(), known.profile(), known.version(), Set.copyOf(reasons)));
     }
   }
 

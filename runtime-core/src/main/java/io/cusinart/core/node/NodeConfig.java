@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import io.cusinart.core.artery.ArteryTls;
 import io.cusinart.core.internal.monitoring.MemberProfile;
+import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.KernelSettings;
@@ -65,6 +66,7 @@ final class NodeConfig {
 
   private static List<String> roles(NodeSettings settings, int port) {
     var roles = new ArrayList<>(MemberRoles.of(settings, port));
+    roles.add(NodeVersion.ownRole());
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());

@@ -10,6 +10,7 @@ import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.console.SettingsRequestHandler;
 import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.internal.heartbeats.HeartbeatConfig;
+import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.joining.ClusterDiscovery;
@@ -148,7 +149,9 @@ final class RejoinState {
             settings.labels(),
             settings.worker(),
             NodeState.JOINING);
-    var line = new OperatorReply.NodeLine(self, null, diagnostics.healthReports().own().reasons());
+    var line =
+        new OperatorReply.NodeLine(
+            self, null, diagnostics.healthReports().own().reasons(), NodeVersion.current());
     return Optional.of(
         new OperatorReply.Status(settings.cluster(), settings.name().value(), "", List.of(line)));
   }

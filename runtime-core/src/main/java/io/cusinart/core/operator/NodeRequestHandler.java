@@ -90,7 +90,11 @@ public final class NodeRequestHandler implements OperatorService.RequestHandler 
     Introduction self = context.introduction().get();
     List<NodeLine> lines =
         context.nodes().nodes().stream()
-            .map(each -> context.statusView().lineOf(each, self.incarnation()))
+            .map(each ->
+                context
+                    .statusView()
+                    .lineOf(
+                        each, self.incarnation(), context.nodes().versionOf(each.incarnation())))
             .toList();
     return new Status(self.cluster(), self.node(), context.leader().get(), lines);
   }

@@ -7,6 +7,7 @@ import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.submission.ClusterViewBuilder;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -42,12 +43,12 @@ public final class NodeStatusView {
    *
    * @param self the incarnation of this node, whose health is read directly and not from a report
    */
-  NodeLine lineOf(NodeInfo node, long self) {
+  NodeLine lineOf(NodeInfo node, long self, Optional<String> version) {
     List<HealthIssue> issues =
         node.incarnation() == self
             ? health.own().reasons()
             : health.others().reasonsOf(node.incarnation());
-    return new NodeLine(node, loadOf(node), issues);
+    return new NodeLine(node, loadOf(node), issues, version.orElse(null));
   }
 
   private @Nullable LoadReport loadOf(NodeInfo node) {

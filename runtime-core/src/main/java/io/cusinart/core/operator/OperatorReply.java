@@ -104,11 +104,19 @@ public sealed interface OperatorReply {
    * @param load null for a client, and for a node that has not reported its load yet
    * @param reasons the health issues that the node last reported; empty for a node of a version
    *     that reports none
+   * @param version the version of Cusinart that the node runs; null, and omitted, if that node or
+   *     the replying one runs an earlier release that reports none
    */
   record NodeLine(
       NodeInfo node,
       @Nullable LoadReport load,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HealthIssue> reasons) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<HealthIssue> reasons,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String version) {
+
+    /** Creates the status of a node whose version is not known. */
+    public NodeLine(NodeInfo node, @Nullable LoadReport load, List<HealthIssue> reasons) {
+      this(node, load, reasons, null);
+    }
 
     /** Rejects a missing node and copies the list. */
     public NodeLine {
