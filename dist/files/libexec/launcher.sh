@@ -34,7 +34,7 @@ find_java() { # PROGRAM
   for candidate in "${JAVA_HOME:-}" "${CUSINART_JDK:-}" "$on_path" \
     /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* \
     "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* \
-    /Library/Java/JavaVirtualMachines/*/Contents/Home; do
+    {,"${HOME:-}"}/Library/Java/JavaVirtualMachines/*/Contents/Home; do
     if [[ -n $candidate && -x $candidate/bin/$1 && $(feature_version "$candidate") -ge 25 ]]; then
       echo "$candidate"
       return

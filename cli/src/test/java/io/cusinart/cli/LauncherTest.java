@@ -52,6 +52,11 @@ final class LauncherTest {
       touch cli/target/lib/a.jar
       """;
 
+  private static final List<String> PROGRAMS_OF_THE_LAUNCHER =
+      List.of(
+          "bash cat cksum cut dirname env find mkdir mv readlink rm sed sort stat tee touch"
+              .split(" ", -1));
+
   @TempDir private Path directory;
   private Path checkout;
   private Path jdk;
@@ -195,6 +200,22 @@ final class LauncherTest {
         .anyMatch(line -> line.startsWith("cusinart: compiling cli"));
     assertThat(run(Map.of(), "status").lines())
         .noneMatch(line -> line.startsWith("cusinart: compiling"));
+  }
+
+  @Test
+  void launcherBuildsWithTheWrapperIfMavenIsMissing() throws IOException {
+    Files.move(tools.resolve("mvn"), checkout.resolve("mvnw"));
+    for (String folder : System.getenv("PATH").split(":", -1)) {
+      for (String program : PROGRAMS_OF_THE_LAUNCHER) {
+        Path file = Path.of(folder, program);
+        if (Files.isExecutable(file) && Files.notExists(tools.resolve(program))) {
+          Files.createSymbolicLink(tools.resolve(program), file);
+        }
+      }
+    }
+    changeSources();
+
+    assertThat(run(Map.of("PATH", tools.toString()), "status").lines()).contains("new", "status");
   }
 
   @Test
