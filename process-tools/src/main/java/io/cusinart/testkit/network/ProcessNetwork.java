@@ -13,7 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * The network between processes on this machine. Connections that lead through {@linkplain #doorTo
- * relays} can be cut or delayed between any two processes. Linux only. Thread-safe.
+ * relays} can be cut or delayed between any two processes. Cuts and delays need Linux, and throw
+ * {@link UnsupportedOperationException} elsewhere. Thread-safe.
  *
  * <p>The client of a connection is identified by the process that owns its socket. Connections of
  * unknown processes are forwarded without faults.
@@ -23,6 +24,21 @@ public final class ProcessNetwork implements AutoCloseable {
   private final Map<String, List<ForwardingListener>> relays = new ConcurrentHashMap<>();
   private final Map<String, Long> processes = new ConcurrentHashMap<>();
   private final Map<NodePair, NetworkLink> links = new ConcurrentHashMap<>();
+  private final boolean supported;
+
+  /** Creates a network without relays. */
+  public ProcessNetwork() {
+    this(isSupported());
+  }
+
+  ProcessNetwork(boolean supported) {
+    this.supported = supported;
+  }
+
+  /** Tests if this system shows the owners of sockets, which cuts and delays need. */
+  public static boolean isSupported() {
+    return SocketOwners.isAvailable();
+  }
 
   /** The sender and the receiver of a link. */
   private record NodePair(String from, String to) {
@@ -82,13 +98,22 @@ public final class ProcessNetwork implements AutoCloseable {
 
   /** Holds back the data from one node to another; that in the other direction passes. */
   public void cutOneWay(String from, String to) {
+    requireSupport();
     linkBetween(from, to).close();
   }
 
   /** Delays data between two nodes in both directions; the delay is at least zero. */
   public void slow(String a, String b, Duration delay) {
+    requireSupport();
     linkBetween(a, b).slow(delay);
     linkBetween(b, a).slow(delay);
+  }
+
+  private void requireSupport() {
+    if (!supported) {
+      throw new UnsupportedOperationException(
+          "cutting or slowing a link needs the /proc file system of Linux; use a SimulatedCluster, or kill or pause a process");
+    }
   }
 
   /** Removes all cuts and delays. */

@@ -19,6 +19,10 @@ final class SocketOwners {
 
   private SocketOwners() {}
 
+  static boolean isAvailable() {
+    return Files.isReadable(Path.of("/proc/self/net/tcp"));
+  }
+
   /**
    * Returns the process that owns the TCP socket with this local port, or empty if none of the
    * given processes does.
