@@ -87,7 +87,7 @@ sealed interface ConsoleCommand {
     if (!valid) {
       throw wrongForm(form);
     }
-    return SettingName.parse(rest.getFirst());
+    return FileKeys.resolve(rest.getFirst());
   }
 
   private static Optional<String> atMostOne(List<String> rest, String form) {
