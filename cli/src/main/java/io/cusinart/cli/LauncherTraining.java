@@ -1,10 +1,7 @@
 package io.cusinart.cli;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
-import io.cusinart.core.console.ConsoleSocket;
-import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.samples.primes.CountPrimes;
 import io.cusinart.testkit.process.JavaCommand;
@@ -70,7 +67,7 @@ final class LauncherTraining {
    */
   public static void main(String[] args) throws IOException {
     try (ProcessGroup group = ProcessGroup.open()) {
-      Path nodes = directoryForNodes(Path.of(args[0]));
+      Path nodes = Path.of(args[0]);
       JavaProcess seed = startSeed(group, nodes.resolve("seed"));
       JavaProcess node = startNode(group, nodes.resolve("node"), args[2], awaitAddress(seed));
       Optional<JavaProcess> program =
@@ -85,16 +82,6 @@ final class LauncherTraining {
       seed.kill();
       program.ifPresent(each -> each.awaitExit(DUMP_TIMEOUT));
       System.exit(done && refused ? 0 : 1);
-    }
-  }
-
-  /** Replaces a directory whose path is too long for the socket of a node's console. */
-  private static Path directoryForNodes(Path given) throws IOException {
-    try {
-      var _ = ConsoleSocket.in(given.resolve("node"));
-      return given;
-    } catch (RuntimeFailure.Invalid _) {
-      return TemporaryDirectory.deleteOnExit(TemporaryDirectory.create());
     }
   }
 

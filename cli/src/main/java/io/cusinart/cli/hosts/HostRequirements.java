@@ -1,6 +1,5 @@
 package io.cusinart.cli.hosts;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +21,6 @@ record HostRequirements(SortedMap<Integer, String> ports, long releaseBytes, Str
 
   /** Space for the first files of a node. */
   private static final long NODE_MIB = 64;
-
-  /** The path of a socket has at most 106 bytes. */
-  private static final int MAX_DIRECTORY_BYTES = 106 - "/data/console.sock".length();
 
   private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(30);
 
@@ -49,18 +45,9 @@ record HostRequirements(SortedMap<Integer, String> ports, long releaseBytes, Str
           "%s has the node of another authority; restore that cluster's profile, or stop the node and delete the directory"
               .formatted(host.text("directory")));
     }
-    Stream.of(checkPath(host), checkDisk(host), checkClock(host), checkPorts(host))
+    Stream.of(checkDisk(host), checkClock(host), checkPorts(host))
         .forEach(problem -> problem.ifPresent(problems::add));
     return problems;
-  }
-
-  private static Optional<String> checkPath(HostFacts host) {
-    int bytes = host.text("directory").getBytes(StandardCharsets.UTF_8).length;
-    return bytes <= MAX_DIRECTORY_BYTES
-        ? Optional.empty()
-        : Optional.of(
-            "the path %s has %s bytes, and the limit is %s; set XDG_DATA_HOME for SSH commands to a shorter one"
-                .formatted(host.text("directory"), bytes, MAX_DIRECTORY_BYTES));
   }
 
   private Optional<String> checkDisk(HostFacts host) {

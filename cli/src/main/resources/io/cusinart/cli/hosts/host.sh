@@ -236,7 +236,7 @@ step_resize() { # SIZE
 
 run_step() { # PROFILE NODE STEP ARGUMENT...
   name=$2
-  # The path of the console's socket has at most 106 bytes.
+  # Existing nodes have their data under these shortened names.
   local folder=$2
   ((${#folder} <= 24)) || folder=${folder:0:13}-$(cksum <<<"$folder" | cut -d ' ' -f 1)
   dir=${XDG_DATA_HOME:-$HOME/.local/share}/cusinart/$1/$folder

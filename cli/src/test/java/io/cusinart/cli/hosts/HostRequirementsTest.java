@@ -83,12 +83,8 @@ final class HostRequirementsTest {
   }
 
   @Test
-  void directoryMustLeaveRoomForTheConsolesSocket() {
-    assertThat(problemsWith(Map.of("directory", "/" + "d".repeat(87)))).isEmpty();
-    assertThat(problemsWith(Map.of("directory", "/" + "d".repeat(88))))
-        .singleElement()
-        .asString()
-        .contains("89 bytes");
+  void directoryMayHaveALongPath() {
+    assertThat(problemsWith(Map.of("directory", "/" + "d".repeat(200)))).isEmpty();
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.cusinart.core.console;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.operator.OperatorClient;
 import java.io.IOException;
-import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,11 +28,7 @@ public final class ConsoleClient implements AutoCloseable {
   private final Path socket;
   private final ChannelTimeout timeouts = new ChannelTimeout();
 
-  /**
-   * Creates a client of the console in this data directory. Sends nothing yet.
-   *
-   * @throws RuntimeFailure.Invalid if the path of the socket is too long for the operating system
-   */
+  /** Creates a client of the console in this data directory. Sends nothing yet. */
   public ConsoleClient(Path directory) {
     this(directory, ConsoleSocket.NAME);
   }
@@ -96,7 +91,7 @@ public final class ConsoleClient implements AutoCloseable {
   }
 
   private ConfigurationView exchange(String line) throws IOException {
-    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+    try (SocketChannel channel = ConsoleSocket.connect(socket)) {
       return exchange(line, new ConsoleWire(channel, timeouts));
     }
   }

@@ -91,8 +91,8 @@ public final class ConsoleServer implements AutoCloseable {
    * Starts to listen at {@code console.sock} in this directory, which is created if it is missing.
    * Blocks briefly.
    *
-   * @throws RuntimeFailure.Invalid if the path is too long, other users may enter the directory, or
-   *     another node listens there
+   * @throws RuntimeFailure.Invalid if other users may enter the directory, or another node listens
+   *     there
    * @throws UncheckedIOException if the socket cannot be created
    */
   public static ConsoleServer start(Path directory, CommandHandler handler) {

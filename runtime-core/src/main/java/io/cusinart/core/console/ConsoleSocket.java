@@ -4,10 +4,8 @@ import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -30,12 +28,6 @@ public final class ConsoleSocket {
   /** File name of the socket in the node's data directory. */
   public static final String NAME = "console.sock";
 
-  /**
-   * Longest path of a socket in bytes: {@code sockaddr_un} of Linux holds 108, of which the JDK
-   * reserves two.
-   */
-  static final int MAX_PATH_BYTES = 106;
-
   private static final Set<PosixFilePermission> DIRECTORY =
       PosixFilePermissions.fromString("rwx------");
   private static final Set<PosixFilePermission> GROUP_DIRECTORY =
@@ -47,33 +39,28 @@ public final class ConsoleSocket {
 
   private ConsoleSocket() {}
 
-  /**
-   * Returns the path of the console's socket in this data directory.
-   *
-   * @throws RuntimeFailure.Invalid if the path is too long for the operating system
-   */
+  /** Returns the path of the console's socket in this data directory. */
   public static Path in(Path directory) {
     return in(directory, NAME);
   }
 
   /** Like {@link #in(Path)}, for a socket with another file name. */
   public static Path in(Path directory, String name) {
-    Path path = directory.toAbsolutePath().normalize().resolve(name);
-    int bytes = path.toString().getBytes(StandardCharsets.UTF_8).length;
-    if (bytes > MAX_PATH_BYTES) {
-      throw new RuntimeFailure.Invalid(
-          "the path of the console's socket %s has %d bytes and the system allows %d; choose a data directory with a shorter path"
-              .formatted(path, bytes, MAX_PATH_BYTES));
-    }
-    return path;
+    return directory.toAbsolutePath().normalize().resolve(name);
   }
 
   /**
    * Creates the directory, or makes sure that only its owner can enter it. Blocks.
    *
-   * @throws RuntimeFailure.Invalid if other users can enter the directory and it is not empty
+   * @throws RuntimeFailure.Invalid if other users can enter the directory and it is not empty, or
+   *     if its file system has no POSIX permissions
    */
   public static void prepare(Path directory) {
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      throw new RuntimeFailure.Invalid(
+          "the data directory %s needs a file system with POSIX permissions; on Windows, run the node in WSL 2"
+              .formatted(directory));
+    }
     try {
       Path parent = directory.toAbsolutePath().getParent();
       if (parent != null) {
@@ -136,8 +123,8 @@ public final class ConsoleSocket {
   static ServerSocketChannel listen(Path socket) throws IOException {
     removeStaleSocket(socket);
     ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-    try {
-      channel.bind(UnixDomainSocketAddress.of(socket), BACKLOG);
+    try (var alias = SocketAlias.of(socket)) {
+      channel.bind(alias.address(), BACKLOG);
       // Until this call, only the permissions of the directory keep other users out.
       Files.setPosixFilePermissions(socket, SOCKET);
       return channel;
@@ -177,8 +164,17 @@ public final class ConsoleSocket {
     }
   }
 
-  private static boolean acceptsConnections(Path socket) {
-    try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+  /** Connects to the socket with this absolute path. */
+  static SocketChannel connect(Path socket) throws IOException {
+    try (var alias = SocketAlias.of(socket)) {
+      return SocketChannel.open(alias.address());
+    }
+  }
+
+  private static boolean acceptsConnections(Path socket) throws IOException {
+    SocketAlias alias = SocketAlias.of(socket);
+    try (alias;
+        SocketChannel probe = SocketChannel.open(alias.address())) {
       return probe.isConnected();
     } catch (IOException refused) {
       return false;

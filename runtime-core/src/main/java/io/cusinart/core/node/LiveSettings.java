@@ -45,10 +45,7 @@ final class LiveSettings {
    */
   static LiveSettings open(NodeSettings settings, Extensions extensions) {
     Optional<Path> directory = directory(settings);
-    directory.ifPresent(each -> {
-      var _ = ConsoleSocket.in(each);
-      ConsoleSocket.prepare(each);
-    });
+    directory.ifPresent(ConsoleSocket::prepare);
     var live =
         new LiveSettings(
             settings, directory.map(Configurators::in).orElseGet(Configurators::inMemory));

@@ -13,12 +13,14 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console at a real socket: access control, time limits and concurrent clients. */
 @Timeout(60)
@@ -180,20 +184,41 @@ final class ConsoleServerTest {
     assertThat(socket).hasContent("mine");
   }
 
-  /** Otherwise, the operating system would truncate the path or report an unclear error. */
-  @Test
-  void socketPathBeyondTheLimitIsRejectedWithTheLimit() {
-    int length = ConsoleSocket.MAX_PATH_BYTES - temporary.toString().length() - 2;
-    length -= ConsoleSocket.NAME.length();
-    directory = temporary.resolve("d".repeat(length));
-    start(LONG_TIMEOUTS).close();
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 150})
+  void consoleWorksAtAndBeyondTheSystemsLimitForPaths(int excess) throws IOException {
+    int length = SocketAlias.MAX_PATH_BYTES - temporary.toString().length() - 2;
+    directory = temporary.resolve("d".repeat(length - ConsoleSocket.NAME.length() + excess));
+    ConsoleServer server = start(LONG_TIMEOUTS);
 
-    directory = temporary.resolve("d".repeat(length - 1) + "\u00fc");
-    assertThatThrownBy(() -> start(LONG_TIMEOUTS))
-        .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContaining("107 bytes and the system allows 106");
-    assertThatThrownBy(() -> new ConsoleClient(directory))
-        .isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThat(ask("hello")).containsExactly("hello");
+    assertThat(permissions(directory.resolve(ConsoleSocket.NAME))).isEqualTo("rw-------");
+    assertThatThrownBy(() -> start(LONG_TIMEOUTS)).hasMessageContaining("another node listens");
+    server.close();
+    assertThat(directory.resolve(ConsoleSocket.NAME)).doesNotExist();
+  }
+
+  @Test
+  void aliasOfALongPathLeavesNoFile() throws IOException {
+    Path data = Files.createDirectory(temporary.resolve("d".repeat(150)));
+    Path kept = Files.createFile(data.resolve("kept"));
+    Path link;
+    try (var alias = SocketAlias.of(kept)) {
+      link = alias.address().getPath();
+      assertThat(Files.isSameFile(link, kept)).isTrue();
+    }
+
+    assertThat(link.resolve("../..").normalize()).doesNotExist();
+    assertThat(kept).exists();
+  }
+
+  @Test
+  void fileSystemWithoutPosixPermissionsIsRefused() throws IOException {
+    try (var zip = FileSystems.newFileSystem(temporary.resolve("a.zip"), Map.of("create", true))) {
+      assertThatThrownBy(() -> ConsoleSocket.prepare(zip.getPath("data")))
+          .isInstanceOf(RuntimeFailure.Invalid.class)
+          .hasMessageContaining("WSL 2");
+    }
   }
 
   @Test
@@ -234,10 +259,10 @@ final class ConsoleServerTest {
     write(notReading, "much\n");
 
     assertThat(readAll(half)).isEmpty();
-    // The server gave up while it wrote, so the client receives only the part that the socket
-    // buffered.
-    Awaitility.await("the answer is given up").pollDelay(SHORT.multipliedBy(2)).until(() -> true);
-    assertThat(readAll(notReading).length()).isPositive().isLessThan(50_000 * 101);
+    Awaitility.await("the server gives up the answer that is not read")
+        .atMost(LONG)
+        .untilAsserted(
+            () -> assertThatThrownBy(() -> write(notReading, "x")).isInstanceOf(IOException.class));
   }
 
   /**
