@@ -5,9 +5,11 @@ import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
+import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,8 +19,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Selects the node that a command talks to: {@code --at HOST:PORT}, a node of the profile, or a
- * node started by {@code up}.
+ * Selects the node that a command talks to. Without {@code --at} and {@code --dir}, it is the first
+ * of: a node of a named profile, of the {@code up} in the working directory, the server of a
+ * service's preset, a node of the default profile, and one of the user's only running {@code up}.
+ * Once it has found a cluster, it never changes to another.
  */
 public final class Endpoint {
 
@@ -33,36 +37,65 @@ public final class Endpoint {
   @Option(
       names = "--dir",
       description =
-          "The --dir of `up`, whose nodes are asked without --at. Default: cusinart-data, or the profile of `up --hosts`.")
+          "The --dir of `up`, whose nodes are asked without --at. Default: cusinart-data, the profile of `up --hosts`, or your only running `up`.")
   private @Nullable Path directory;
 
   @Mixin private TlsOption tls = new TlsOption();
 
-  private @Nullable String defaultAddress;
+  private final UpClusters clusters;
+  private final Path workingDirectory;
+  private @Nullable String preset;
+  private boolean presetFirst;
   private @Nullable ClusterAccess access;
+
+  /** Creates the options of a command. */
+  public Endpoint() {
+    this(UpClusters.ofUser(), Path.of(""));
+  }
+
+  Endpoint(UpClusters clusters, Path workingDirectory) {
+    this.clusters = clusters;
+    this.workingDirectory = workingDirectory;
+  }
 
   /** Selects the node at this address, like {@code --at}. */
   void setAddress(String hostPort) {
     at = hostPort;
   }
 
-  /** Selects the node at this address, unless there is {@code --at} or an {@code up}. */
-  void setDefaultAddress(String hostPort) {
-    defaultAddress = hostPort;
+  /** Also looks for a server at the address that a service's preset has by default. */
+  public Endpoint orPreset(String hostPort) {
+    preset = hostPort;
+    return this;
+  }
+
+  /** Like {@link #orPreset}, but prefers the server to the {@code up} in the working directory. */
+  public Endpoint preferPreset(String hostPort) {
+    presetFirst = true;
+    return orPreset(hostPort);
   }
 
   /** Returns the selected cluster. Its tunnels last until it is closed or this process ends. */
   public synchronized ClusterAccess access() {
     if (access == null) {
-      if (at == null && directory != null) {
-        access = ClusterAccess.of(localNodes(), tls.applyTo(NodeSettings.defaults()));
-      } else if (defaultAddress != null) {
-        access = ClusterAccess.selectServer(at, tls, defaultAddress, this::localNodes);
-      } else {
-        access = ClusterAccess.select(at, tls, this::localNodes);
+      if (at == null && directory == null && preset != null && usesPreset(preset)) {
+        at = preset;
       }
+      access =
+          at == null && directory != null
+              ? ClusterAccess.of(upNodes(directory), tls.applyTo(NodeSettings.defaults()))
+              : ClusterAccess.select(at, tls, this::findUpNodes);
     }
     return access;
+  }
+
+  private boolean usesPreset(String address) {
+    if (ClusterProfile.isNamed() || (!presetFirst && clusters.runsIn(workingDirectory))) {
+      return false;
+    }
+    boolean hasAlternative =
+        clusters.anyRuns(workingDirectory) || clusters.findProfile(workingDirectory).isPresent();
+    return !hasAlternative || ClusterAccess.isListening(address);
   }
 
   /**
@@ -78,7 +111,7 @@ public final class Endpoint {
   }
 
   /** Creates a client of the selected node, for several requests. */
-  synchronized OperatorClient openClient() {
+  public synchronized OperatorClient openClient() {
     if (access != null && !access.hasProfile()) {
       // The nodes of `up` may have changed since the last call.
       access = null;
@@ -107,15 +140,30 @@ public final class Endpoint {
     return access().openClient(hostPort);
   }
 
-  private List<String> localNodes() {
-    Path ofUp = directory == null ? Path.of("cusinart-data") : directory;
-    return defaultAddress != null && Files.notExists(ofUp.resolve(ClusterFile.NAME))
-        ? List.of(defaultAddress)
-        : upNodes(ofUp);
+  /** Closes the tunnels to the cluster. Later requests open new ones. */
+  public synchronized void closeTunnels() {
+    if (access != null) {
+      access.close();
+    }
+  }
+
+  private List<String> findUpNodes() {
+    directory = clusters.findOrDefault(workingDirectory);
+    return upNodes(directory);
+  }
+
+  /** The file is missing while {@code up} is restarted, so the caller may try again. */
+  private static ClusterFile readClusterFile(Path directory) {
+    try {
+      return ClusterFile.read(directory);
+    } catch (UncheckedIOException missing) {
+      throw new RuntimeFailure.Unavailable(
+          String.valueOf(missing.getMessage()), Duration.ofSeconds(1));
+    }
   }
 
   private static List<String> upNodes(Path directory) {
-    ClusterFile file = ClusterFile.read(directory);
+    ClusterFile file = readClusterFile(directory);
     if (ProcessHandle.of(file.pid()).isEmpty()) {
       throw new RuntimeFailure.Unavailable(
           "%s was left by an `up` that was killed (pid %d); start it again, or pass --at HOST:PORT"

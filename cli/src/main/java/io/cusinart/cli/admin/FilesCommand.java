@@ -44,15 +44,12 @@ public final class FilesCommand implements Runnable {
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
-      description =
-          "Shows space, missing copies and lost keys. Without --at and without an `up`, it asks "
-              + DEFAULT_NODE
-              + ".")
+      description = "Shows space, missing copies and lost keys.")
   void status(
       @Mixin Endpoint endpoint,
       @Option(names = "--json", description = "Prints JSON.") boolean json) {
-    endpoint.setDefaultAddress(DEFAULT_NODE);
-    String reply = endpoint.ask(node -> node.query("files", "status", "{}", TIMEOUT));
+    String reply =
+        endpoint.orPreset(DEFAULT_NODE).ask(node -> node.query("files", "status", "{}", TIMEOUT));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(reply);

@@ -31,9 +31,12 @@ import picocli.CommandLine.Option;
  */
 final class ConsoleOption {
 
+  private static final Path DEFAULT_DIRECTORY = Path.of("cusinart-data");
+
   @Option(
       names = "--dir",
-      description = "The --dir of `up`, or the --data of one node; default: cusinart-data.")
+      description =
+          "The --dir of `up`, or the --data of one node. Default: cusinart-data, the profile of `up --hosts`, or your only running `up`.")
   private @Nullable Path given;
 
   @Option(names = "--at", paramLabel = "HOST:PORT", description = "Address of the node to ask.")
@@ -52,7 +55,7 @@ final class ConsoleOption {
    * @throws RuntimeFailure.Invalid if no node has the given name
    */
   private ConsoleClient client(PrintWriter err) {
-    if (node == null && isDataDirectory()) {
+    if (node == null && isDataDirectory(directory())) {
       return new ConsoleClient(directory());
     }
     List<NodeStatus> known = ClusterFile.read(directory()).nodes();
@@ -85,12 +88,18 @@ final class ConsoleOption {
   }
 
   private Path directory() {
-    return given == null ? Path.of("cusinart-data") : given;
+    if (given == null) {
+      given =
+          isDataDirectory(DEFAULT_DIRECTORY)
+              ? DEFAULT_DIRECTORY
+              : UpClusters.ofUser().findOrDefault(Path.of(""));
+    }
+    return given;
   }
 
   private boolean usesProfile() {
     return given == null
-        && (ClusterProfile.isNamed() || !isDataDirectory())
+        && (ClusterProfile.isNamed() || !isDataDirectory(DEFAULT_DIRECTORY))
         && UpClusters.ofUser().findProfile(Path.of("")).isPresent();
   }
 
@@ -130,8 +139,8 @@ final class ConsoleOption {
     }
   }
 
-  private boolean isDataDirectory() {
-    return Files.exists(directory().resolve(ConsoleSocket.NAME), LinkOption.NOFOLLOW_LINKS);
+  private static boolean isDataDirectory(Path directory) {
+    return Files.exists(directory.resolve(ConsoleSocket.NAME), LinkOption.NOFOLLOW_LINKS);
   }
 
   private NodeStatus choose(List<NodeStatus> known) {

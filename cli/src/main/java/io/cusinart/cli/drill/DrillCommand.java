@@ -3,6 +3,7 @@ package io.cusinart.cli.drill;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -39,9 +40,8 @@ public final class DrillCommand implements Callable<Integer> {
 
   @Option(
       names = "--dir",
-      defaultValue = "cusinart-data",
-      description = "The --dir of `up`; default: ${DEFAULT-VALUE}.")
-  private Path directory = Path.of("cusinart-data");
+      description = "The --dir of `up`. Default: cusinart-data, or your only running `up`.")
+  private @Nullable Path directory;
 
   @Option(
       names = "--timeout",
@@ -63,7 +63,8 @@ public final class DrillCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--timeout must be 1 to %d but is %d".formatted(MAX_TIMEOUT_SECONDS, timeout));
     }
-    var drill = new Drill(directory, fault, Optional.ofNullable(node), Duration.ofSeconds(timeout));
+    Path ofUp = directory == null ? UpClusters.ofUser().findOrDefault(Path.of("")) : directory;
+    var drill = new Drill(ofUp, fault, Optional.ofNullable(node), Duration.ofSeconds(timeout));
     DrillReport report = drill.run(tls.applyTo(NodeSettings.defaults()));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
+import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.core.internal.plugins.PluginCatalog;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.WrongSettingsException;
@@ -23,9 +24,6 @@ final class HostedSettings {
 
   private static final int DEFAULT_PORT = 7000;
   private static final int DRIVER_PORT_OFFSET = 10;
-
-  /** The time that a node needs to leave, beyond its drain timeout. */
-  private static final Duration LEAVE_TIME = Duration.ofSeconds(30);
 
   /** The keys whose values {@code up --hosts} chooses. */
   private static final List<String> RESERVED =
@@ -179,7 +177,7 @@ final class HostedSettings {
 
   /** Returns the time after which a node that is stopped is killed. */
   Duration stopTimeout() {
-    return config.getDuration("execution.drain-timeout").plus(LEAVE_TIME);
+    return StopDeadline.of(config.getDuration("execution.drain-timeout"));
   }
 
   /** Returns the keys of the hosts of services that are to listen on the address of their node. */

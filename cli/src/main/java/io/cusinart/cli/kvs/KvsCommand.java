@@ -3,9 +3,9 @@ package io.cusinart.cli.kvs;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.admin.Endpoint;
 import io.cusinart.cli.kvs.KvsStore.CompareAndSetResult;
 import io.cusinart.cli.kvs.KvsStore.VersionedValue;
-import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.Terminals;
@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "kvs",
     mixinStandardHelpOptions = true,
-    description = "Reads and changes the key-value store of `cusinart kvs-server`.",
+    description = "Reads and changes the key-value store of `kvs-server` or `up --service kvs`.",
     footer = {
       "",
       "  get KEY                prints the value",
@@ -51,14 +50,13 @@ import picocli.CommandLine.Spec;
       "  shell FILE             stores the words of a text and looks up the word after another",
       "",
       "VALUE may be - for stdin, or @FILE. `get --json` shows the version.",
-      "The FILE of a backup may be a pipe, or - for stdout or stdin."
+      "The FILE of a backup may be a pipe, or - for stdout or stdin.",
+      "Without --at and --dir, a server at " + KvsCommand.DEFAULT_NODE + " is tried first."
     })
 public final class KvsCommand implements Callable<Integer> {
 
-  /** Node port of the first server on a machine: that for Redis clients and 10,000. */
-  static final int DEFAULT_NODE_PORT = 16_379;
-
-  private static final String DEFAULT_NODE = "127.0.0.1:" + DEFAULT_NODE_PORT;
+  /** The node port of {@code kvs-server} is by default that for Redis clients plus 10,000. */
+  static final String DEFAULT_NODE = "127.0.0.1:16379";
 
   /** A hundred years. */
   private static final long MAX_TTL_SECONDS = 3_153_600_000L;
@@ -93,14 +91,7 @@ public final class KvsCommand implements Callable<Integer> {
   @Parameters(index = "1..*", arity = "0..*", paramLabel = "ARGUMENT", description = "See below.")
   private List<String> arguments = new ArrayList<>();
 
-  @Option(
-      names = "--at",
-      paramLabel = "HOST:PORT",
-      description =
-          "Address of a node of the store; default: "
-              + DEFAULT_NODE
-              + ", or a node of the profile.")
-  private @Nullable String at;
+  @Mixin private Endpoint endpoint = new Endpoint();
 
   @Option(
       names = "--ttl",
@@ -116,8 +107,6 @@ public final class KvsCommand implements Callable<Integer> {
       names = "--binary",
       description = "Reads - and @FILE, and prints a value, byte for byte instead of as text.")
   private boolean binary;
-
-  @Mixin private TlsOption tls = new TlsOption();
 
   @Spec private CommandSpec spec;
 
@@ -138,8 +127,7 @@ public final class KvsCommand implements Callable<Integer> {
     if (ttlSeconds > 0 && action == Action.CAS) {
       throw misuse("cas cannot set --ttl; use `redis-cli set KEY VALUE nx ex SECONDS` for a lock");
     }
-    try (var access =
-            ClusterAccess.selectServer(at, tls, DEFAULT_NODE, () -> List.of(DEFAULT_NODE));
+    try (var access = endpoint.preferPreset(DEFAULT_NODE).access();
         var node = access.openClient()) {
       run(new KvsStore(node), access);
     }

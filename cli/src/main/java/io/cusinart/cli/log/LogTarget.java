@@ -7,14 +7,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.options.TlsOption;
-import io.cusinart.cli.remote.ClusterAccess;
-import io.cusinart.cli.up.ClusterFile;
-import io.cusinart.cli.up.NodeStatus;
+import io.cusinart.cli.admin.Endpoint;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.log.internal.client.LogConnection;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +28,6 @@ import picocli.CommandLine.Option;
 final class LogTarget implements AutoCloseable {
 
   private static final String DEFAULT_NODE = "127.0.0.1:18080";
-  private static final Path UP_DIRECTORY = Path.of("cusinart-data");
   private static final Duration TIMEOUT = Duration.ofSeconds(25);
   private static final Duration RETRY_PERIOD = Duration.ofSeconds(30);
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
@@ -46,14 +40,7 @@ final class LogTarget implements AutoCloseable {
 
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
-  @Option(
-      names = "--at",
-      paramLabel = "HOST:PORT",
-      description =
-          "Node port of a server. Default: a node of the `up` in this directory, of the profile, or "
-              + DEFAULT_NODE
-              + ".")
-  private @Nullable String at;
+  @Mixin private Endpoint endpoint = new Endpoint().orPreset(DEFAULT_NODE);
 
   @Option(names = "--log", paramLabel = "NAME", description = "Name of the log. Default: default.")
   private @Nullable String log;
@@ -61,10 +48,7 @@ final class LogTarget implements AutoCloseable {
   @Option(names = "--json", description = "Prints JSON, as the HTTP interface does.")
   private boolean json;
 
-  @Mixin private TlsOption tls = new TlsOption();
-
   private @Nullable OperatorClient node;
-  private @Nullable ClusterAccess access;
   private boolean answered;
 
   static ObjectNode object() {
@@ -100,27 +84,6 @@ final class LogTarget implements AutoCloseable {
     return Stream.concat(Stream.of("logs", log), Stream.of(below)).toList();
   }
 
-  /** Keeps only the access to a profile, because a node of {@code up} may get another port. */
-  private ClusterAccess access() {
-    if (access == null || !access.hasProfile()) {
-      access = ClusterAccess.selectServer(at, tls, DEFAULT_NODE, () -> List.of(localAddress()));
-    }
-    return access;
-  }
-
-  private static String localAddress() {
-    if (!Files.exists(UP_DIRECTORY.resolve(ClusterFile.NAME))) {
-      return DEFAULT_NODE;
-    }
-    ClusterFile cluster = ClusterFile.read(UP_DIRECTORY);
-    return cluster.nodes().stream()
-        .filter(each ->
-            each.state() == NodeStatus.State.UP && ProcessHandle.of(cluster.pid()).isPresent())
-        .map(NodeStatus::nodeEndpoint)
-        .findFirst()
-        .orElse(DEFAULT_NODE);
-  }
-
   JsonNode get(List<String> path, Map<String, String> parameters) {
     return send("get", path, requestWith(parameters));
   }
@@ -154,7 +117,7 @@ final class LogTarget implements AutoCloseable {
   private JsonNode send(String method, List<String> path, ObjectNode request) {
     path.forEach(request.putArray("path")::add);
     if (node == null) {
-      node = access().openClient();
+      node = endpoint.openClient();
     }
     String reply =
         method.equals("get")
@@ -196,8 +159,6 @@ final class LogTarget implements AutoCloseable {
       node.close();
       node = null;
     }
-    if (access != null) {
-      access.close();
-    }
+    endpoint.closeTunnels();
   }
 }

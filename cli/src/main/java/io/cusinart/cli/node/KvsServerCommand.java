@@ -1,10 +1,9 @@
 package io.cusinart.cli.node;
 
+import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.KvsPlugin;
 import io.cusinart.kvs.KvsSettings;
-import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,61 +29,26 @@ public final class KvsServerCommand implements Callable<Integer> {
   private @Nullable Integer respPort;
 
   @Option(
-      names = "--name",
-      description =
-          "Name of the node, unique in the cluster. Default: made of the host name and the port.")
-  private @Nullable String name;
-
-  @Option(
-      names = "--node-port",
-      description =
-          "Port for other servers and for `cusinart kvs`. Default: the configured port, or that for"
-              + " Redis clients and 10000, such as 16379.")
-  private @Nullable Integer nodePort;
-
-  @Option(
-      names = "--data",
-      paramLabel = "DIR",
-      description =
-          "Directory for the data, only for this node. Default: the configured one, or"
-              + " cusinart-kvs/NAME.")
-  private @Nullable Path data;
-
-  @Option(
       names = "--memory",
       description = "Keeps the data in memory only: it is lost when most servers are.")
   private boolean memory;
 
-  @Mixin private NodeOptions options = new NodeOptions();
+  @Mixin private ServerOptions server = new ServerOptions("kvs");
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
-    options.load();
-    if (memory && data != null) {
+    ConfigOption config = server.load();
+    if (memory && server.data().isPresent()) {
       throw new ParameterException(
           spec.commandLine(),
-          "--memory keeps nothing in --data [%s]; leave out one of them".formatted(data));
+          "--memory keeps nothing in --data [%s]; leave out one of them"
+              .formatted(server.data().get()));
     }
-    KvsSettings settings = kvsSettings();
-    var identity = new ServerIdentity("kvs", settings.access().port(), name, nodePort, data);
-    NodeSettings node = identity.settings(options, memory);
-    identity.printDirectory(node, spec.commandLine().getOut());
+    KvsSettings settings = respPort == null ? config.kvs() : config.kvs().withPort(respPort);
+    NodeSettings node = server.settings(settings.access().port(), memory);
     var store = new KvsPlugin(settings);
-    NodeProcess process =
-        options.start(
-            node, Optional.of(new NodeProcess.OwnPlugin(store, store::close)), spec.commandLine());
-    process.portOf("kvs").ifPresent(port -> println("Listening on port " + port));
-    return process.awaitEnd();
-  }
-
-  private void println(String line) {
-    spec.commandLine().getOut().println(line);
-  }
-
-  private KvsSettings kvsSettings() {
-    KvsSettings settings = options.config().kvs();
-    return respPort == null ? settings : settings.withPort(respPort);
+    return server.serve(node, new NodeProcess.OwnPlugin(store, store::close), spec.commandLine());
   }
 }

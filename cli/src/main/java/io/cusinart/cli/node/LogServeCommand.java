@@ -1,10 +1,10 @@
 package io.cusinart.cli.node;
 
+import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.log.CommitLogPlugin;
 import io.cusinart.log.internal.client.LogConnection;
 import io.cusinart.log.internal.client.LogServiceSettings;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,49 +36,19 @@ public final class LogServeCommand implements Callable<Integer> {
       description = "Permissions of clients, in lines such as `p, alice, *, produce`; needs --tls.")
   private @Nullable Path acl;
 
-  @Option(
-      names = "--name",
-      description = "Name of the node, unique in the cluster. Default: log-HOST-PORT.")
-  private @Nullable String name;
-
-  @Option(
-      names = "--node-port",
-      description =
-          "Port for other servers and for `cusinart log`. Default: the configured port, or --port"
-              + " plus 10000, such as 18080.")
-  private @Nullable Integer nodePort;
-
-  @Option(
-      names = "--data",
-      paramLabel = "DIR",
-      description =
-          "This node's data directory. Default: the configured one, or cusinart-log/NAME.")
-  private @Nullable Path data;
-
-  @Mixin private NodeOptions options = new NodeOptions();
+  @Mixin private ServerOptions server = new ServerOptions(LogConnection.NAME);
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
-    options.load();
-    Optional.ofNullable(port).ifPresent(each -> set("port", each));
-    Optional.ofNullable(acl).ifPresent(each -> set("acl", each.toString()));
+    ConfigOption config = server.load();
+    String section = LogServiceSettings.SECTION;
+    Optional.ofNullable(port).ifPresent(each -> config.override(section + ".port", each));
+    Optional.ofNullable(acl).ifPresent(each -> config.override(section + ".acl", each.toString()));
     var log = new CommitLogPlugin();
-    options.config().check(log);
-    int servicePort = LogServiceSettings.from(options.config().values()).port();
-    var identity = new ServerIdentity(LogConnection.NAME, servicePort, name, nodePort, data);
-    NodeSettings node = identity.settings(options, false);
-    PrintWriter out = spec.commandLine().getOut();
-    identity.printDirectory(node, out);
-    NodeProcess process =
-        options.start(
-            node, Optional.of(new NodeProcess.OwnPlugin(log, log::close)), spec.commandLine());
-    process.portOf(LogConnection.NAME).ifPresent(each -> out.println("Listening on port " + each));
-    return process.awaitEnd();
-  }
-
-  private void set(String key, Object value) {
-    options.config().override(LogServiceSettings.SECTION + "." + key, value);
+    config.check(log);
+    NodeSettings node = server.settings(LogServiceSettings.from(config.values()).port(), false);
+    return server.serve(node, new NodeProcess.OwnPlugin(log, log::close), spec.commandLine());
   }
 }

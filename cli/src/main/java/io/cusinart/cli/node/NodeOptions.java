@@ -41,8 +41,10 @@ final class NodeOptions {
               + " that of --host.")
   private @Nullable String bind;
 
-  @Option(names = "--role", description = "A label that tasks can select; may be repeated.")
-  private List<String> roles = new ArrayList<>();
+  @Option(
+      names = {"--label", "--role"},
+      description = "A label that tasks can select; may be repeated.")
+  private List<String> labels = new ArrayList<>();
 
   @Option(
       names = "--http-port",
@@ -85,8 +87,8 @@ final class NodeOptions {
     if (!seeds.isEmpty()) {
       settings = settings.withSeeds(seeds);
     }
-    if (!roles.isEmpty()) {
-      settings = settings.withLabels(new HashSet<>(roles));
+    if (!labels.isEmpty()) {
+      settings = settings.withLabels(new HashSet<>(labels));
     }
     if (httpPort != null) {
       settings = settings.withHttpPort(httpPort);

@@ -77,17 +77,9 @@ public final class ClusterAccess implements AutoCloseable {
         .orElseGet(() -> of(local.get(), settings));
   }
 
-  /**
-   * Selects like {@link #select(String, TlsOption, Supplier)}, for a service with a default
-   * address. A server at that address takes precedence over a profile that is not named.
-   */
-  public static ClusterAccess selectServer(
-      @Nullable String at, TlsOption tls, String defaultAddress, Supplier<List<String>> local) {
-    ClusterAccess access = select(at, tls, local);
-    boolean implied = at == null && access.hasProfile() && !ClusterProfile.isNamed();
-    return implied && NodeRoute.accepts(defaultAddress)
-        ? of(List.of(defaultAddress), tls.applyTo(NodeSettings.defaults()))
-        : access;
+  /** Tests if a port accepts connections. Blocks briefly. */
+  public static boolean isListening(String address) {
+    return NodeRoute.accepts(address);
   }
 
   /** Uses the profile if the host of the address is that of one of its nodes, or a node's name. */

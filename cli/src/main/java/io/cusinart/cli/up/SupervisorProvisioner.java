@@ -1,5 +1,6 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.TlsSettings;
 import io.cusinart.healing.NodeProvisioner;
@@ -21,9 +22,6 @@ import java.util.function.IntConsumer;
  * the version and changing the nodes atomic. Thread-safe.
  */
 public final class SupervisorProvisioner implements NodeProvisioner {
-
-  /** Time that a node needs to leave, in addition to its drain timeout. */
-  private static final Duration LEAVE_MARGIN = Duration.ofSeconds(25);
 
   private final LocalClusterSupervisor supervisor;
   private final TlsSettings tls;
@@ -48,7 +46,7 @@ public final class SupervisorProvisioner implements NodeProvisioner {
     this.onRequest = onRequest;
     this.supervisor = supervisor;
     this.tls = settings.tls();
-    this.grace = settings.execution().drainTimeout().plus(LEAVE_MARGIN);
+    this.grace = StopDeadline.of(settings.execution().drainTimeout());
     this.otherWorkers = Math.max(0, settings.cluster().size() - supervisor.nodes().size());
   }
 

@@ -5,6 +5,7 @@ import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
 import io.cusinart.cli.options.SharedConfig;
+import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.internal.client.UpClusters;
@@ -13,6 +14,7 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.dashboard.internal.DashboardPlugin;
 import io.cusinart.dashboard.internal.DashboardSettings;
 import io.cusinart.healing.plan.HealingSettings;
+import io.cusinart.testkit.network.ProcessNetwork;
 import io.cusinart.testkit.process.ShutdownGuard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,8 +72,7 @@ public final class UpCommand implements Callable<Integer> {
       names = "--again",
       paramLabel = "NODE",
       description =
-          "Restarts a node that was drained or given up, through the `up` that runs with this"
-              + " --dir.")
+          "Restarts a node that was drained or given up, through the `up` that is running.")
   private @Nullable String again;
 
   @Option(
@@ -129,6 +130,10 @@ public final class UpCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "Missing required option: '--nodes=<nodes>' or '--hosts'");
     }
+    if (relays && !ProcessNetwork.isSupported()) {
+      throw new IllegalArgumentException(
+          "--relays needs the /proc file system of Linux to tell the nodes apart; omit it");
+    }
     return runNodes();
   }
 
@@ -143,7 +148,9 @@ public final class UpCommand implements Callable<Integer> {
   }
 
   private int startAgain(String node) {
-    NodeStatus status = StartRequests.startAgain(directory, node, START_TIMEOUT);
+    boolean given = spec.commandLine().getParseResult().hasMatchedOption("--dir");
+    Path running = given ? directory : UpClusters.ofUser().findOrDefault(Path.of(""));
+    NodeStatus status = StartRequests.startAgain(running, node, START_TIMEOUT);
     spec.commandLine().getOut().printf("%s is up at %s%n", node, status.nodeEndpoint());
     return ExitStatus.DONE;
   }
@@ -240,6 +247,7 @@ public final class UpCommand implements Callable<Integer> {
         var supervisor =
             LocalClusterSupervisor.start(
                 LocalClusterSettings.of(nodes, directory, relays ? relayed : direct)
+                    .withStopDeadline(StopDeadline.of(ofNodes.kernel().execution().drainTimeout()))
                     .withOut(spec.commandLine().getOut()::println))) {
       if (count > nodes) {
         supervisor.printLine(
@@ -251,16 +259,7 @@ public final class UpCommand implements Callable<Integer> {
                 directory,
                 nodes));
       }
-      int processors = Runtime.getRuntime().availableProcessors();
-      jvm.describeOvercommit(count).ifPresent(supervisor::printLine);
-      if (!CrowdedMachine.arguments(count, processors, jvm.inEffect()).isEmpty()) {
-        supervisor.printLine(
-            String.format(
-                Locale.ROOT,
-                "%d nodes share %d processors, so they run without Java's optimizing compiler, and tasks may be slower",
-                count,
-                processors));
-      }
+      warnIfCrowded(supervisor, count);
       register(supervisor);
       if (!debug) {
         HangDetector.start(supervisor, healing, new IntroductionProbe(ofNodes, directory));
@@ -273,6 +272,19 @@ public final class UpCommand implements Callable<Integer> {
           new SupervisorDashboard(supervisor, ofNodes));
     }
     return ExitStatus.DONE;
+  }
+
+  private void warnIfCrowded(LocalClusterSupervisor supervisor, int count) {
+    int processors = Runtime.getRuntime().availableProcessors();
+    jvm.describeOvercommit(count).ifPresent(supervisor::printLine);
+    if (!CrowdedMachine.arguments(count, processors, jvm.inEffect()).isEmpty()) {
+      supervisor.printLine(
+          String.format(
+              Locale.ROOT,
+              "%d nodes share %d processors, so they run without Java's optimizing compiler, and tasks may be slower",
+              count,
+              processors));
+    }
   }
 
   private DashboardSettings dashboardSettings() {

@@ -71,22 +71,42 @@ public record UpClusters(Path registry) {
    * @throws RuntimeFailure if there is none, or if there are several
    */
   public Path find(Path workingDirectory) {
-    Path here = workingDirectory.resolve(DEFAULT_DIRECTORY);
-    if (read(here).isPresent()) {
-      return here;
+    return findIfRunning(workingDirectory)
+        .orElseThrow(() ->
+            new RuntimeFailure.Unavailable(
+                "no cluster of `cusinart up` runs on this machine; start one with `cusinart up --nodes 3`, or give the HOST:PORT of a node",
+                Duration.ofSeconds(1)));
+  }
+
+  /**
+   * Like {@link #find}, but returns the default directory if no cluster runs. Its files may show
+   * the reason.
+   */
+  public Path findOrDefault(Path workingDirectory) {
+    return findIfRunning(workingDirectory).orElse(workingDirectory.resolve(DEFAULT_DIRECTORY));
+  }
+
+  private Optional<Path> findIfRunning(Path workingDirectory) {
+    if (runsIn(workingDirectory)) {
+      return Optional.of(workingDirectory.resolve(DEFAULT_DIRECTORY));
     }
     List<Path> running = running();
-    if (running.isEmpty()) {
-      throw new RuntimeFailure.Unavailable(
-          "no cluster of `cusinart up` runs on this machine; start one with `cusinart up --nodes 3`, or give the HOST:PORT of a node",
-          Duration.ofSeconds(1));
-    }
     if (running.size() > 1) {
       throw new RuntimeFailure.Invalid(
-          "several clusters of `cusinart up` run on this machine, in %s; give the HOST:PORT of a node"
+          "several clusters of `cusinart up` run on this machine, in %s; pass one as --dir, or give the HOST:PORT of a node"
               .formatted(running));
     }
-    return running.getFirst();
+    return running.stream().findFirst();
+  }
+
+  /** Tests if a cluster runs in the default directory below the working directory. */
+  public boolean runsIn(Path workingDirectory) {
+    return read(workingDirectory.resolve(DEFAULT_DIRECTORY)).isPresent();
+  }
+
+  /** Tests if a cluster runs there, or in a registered directory. */
+  public boolean anyRuns(Path workingDirectory) {
+    return runsIn(workingDirectory) || !running().isEmpty();
   }
 
   /**
@@ -100,7 +120,7 @@ public record UpClusters(Path registry) {
     if (ClusterProfile.isNamed()) {
       return ClusterProfile.ofUser();
     }
-    return read(workingDirectory.resolve(DEFAULT_DIRECTORY)).isPresent()
+    return runsIn(workingDirectory)
         ? Optional.empty()
         : ClusterProfile.ofUser().filter(profile -> !profile.stopped() || running().isEmpty());
   }
