@@ -2,9 +2,9 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
-import io.cusinart.cli.Main;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
+import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Replay;
@@ -194,7 +194,7 @@ public final class ReplayCommand implements Callable<Integer> {
     var arguments = new ArrayList<>(List.of("replay", file.toAbsolutePath().toString()));
     classPath.forEach(entry -> arguments.addAll(List.of("--lib", entry.toString())));
     JavaCommand command =
-        JavaCommand.of(Main.class)
+        CommandJvm.create()
             .unwatched()
             .plusJvmArgs(
                 "--enable-native-access=ALL-UNNAMED",

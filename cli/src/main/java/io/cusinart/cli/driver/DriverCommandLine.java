@@ -3,10 +3,9 @@ package io.cusinart.cli.driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.Main;
+import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.testkit.process.JavaCommand;
 import java.io.File;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -68,7 +67,7 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
     arguments.add(jars.getFirst().toString());
     arguments.addAll(launch.arguments());
     List<String> words =
-        JavaCommand.of(Main.class)
+        CommandJvm.create()
             .withClassPath(absoluteClassPath())
             .plusJvmArgs(JVM_ARGS)
             .withAotCache()

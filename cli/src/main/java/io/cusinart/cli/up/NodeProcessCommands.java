@@ -1,6 +1,6 @@
 package io.cusinart.cli.up;
 
-import io.cusinart.cli.Main;
+import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.testkit.process.JavaCommand;
 import java.nio.file.Path;
@@ -130,21 +130,20 @@ public final class NodeProcessCommands implements NodeCommandFactory {
     spec.seeds().forEach(seed -> args.addAll(List.of("--seed", seed)));
     args.addAll(moreArgs);
     boolean restart = !startedBefore.add(spec.name());
-    return jvm(Main.class, heapArgs.apply(spec.name()), restart).withArgs(args);
+    return jvm(CommandJvm.create(), heapArgs.apply(spec.name()), restart).withArgs(args);
   }
 
   /**
    * Returns a command that runs a class in a JVM like that of a node, but with the default heap.
    */
   JavaCommand jvm(Class<?> main) {
-    return jvm(main, List.of(), false);
+    return jvm(JavaCommand.of(main), List.of(), false);
   }
 
-  private JavaCommand jvm(Class<?> main, List<String> heap, boolean restart) {
+  private JavaCommand jvm(JavaCommand main, List<String> heap, boolean restart) {
     List<String> jvmArgs = Stream.concat(heap.stream(), moreJvmArgs.stream()).toList();
     JavaCommand plain =
-        JavaCommand.of(main)
-            .plusJvmArgs(CollectorPolicy.arguments(jvmArgs, System.getenv(), processorsPerNode))
+        main.plusJvmArgs(CollectorPolicy.arguments(jvmArgs, System.getenv(), processorsPerNode))
             .plusJvmArgs(JVM_ARGS);
     boolean ownCache = jvmArgs.stream().anyMatch(CLASS_CACHE.asMatchPredicate());
     return (ownCache ? plain : plain.withAotCache())
