@@ -5,7 +5,6 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.samples.Arguments;
-import io.cusinart.samples.OutcomeFold;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
@@ -28,11 +27,11 @@ public final class Pi {
   private Pi() {}
 
   /** Prints the estimate: {@code pi [samples] [tasks] [seed]}. Exits with 2 on bad arguments. */
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) {
     System.exit(run(List.of(args), System.out, System.err));
   }
 
-  static int run(List<String> args, PrintStream out, PrintStream err) throws InterruptedException {
+  static int run(List<String> args, PrintStream out, PrintStream err) {
     List<PointBatch> batches;
     try {
       Arguments arguments = new Arguments(USAGE, args);
@@ -57,12 +56,9 @@ public final class Pi {
   }
 
   /** Runs all batches and combines their results. */
-  static Estimate estimate(ExecutionEngine engine, List<PointBatch> batches)
-      throws InterruptedException {
+  static Estimate estimate(ExecutionEngine engine, List<PointBatch> batches) {
     long samples = batches.stream().mapToLong(PointBatch::samples).sum();
-    long inside =
-        OutcomeFold.fold(
-            engine.map(pointsInside(), batches), 0L, (sum, outcome) -> sum + outcome.orThrow());
+    long inside = engine.mapAll(pointsInside(), batches).stream().mapToLong(Long::longValue).sum();
     return new Estimate(samples, inside);
   }
 

@@ -4,15 +4,14 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.samples.Arguments;
-import io.cusinart.samples.OutcomeFold;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * A sample of {@link ExecutionEngine#map}: counts the primes below a number, on a cluster of three
- * nodes in this JVM.
+ * A sample of {@link ExecutionEngine#mapAll}: counts the primes below a number, on a cluster of
+ * three nodes in this JVM.
  *
  * <p>The work is divided into more parts than there are processors, and the runtime chooses the
  * nodes. The costs of the parts differ widely. {@link CountPrimes#estimateCost} tells them to the
@@ -26,11 +25,11 @@ public final class Primes {
   private Primes() {}
 
   /** Prints the count: {@code primes [below] [parts]}. Exits with 2 on bad arguments. */
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) {
     System.exit(run(List.of(args), System.out, System.err));
   }
 
-  static int run(List<String> args, PrintStream out, PrintStream err) throws InterruptedException {
+  static int run(List<String> args, PrintStream out, PrintStream err) {
     long below;
     List<Range> ranges;
     try {
@@ -59,8 +58,7 @@ public final class Primes {
   }
 
   /** Returns the number of primes in all ranges together. */
-  static long count(ExecutionEngine engine, List<Range> ranges) throws InterruptedException {
-    return OutcomeFold.fold(
-        engine.map(new CountPrimes(), ranges), 0L, (sum, outcome) -> sum + outcome.orThrow());
+  static long count(ExecutionEngine engine, List<Range> ranges) {
+    return engine.mapAll(new CountPrimes(), ranges).stream().mapToLong(Long::longValue).sum();
   }
 }

@@ -3,7 +3,6 @@ package io.cusinart.samples.wordcount;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
-import io.cusinart.samples.OutcomeFold;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -26,8 +25,8 @@ import java.util.Objects;
  * A sample of map and reduce: prints the 20 most frequent words of a text file, counted on a
  * cluster of three nodes in this JVM.
  *
- * <p>{@link ExecutionEngine#map} reads its inputs on demand, so the file may be larger than memory.
- * The counts of the chunks are merged on the calling thread.
+ * <p>{@link ExecutionEngine#stream} reads its inputs on demand, so the file may be larger than
+ * memory. The counts of the chunks are merged on the calling thread.
  */
 public final class Wordcount {
 
@@ -48,11 +47,11 @@ public final class Wordcount {
    * Prints the most frequent words of a file, or of the license text: {@code wordcount [file]}.
    * Exits with 2 if the file cannot be read.
    */
-  public static void main(String[] args) throws InterruptedException {
+  public static void main(String[] args) {
     System.exit(run(List.of(args), System.out, System.err));
   }
 
-  static int run(List<String> args, PrintStream out, PrintStream err) throws InterruptedException {
+  static int run(List<String> args, PrintStream out, PrintStream err) {
     try (Reader text = args.isEmpty() ? builtIn() : open(Path.of(args.getFirst()))) {
       int maxChars = args.isEmpty() ? BUILT_IN_CHUNK_CHARS : CountWords.MAX_CHARS;
       try (LocalCluster cluster = Cusinart.local(NODES)) {
@@ -71,16 +70,17 @@ public final class Wordcount {
   }
 
   /** Counts the words of a text, which is read to its end but not closed. */
-  static Map<String, Long> count(ExecutionEngine engine, Reader text, int maxChars)
-      throws InterruptedException {
+  static Map<String, Long> count(ExecutionEngine engine, Reader text, int maxChars) {
     Iterable<String> chunks = () -> new TextChunks(text, maxChars);
-    return OutcomeFold.fold(
-        engine.map(new CountWords(), chunks),
-        new HashMap<>(),
-        (total, outcome) -> {
-          outcome.orThrow().forEach((word, count) -> total.merge(word, (long) count, Long::sum));
-          return total;
-        });
+    var total = new HashMap<String, Long>();
+    try (var counted = engine.stream(new CountWords(), chunks)) {
+      counted.forEach(chunk ->
+          chunk
+              .outcome()
+              .orThrow()
+              .forEach((word, count) -> total.merge(word, (long) count, Long::sum)));
+    }
+    return total;
   }
 
   /** Returns the most frequent words, in descending order; equally frequent ones by alphabet. */

@@ -21,7 +21,7 @@ class PrimesOnLocalClusterTest {
         .isEqualTo(Sieve.countBelow(1_000_000));
   }
 
-  // More parts than OutcomeFold.IN_FLIGHT. Fails if demand is not renewed.
+  // More parts than a job has in flight. Fails if demand is not renewed.
   @Test
   void morePartsThanTheLimitOfTasksInFlightAreAllCounted() throws InterruptedException {
     assertThat(Primes.count(CLUSTER.engine(), Ranges.split(200_000, 2_000))).isEqualTo(17_984);
