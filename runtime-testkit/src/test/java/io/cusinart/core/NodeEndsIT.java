@@ -208,7 +208,7 @@ final class NodeEndsIT {
               Outcome.Failed.class,
               failed ->
                   assertThat(failed.cause())
-                      .hasMessageContaining("the body called System.exit")
+                      .hasMessageContaining("the task called System.exit")
                       .hasMessageContaining("on node w"));
       assertThat(outcome.receipt().attempts()).hasSize(1);
       NodeId guilty = outcome.receipt().attempts().getFirst().node();

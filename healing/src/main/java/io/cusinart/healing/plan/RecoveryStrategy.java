@@ -31,7 +31,7 @@ public enum RecoveryStrategy {
   },
 
   /** The node replies, but only a restart frees the threads and the memory of its stuck bodies. */
-  SICK("is sick: execution.max-stuck bodies ignore their cancellation") {
+  SICK("is sick: execution.max-stuck tasks ignore their cancellation") {
     @Override
     boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
       return seen.reportOf(node.name()).filter(WorkerReport::needsRestart).isPresent();

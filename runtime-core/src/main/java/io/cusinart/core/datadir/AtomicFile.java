@@ -69,7 +69,7 @@ public final class AtomicFile {
     if (uncertain) {
       throw new UncheckedIOException(
           new IOException(
-              path + " could not be kept safe before; check its disk and restart the node"));
+              path + " could not be forced to disk earlier; check its disk and restart the node"));
     }
     // Opened first, since a failure to open it after the rename would leave the result unknown.
     try (FileChannel directory = FileChannel.open(directory(), StandardOpenOption.READ)) {
@@ -82,7 +82,7 @@ public final class AtomicFile {
     } catch (IOException failed) {
       if (uncertain) {
         throw new UncheckedIOException(
-            "%s could not be kept safe, and whether the change is there after a restart is unknown: %s"
+            "%s could not be forced to disk, so the change may be lost in a restart: %s"
                 .formatted(path, reason(failed)),
             failed);
       }

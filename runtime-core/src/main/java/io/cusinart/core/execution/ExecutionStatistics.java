@@ -84,7 +84,7 @@ final class ExecutionStatistics {
             "cusinart.execution.backlog-bound",
             CURE),
         new Utilization(
-            "bodies ignore their cancellation",
+            "tasks ignore their cancellation",
             counts.stuck(),
             limits.lanes().maxStuck(),
             "cusinart.execution.max-stuck",

@@ -52,7 +52,7 @@ final class ExecutorMetrics {
     var _ =
         metrics.gauge(
             "cusinart_executor_stuck",
-            "Bodies that ignore their cancellation",
+            "Tasks that ignore their cancellation",
             () -> pool.counts().stuck(),
             labels);
   }

@@ -87,7 +87,7 @@ record RejectionReplies(
               MAX_RETRY_AFTER.toNanos(),
               String.format(
                   Locale.ROOT,
-                  "%d bodies ignore their cancellation on node %s, which is its limit"
+                  "%d tasks ignore their cancellation on node %s, which is its limit"
                       + " (cusinart.execution.max-stuck)",
                   pool.counts().stuck(),
                   node));

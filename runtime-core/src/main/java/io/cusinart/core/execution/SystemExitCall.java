@@ -17,7 +17,7 @@ public record SystemExitCall(TaskId task, String where) {
       Set.of(AttemptBody.class.getName(), BatchAttempt.class.getName());
 
   private static final String MESSAGE =
-      "the body called System.exit(…), which ends the node; return or throw an exception instead";
+      "the task called System.exit(…), which ends the node; return or throw an exception instead";
 
   /** Returns the error message for the submitter. */
   static String message() {

@@ -136,8 +136,8 @@ final class WorkerRegistry {
 
   private void warnOfStuck(TaskAttempt attempt, StackTraceElement[] stack, int maxStuck) {
     LOG.warn(
-        "The body of task [{}], a [{}], ignores its cancellation at [{}]: another thread replaces"
-            + " the one it keeps; [{}] of at most [{}] such bodies",
+        "Task [{}], a [{}], ignores its cancellation at [{}]: another thread replaces"
+            + " the one it keeps; [{}] of at most [{}] such tasks",
         attempt.id(),
         attempt.computationName(),
         stack.length == 0 ? "no frame" : stack[0],

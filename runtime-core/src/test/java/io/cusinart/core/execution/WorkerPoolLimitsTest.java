@@ -220,12 +220,12 @@ final class WorkerPoolLimitsTest {
 
   @Test
   void threadOfABodyThatIgnoresItsDeadlineIsReplaced() throws Exception {
-    offer(order(1).within(Duration.ofSeconds(1)).computing(new Uninterruptible()));
+    offer(order(1).within(Duration.ofHours(1)).computing(new Uninterruptible()));
     started.acquire();
     await("its end")
         .pollInterval(Duration.ofMillis(50))
         .until(() -> {
-          pools.sweep(System.nanoTime());
+          pools.sweep(System.nanoTime() + Duration.ofHours(1).toNanos());
           return pools.load().stuck() == 1;
         });
 
@@ -250,7 +250,7 @@ final class WorkerPoolLimitsTest {
     assertThat(rejection.reason()).isEqualTo(Outcome.Reason.QUEUE_FULL);
     assertThat(rejection.detail())
         .isEqualTo(
-            "2 bodies ignore their cancellation on node a, which is its limit (cusinart.execution.max-stuck)");
+            "2 tasks ignore their cancellation on node a, which is its limit (cusinart.execution.max-stuck)");
     gate.release();
     await("room").until(() -> pools.offer(order(9).computing(new Size()), replies::add).isEmpty());
     awaitCompletion(9);

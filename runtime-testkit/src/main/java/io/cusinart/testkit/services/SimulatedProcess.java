@@ -191,7 +191,8 @@ final class SimulatedProcess implements KernelServices {
   public Registration addHealthCheck(String name, Supplier<Optional<HealthIssue>> check) {
     requireRunning();
     if (checks.putIfAbsent(name, check) != null) {
-      throw new IllegalStateException("a health check [%s] is registered".formatted(name));
+      throw new IllegalStateException(
+          "a health check named [%s] is already registered".formatted(name));
     }
     return () -> checks.remove(name, check);
   }

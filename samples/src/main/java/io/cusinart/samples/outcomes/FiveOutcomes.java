@@ -57,8 +57,8 @@ public final class FiveOutcomes {
   static Map<String, Outcome<String>> outcomes(LocalCluster cluster) throws InterruptedException {
     ExecutionEngine engine = cluster.engine();
     var outcomes = new LinkedHashMap<String, Outcome<String>>();
-    outcomes.put("a body that returns", await(engine.submit(greet(), "world", Options.DEFAULT)));
-    outcomes.put("a body that throws", await(engine.submit(greet(), "", Options.DEFAULT)));
+    outcomes.put("a task that returns", await(engine.submit(greet(), "world", Options.DEFAULT)));
+    outcomes.put("a task that throws", await(engine.submit(greet(), "", Options.DEFAULT)));
     outcomes.put(
         "a task for a node that is not there",
         await(engine.submit(greet(), "world", onNode("local-99"))));
@@ -147,7 +147,7 @@ public final class FiveOutcomes {
     return switch (outcome) {
       case Outcome.Completed<String>(String value, var receipt) ->
           "completed with [%s] on %s".formatted(value, receipt.attempts().getLast().node());
-      case Outcome.Failed<String>(var cause, _) -> "failed, mend it: " + cause.getMessage();
+      case Outcome.Failed<String>(var cause, _) -> "failed, fix it: " + cause.getMessage();
       case Outcome.Rejected<String>(var reason, String detail, Duration retryAfter, _) ->
           String.format(
               Locale.ROOT,

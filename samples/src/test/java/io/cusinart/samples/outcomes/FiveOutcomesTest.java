@@ -15,10 +15,10 @@ class FiveOutcomesTest {
         .satisfiesExactly(
             line ->
                 assertThat(line)
-                    .startsWith("a body that returns: completed with [hello world] on local-"),
+                    .startsWith("a task that returns: completed with [hello world] on local-"),
             line ->
                 assertThat(line)
-                    .startsWith("a body that throws: failed, mend it: ")
+                    .startsWith("a task that throws: failed, fix it: ")
                     .contains("IllegalArgumentException", "whom shall I greet?"),
             line ->
                 assertThat(line)

@@ -192,7 +192,8 @@ public final class ShardClient {
     if (mayHaveRun) {
       command.fail(
           new RuntimeFailure.Indeterminate(
-              "shard %d has forgotten the command; read its effect back".formatted(shard)));
+              "shard %d no longer has the reply to this command, which may have been applied; read the state before you retry"
+                  .formatted(shard)));
     } else {
       prepareCommand(command).run();
     }
