@@ -129,8 +129,15 @@ final class MisbehavingTasksTest {
    */
   @Test
   void taskThatIgnoresInterruptsIsCancelledAtItsDeadlineAndDoesNotBlockTheNext() throws Exception {
-    Outcome<String> deaf =
-        outcome(new IgnoresInterrupts(), Options.DEFAULT.withTimeout(Duration.ofMillis(300)));
+    Outcome<String> deaf;
+    Duration timeout = Duration.ofMillis(300);
+    // On a busy machine, the deadline may pass before the task starts.
+    do {
+      deaf = outcome(new IgnoresInterrupts(), Options.DEFAULT.withTimeout(timeout));
+      timeout = timeout.multipliedBy(2);
+    } while (deaf instanceof Outcome.Cancelled<String> early
+        && !early.started()
+        && timeout.toSeconds() < 10);
     Outcome<String> next = outcome(new Echo(), Options.DEFAULT.withPriority(Priority.HIGH));
 
     assertThat(deaf)

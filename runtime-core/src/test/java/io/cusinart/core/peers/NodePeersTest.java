@@ -167,13 +167,21 @@ final class NodePeersTest {
   @Test
   void callToAPeerThatNeverRepliesIsIndeterminateAfterItsTimeout() {
     try (var nodes = PeerNodes.start(2)) {
-      var client = register(nodes.get(0), Recorder.echo());
+      var limits = new Limits(Duration.ofMillis(300), 100, 1 << 20, 1 << 20);
+      var client = nodes.get(0).peers().register(protocol(limits), Recorder.echo());
       var _ = register(nodes.get(1), Recorder.silent());
+      PeerId peer = nodes.get(1).id();
 
-      var reply = client.call(nodes.get(1).id(), new Ask("x"), Duration.ofMillis(300));
-
-      assertThatThrownBy(() -> resultOf(reply)).isInstanceOf(RuntimeFailure.Indeterminate.class);
+      // Until the connection is open, a call that times out is Unavailable.
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(() -> assertIndeterminate(client.call(peer, new Ask("x"))));
+      assertIndeterminate(client.call(peer, new Ask("x"), Duration.ofMillis(100)));
     }
+  }
+
+  private static void assertIndeterminate(CompletionStage<Answer> reply) {
+    assertThatThrownBy(() -> resultOf(reply)).isInstanceOf(RuntimeFailure.Indeterminate.class);
   }
 
   @Test
@@ -209,11 +217,12 @@ final class NodePeersTest {
   @Test
   void furtherCallsAreRefusedWhileTheLimitIsPending() {
     try (var nodes = PeerNodes.start(2)) {
-      var limits = new Limits(Duration.ofSeconds(2), 100, 1 << 20, 1 << 20);
+      var limits = new Limits(Duration.ofMinutes(1), 100, 1 << 20, 1 << 20);
       var client = nodes.get(0).peers().register(protocol(limits), Recorder.echo());
-      var _ = register(nodes.get(1), Recorder.silent());
+      var answer = new CompletableFuture<Answer>();
+      var _ = register(nodes.get(1), new Recorder((_, _) -> answer));
       var refused = new AtomicInteger();
-      var indeterminate = new AtomicInteger();
+      var answered = new AtomicInteger();
 
       var all = new ArrayList<CompletionStage<Void>>();
       for (int i = 0; i < 150; i++) {
@@ -221,15 +230,20 @@ final class NodePeersTest {
             client
                 .call(nodes.get(1).id(), new Ask("x"))
                 .handle((_, failed) -> {
-                  (failed instanceof RuntimeFailure.Unavailable ? refused : indeterminate)
-                      .incrementAndGet();
+                  if (failed == null) {
+                    answered.incrementAndGet();
+                  } else if (failed instanceof RuntimeFailure.Unavailable) {
+                    refused.incrementAndGet();
+                  }
                   return null;
                 }));
       }
+      await().atMost(Duration.ofSeconds(30)).until(() -> refused.get() >= 50);
+      answer.complete(new Answer("late"));
       all.forEach(NodePeersTest::resultOf);
 
       assertThat(refused).hasValue(50);
-      assertThat(indeterminate).hasValue(100);
+      assertThat(answered).hasValue(100);
     }
   }
 

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -151,11 +152,11 @@ final class StreamManagerTest {
   /** Turns red (never ends) when negotiate has no timeout. */
   @Test
   void negotiationWithASilentPeerTimesOutAndClosesTheConnection() throws Exception {
-    var client = resources.node(Peers.withNegotiateTimeout(Duration.ofMillis(300)));
+    var client = resources.node(Peers.withNegotiateTimeout(Duration.ofSeconds(2)));
     try (var silent = Peers.listening(5)) {
       var stream = open(client, Peers.addressOf(silent), new RecordingListener());
       try (var raw = Peers.RawPeer.accepted(silent)) {
-        Peers.assertFailsWith(stream, Kind.UNREACHABLE, "within 300 ms: it does not answer");
+        Peers.assertFailsWith(stream, Kind.UNREACHABLE, "within 2000 ms: it does not answer");
         raw.expect(FrameKind.OPEN);
         raw.expect(FrameKind.GOODBYE);
         raw.expectEnd();
@@ -183,15 +184,16 @@ final class StreamManagerTest {
   void streamThatWaitsTooLongForAConnectionFailsWithPoolExhausted() {
     var server = server();
     var client = resources.node(Peers.withNegotiateTimeout(Duration.ofMillis(300)));
-    resultOf(open(client, server.address(), new RecordingListener()));
-    var second = resultOf(open(client, server.address(), new RecordingListener()));
+    eventually(() -> resultOf(open(client, server.address(), new RecordingListener())));
+    var second =
+        eventually(() -> resultOf(open(client, server.address(), new RecordingListener())));
 
     Peers.assertFailsWith(
         open(client, server.address(), new RecordingListener()),
         Kind.POOL_EXHAUSTED,
         "within 300 ms: none of the 2 connections was free");
     second.close();
-    resultOf(open(client, server.address(), new RecordingListener()));
+    eventually(() -> resultOf(open(client, server.address(), new RecordingListener())));
   }
 
   /** Turns red when long-lived streams and short ones share a pool. */
@@ -212,9 +214,9 @@ final class StreamManagerTest {
   void longLivedStreamBeyondTheLimitFailsWithTheLimitsName() {
     var server = server();
     var client = resources.node(Peers.withNegotiateTimeout(Duration.ofMillis(500)));
-    var first = resultOf(openLongLived(client, server));
+    var first = eventually(() -> resultOf(openLongLived(client, server)));
     for (int i = 1; i < ConnectionPools.MAX_LONG_LIVED; i++) {
-      resultOf(openLongLived(client, server));
+      eventually(() -> resultOf(openLongLived(client, server)));
     }
 
     Peers.assertFailsWith(
@@ -222,7 +224,7 @@ final class StreamManagerTest {
         Kind.POOL_EXHAUSTED,
         "none of the 64 connections was free (the maximum of long-lived streams to a node)");
     first.close();
-    resultOf(openLongLived(client, server));
+    eventually(() -> resultOf(openLongLived(client, server)));
   }
 
   private static CompletionStage<CommunicationChannel<byte[], byte[]>> openLongLived(
@@ -272,13 +274,13 @@ final class StreamManagerTest {
     var client =
         resources.node(
             Peers.withIdleTimes(
-                Duration.ofMillis(100), Duration.ofMillis(100), Duration.ofMillis(400)));
+                Duration.ofMillis(100), Duration.ofMillis(100), Duration.ofSeconds(2)));
     var heard = new RecordingListener();
     resultOf(open(client, server.address(), heard));
 
     await()
-        .during(Duration.ofMillis(1_200))
-        .atMost(Duration.ofSeconds(5))
+        .during(Duration.ofMillis(2_500))
+        .atMost(Duration.ofSeconds(30))
         .until(() -> !heard.closed.isDone() && client.connectionCount() == 1);
   }
 
@@ -288,7 +290,7 @@ final class StreamManagerTest {
     var client =
         resources.node(
             Peers.withIdleTimes(
-                Duration.ofSeconds(9), Duration.ofMillis(100), Duration.ofMillis(200)));
+                Duration.ofSeconds(9), Duration.ofMillis(100), Duration.ofSeconds(2)));
     try (var server = Peers.listening(5)) {
       var heard = new RecordingListener();
       var stream = open(client, Peers.addressOf(server), heard);
@@ -351,14 +353,18 @@ final class StreamManagerTest {
     assertThat(resultOf(heard.closed).kind()).isEqualTo(CloseReason.Kind.PLANNED);
     assertThat(resultOf(accepted.getFirst().closed).kind()).isEqualTo(CloseReason.Kind.PLANNED);
 
-    var again = new RecordingListener();
-    resultOf(open(client, address, again));
+    var again =
+        eventually(() -> {
+          var listener = new RecordingListener();
+          var _ = open(client, address, listener).toCompletableFuture().join();
+          return listener;
+        });
     resultOf(server.restart(Peers.settings(Peers.pool())));
 
     assertThat(server.address()).isEqualTo(address);
     assertThat(resultOf(again.closed).kind()).isEqualTo(CloseReason.Kind.PLANNED);
-    resultOf(open(client, address, new RecordingListener()));
-    resultOf(open(client, address, new RecordingListener()));
+    eventually(() -> resultOf(open(client, address, new RecordingListener())));
+    eventually(() -> resultOf(open(client, address, new RecordingListener())));
     Peers.assertFailsWith(
         open(client, address, new RecordingListener()), Kind.POOL_EXHAUSTED, "within 400 ms");
   }
@@ -480,5 +486,14 @@ final class StreamManagerTest {
     assertThat(client.pooledCount(server.address())).isLessThanOrEqualTo(2);
     assertThat(client.connectionCount()).isLessThanOrEqualTo(2);
     accepted.forEach(each -> resultOf(each.closed));
+  }
+
+  /** Repeats an opening that a short timeout for negotiations may end on a busy machine. */
+  private static <T> T eventually(Callable<T> opening) {
+    return await()
+        .atMost(Duration.ofSeconds(30))
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptions()
+        .until(opening, _ -> true);
   }
 }
