@@ -90,7 +90,9 @@
     <!-- -DskipTests skips those of both kinds. -->
     <skipTests>false</skipTests>
     <long.runs/>
-    <maven.build.timestamp.format>yyyy-MM-dd-HHmmss</maven.build.timestamp.format>
+    <!-- The seed of all tests with generated inputs. -->
+    <cusinart.test.seed>1</cusinart.test.seed>
+    <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
     <excluded.test.groups>long</excluded.test.groups>
     <!-- True in modules that have tests of this kind: a JVM that dies early must not pass for none. -->
     <integration.tests.required>false</integration.tests.required>
@@ -345,9 +347,11 @@
           <!-- Commands without an address must not find the developer's own cluster. -->
           <environmentVariables>
             <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+            <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
           </environmentVariables>
           <excludedEnvironmentVariables>CUSINART_PROFILE</excludedEnvironmentVariables>
           <systemPropertyVariables>
+            <cusinart.test.seed>${cusinart.test.seed}</cusinart.test.seed>
             <test.long-runs>${long.runs}</test.long-runs>
             <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
           </systemPropertyVariables>
@@ -373,9 +377,11 @@
           <!-- Commands without an address must not find the developer's own cluster. -->
           <environmentVariables>
             <XDG_CONFIG_HOME>${project.build.directory}/config</XDG_CONFIG_HOME>
+            <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
           </environmentVariables>
           <excludedEnvironmentVariables>CUSINART_PROFILE</excludedEnvironmentVariables>
           <systemPropertyVariables>
+            <cusinart.test.seed>${cusinart.test.seed}</cusinart.test.seed>
             <test.long-runs>${long.runs}</test.long-runs>
             <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
           </systemPropertyVariables>
@@ -578,6 +584,7 @@
       <id>long</id>
       <properties>
         <excluded.test.groups/>
+        <cusinart.test.seed>${maven.build.timestamp}</cusinart.test.seed>
         <errorprone.excluded>.*/generated-sources/.*</errorprone.excluded>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>
       </properties>

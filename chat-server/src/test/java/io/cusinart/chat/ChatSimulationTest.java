@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.cusinart.chat.SimulatedChatServer.SimulatedUser;
+import io.cusinart.core.TestSeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -13,18 +14,18 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The room of several servers while connections, nodes and the network fail, in simulated time. A
- * failure names the seed that repeats it: {@code -Dchat.seed=…}.
+ * failure names the seed that repeats it: {@code -Dcusinart.test.seed=…}.
  */
 final class ChatSimulationTest {
 
   private static final int SEEDS = 100;
 
   private static void forAllSeeds(LongConsumer test) {
-    long first = Long.getLong("chat.seed", 1);
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS; seed++) {
       long current = seed;
       assertThatCode(() -> test.accept(current))
-          .as("chat.seed=%d", seed)
+          .as("cusinart.test.seed=%d", seed)
           .doesNotThrowAnyException();
     }
   }

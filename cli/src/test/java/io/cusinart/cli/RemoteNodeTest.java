@@ -20,10 +20,13 @@ import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands for a node that they reach only through its port, with certificates. */
 @Timeout(120)
+@EnabledOnOs(OS.LINUX)
 final class RemoteNodeTest extends CommandFixture {
 
   @TempDir private Path ca;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * <p>A corpus is the file {@code src/test/resources/corpus/NAME.txt} with lines {@code name hex};
  * inputs that once failed are added to it. The inputs of {@code gadgets.txt} are given to every
- * decoder. {@code -Dfuzz.seed} repeats a run, and {@code -Dfuzz.inputs} lengthens a repeatable one.
+ * decoder. The inputs depend on {@link TestSeed}, and {@code -Dfuzz.inputs} sets their number.
  */
 public final class Fuzz {
 
@@ -100,17 +100,16 @@ public final class Fuzz {
         name, declared, decoder, Stream.concat(seeds.stream(), more).toList(), mostNanos);
   }
 
-  /**
-   * Runs for a few seconds, or without a time limit if {@code fuzz.seed} is set to reproduce a
-   * failure.
-   */
+  /** Runs for a few seconds, or without a time limit if {@code fuzz.inputs} is set. */
   public void quickly() throws InterruptedException {
-    run(QUICK, Long.getLong("fuzz.seed") == null ? QUICK_NANOS : Long.MAX_VALUE);
+    run(
+        Integer.getInteger("fuzz.inputs", QUICK),
+        Integer.getInteger("fuzz.inputs") == null ? QUICK_NANOS : Long.MAX_VALUE);
   }
 
-  /** Runs the given number of inputs, which are the same in each run unless a seed is set. */
+  /** Runs the given number of inputs, however long they take. */
   public void repeatably(int inputs) throws InterruptedException {
-    run(Integer.getInteger("fuzz.inputs", inputs), Long.MAX_VALUE, Long.getLong("fuzz.seed", 1));
+    run(Integer.getInteger("fuzz.inputs", inputs), Long.MAX_VALUE);
   }
 
   /** Runs a million inputs. */
@@ -124,10 +123,7 @@ public final class Fuzz {
   }
 
   private void run(int inputs, long budgetNanos) throws InterruptedException {
-    run(inputs, budgetNanos, Long.getLong("fuzz.seed", System.nanoTime()));
-  }
-
-  private void run(int inputs, long budgetNanos, long seed) throws InterruptedException {
+    long seed = TestSeed.get();
     var failure = new AtomicReference<Throwable>();
     long start = System.nanoTime();
     var small =
@@ -137,10 +133,12 @@ public final class Fuzz {
     small.start();
     small.join();
     System.out.printf(
-        "Fuzz %s fuzz.seed=%d: %d inputs, %d decoded, %d ms%n",
+        "Fuzz %s cusinart.test.seed=%d: %d inputs, %d decoded, %d ms%n",
         name, seed, mutants, decoded, (System.nanoTime() - start) / 1_000_000);
     if (failure.get() != null) {
-      throw new AssertionError("%s with fuzz.seed=%d".formatted(name, seed), failure.get());
+      throw new AssertionError(
+          "%s with %s -Dfuzz.inputs=%d".formatted(name, TestSeed.option(seed), mutants + 1),
+          failure.get());
     }
     assertThat(decoded).as("mutants that reach beyond the first byte").isPositive();
   }

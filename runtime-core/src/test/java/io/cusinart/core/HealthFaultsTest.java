@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -118,6 +120,7 @@ final class HealthFaultsTest {
 
   /** Uses a separate file system that is first read-only and then full. */
   @Test
+  @EnabledOnOs(OS.LINUX)
   void readyReportsAReadOnlyOrFullDisk() throws Exception {
     Path disk = Files.createDirectory(directory.resolve("disk"));
     run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", disk.toString());

@@ -94,7 +94,7 @@ final class HouseRulesTest {
           "ClusterTaskHandle.join");
 
   /** Established names that are exempt from the rule on suffixes. */
-  private static final Set<String> SEEDS_NAMES =
+  private static final Set<String> ESTABLISHED_NAMES =
       Set.of("NodeManager", "StateManager", "StreamManager");
 
   private static final ArchRule NULL_MARKED =
@@ -160,7 +160,7 @@ final class HouseRulesTest {
               condition(
                   "have a name that says what it is",
                   type ->
-                      SEEDS_NAMES.contains(type.getSimpleName())
+                      ESTABLISHED_NAMES.contains(type.getSimpleName())
                           || !type.getSimpleName()
                               .matches(
                                   ".+(?<!Key|Trust)Manager|.+(Helper|Utils?|Impl|Base)|Abstract.+")));

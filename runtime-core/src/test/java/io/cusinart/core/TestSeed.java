@@ -22,10 +22,7 @@ public final class TestSeed implements TestWatcher {
    * @throws IllegalArgumentException if the property is not a number
    */
   public static long get() {
-    return parse(System.getProperty(PROPERTY, "1"));
-  }
-
-  static long parse(String value) {
+    String value = System.getProperty(PROPERTY, "1");
     try {
       return Long.parseLong(value);
     } catch (NumberFormatException wrong) {

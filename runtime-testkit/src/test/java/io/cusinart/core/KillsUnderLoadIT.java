@@ -7,12 +7,12 @@ import io.cusinart.api.Options;
 import io.cusinart.core.node.RunningNode;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.testkit.junit.ClusterExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +34,7 @@ final class KillsUnderLoadIT {
   @RegisterExtension
   final FaultTrace trace = new FaultTrace(Boolean.getBoolean("cusinart.test.trace"));
 
-  private final long seed =
-      Long.getLong("cusinart.test.seed", ThreadLocalRandom.current().nextLong());
+  private final long seed = Long.getLong(ClusterExtension.SEED, 1);
 
   private enum Fault {
     KILL,

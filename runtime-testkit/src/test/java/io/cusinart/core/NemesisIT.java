@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cusinart.testkit.certificates.NodeCertificates;
+import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.nodes.WorkerMain;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +70,7 @@ final class NemesisIT {
   @RegisterExtension
   final FaultTrace trace = new FaultTrace(Boolean.getBoolean("cusinart.test.trace"));
 
-  private final long firstSeed =
-      Long.getLong("cusinart.test.seed", ThreadLocalRandom.current().nextInt(1_000_000));
+  private final long firstSeed = Long.getLong(ClusterExtension.SEED, 1);
   private final SplitDetector detector = new SplitDetector(trace);
   private final List<String> report = new ArrayList<>();
   @TempDir private Path certificates;

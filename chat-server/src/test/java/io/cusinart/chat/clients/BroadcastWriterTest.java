@@ -2,6 +2,7 @@ package io.cusinart.chat.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +76,7 @@ final class BroadcastWriterTest {
 
   @Test
   void everyUserReceivesItsLinesAndAllBroadcastsInTheOrderInWhichTheyWereEnqueued() {
-    long first = Long.getLong("writer.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS; seed++) {
       var random = new Random(seed);
       var loop = new EmbeddedChannel();
@@ -92,7 +93,9 @@ final class BroadcastWriterTest {
       }
       loop.runPendingTasks();
       for (User user : users) {
-        assertThat(user.received()).as("writer.seed=%d", seed).isEqualTo(user.expected.toString());
+        assertThat(user.received())
+            .as("cusinart.test.seed=%d", seed)
+            .isEqualTo(user.expected.toString());
       }
     }
   }

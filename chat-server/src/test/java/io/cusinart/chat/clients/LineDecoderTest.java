@@ -2,6 +2,7 @@ package io.cusinart.chat.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -33,7 +34,7 @@ final class LineDecoderTest {
 
   @Test
   void aMillionRandomLinesInRandomPiecesAreCutWhereTheyEnd() {
-    long first = Long.getLong("lines.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + LINES / LINES_PER_CONNECTION; seed++) {
       var random = new Random(seed);
       var input = new StringBuilder();
@@ -47,7 +48,7 @@ final class LineDecoderTest {
       }
 
       assertThat(decode(input.toString(), random))
-          .as("lines.seed=%d", seed)
+          .as("cusinart.test.seed=%d", seed)
           .containsExactlyElementsOf(expected);
     }
   }

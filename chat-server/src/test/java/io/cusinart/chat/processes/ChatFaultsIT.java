@@ -18,6 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -128,6 +130,7 @@ final class ChatFaultsIT {
 
   /** X3, X9. Fails if two users keep a name that both took during the partition. */
   @Test
+  @EnabledOnOs(OS.LINUX)
   void partitionHealsWithOneNoticePerUser() throws IOException {
     int here = port("worker-1");
     int there = port("worker-3");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.core.TestSeed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -254,10 +255,10 @@ final class RoomSimulationTest {
 
   @Test
   void serversConvergeAfterLinkFailuresAndEachNameHasOneUser() {
-    long first = Long.getLong("room.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS; seed++) {
       var world = new World(seed, false);
-      assertThatCode(world::run).as("room.seed=%d", seed).doesNotThrowAnyException();
+      assertThatCode(world::run).as("cusinart.test.seed=%d", seed).doesNotThrowAnyException();
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.cli.up.RestartPolicy.Decision;
 import io.cusinart.cli.up.RestartPolicy.GiveUp;
 import io.cusinart.cli.up.RestartPolicy.Restart;
+import io.cusinart.testkit.junit.ClusterExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ final class RestartPolicyTest {
 
   private static final int CASES = 2_000;
 
-  private final long seed = System.nanoTime();
+  private final long seed = Long.getLong(ClusterExtension.SEED, 1);
   private final Random random = new Random(seed);
 
   @Test

@@ -2,6 +2,7 @@ package io.cusinart.state.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Checks the algebraic laws of merging for generated buckets, whatever was lost, delayed or
- * repeated. A failure tells its seed, and {@code -Dlaws.seed} repeats it.
+ * repeated. A failure tells its seed, and {@code -Dcusinart.test.seed} repeats it.
  */
 final class LawsTest {
 
@@ -38,12 +39,12 @@ final class LawsTest {
   }
 
   private static void check(int cases, Consumer<Random> one) {
-    long first = Long.getLong("laws.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + cases; seed++) {
       try {
         one.accept(new Random(seed));
       } catch (RuntimeException | AssertionError failed) {
-        throw new AssertionError("with laws.seed=" + seed, failed);
+        throw new AssertionError("with cusinart.test.seed=" + seed, failed);
       }
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.storage.PowerCutDisk;
 import io.cusinart.core.storage.SmallDisk;
 import io.cusinart.testkit.process.JavaCommand;
@@ -76,7 +77,7 @@ final class DiskFaultsIT {
 
   @Test
   void storedValuesSurviveAKilledProcess() throws Exception {
-    var random = new Random();
+    var random = new Random(TestSeed.get());
     for (int i = 0; i < RUNS; i++) {
       JavaProcess process = startAndAwait(folder, random);
       process.kill();
@@ -88,7 +89,7 @@ final class DiskFaultsIT {
   /** Turns red when a value is reported as stored before it was flushed. */
   @Test
   void storedValuesSurviveAPowerCut(@TempDir Path room) throws Exception {
-    var random = new Random();
+    var random = new Random(TestSeed.get());
     try (PowerCutDisk disk = PowerCutDisk.mount(room.resolve("disk"), folder)) {
       Path data = Files.createDirectory(folder.resolve("data"));
       for (int i = 0; i < RUNS; i++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.storage.DiskFullException;
 import io.cusinart.core.storage.SegmentWriter;
 import io.cusinart.core.storage.SimulatedDisk;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests a journal on a disk that may fail at any call: acknowledged values survive, and no others
- * appear. {@code -Dcrash.seed} repeats a scenario.
+ * appear. {@code -Dcusinart.test.seed} repeats a scenario.
  */
 final class JournalCrashTest {
 
@@ -130,14 +131,14 @@ final class JournalCrashTest {
   }
 
   private static int runScenarios(int count, Consumer<SimulatedDisk> fault) {
-    long first = Long.getLong("crash.seed", System.nanoTime());
+    long first = TestSeed.get();
     int powerCuts = 0;
-    for (int i = 0; i < (Long.getLong("crash.seed") == null ? count : 1); i++) {
+    for (int i = 0; i < count; i++) {
       var scenario = new Scenario(first + i, fault);
       try {
         scenario.run();
       } catch (RuntimeException | Error wrong) {
-        throw new AssertionError("with -Dcrash.seed=" + (first + i), wrong);
+        throw new AssertionError("with -Dcusinart.test.seed=" + (first + i), wrong);
       }
       powerCuts += scenario.powerCuts;
     }

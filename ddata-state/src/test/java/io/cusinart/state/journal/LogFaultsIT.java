@@ -3,6 +3,7 @@ package io.cusinart.state.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.storage.NodeStorage;
 import io.cusinart.core.storage.PowerCutDisk;
@@ -72,7 +73,7 @@ final class LogFaultsIT {
 
   @Test
   void confirmedEntriesSurviveAKilledProcess() {
-    var random = new Random();
+    var random = new Random(TestSeed.get());
     for (int i = 0; i < RUNS; i++) {
       JavaProcess process = startAndAwait(folder, random);
       process.kill();
@@ -84,7 +85,7 @@ final class LogFaultsIT {
   /** Turns red when an entry is confirmed before it was flushed. */
   @Test
   void confirmedEntriesSurviveAPowerCut(@TempDir Path room) throws Exception {
-    var random = new Random();
+    var random = new Random(TestSeed.get());
     try (PowerCutDisk disk = PowerCutDisk.mount(room.resolve("disk"), folder)) {
       Path data = Files.createDirectory(folder.resolve("data"));
       for (int i = 0; i < RUNS; i++) {

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +107,7 @@ final class StateProcessesIT {
 
   /** Turns red when a replicator does not start with the state of its node. */
   @Test
+  @EnabledOnOs(OS.LINUX)
   void writesOfBothSidesOfAPartitionReachAllWorkers() {
     startWriting(false, false);
 

@@ -18,6 +18,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A Java client outside the three processes of a store, while they fail. */
@@ -92,6 +94,7 @@ final class KvsClientFaultsIT {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void incrementWhoseRepliesAreLostCountsOnceAndMayEndAsIndeterminate() {
     Bytes key = Bytes.of("counter0");
     try (KvsClient client = InspectedKvs.connect(CLUSTER);

@@ -12,11 +12,14 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A store of five processes under partitions, pauses and kills, with a checked history. */
 @Tag("long")
 @Timeout(600)
+@EnabledOnOs(OS.LINUX)
 final class KvsPartitionsIT {
   @Nested
   final class ThreeReplicas {

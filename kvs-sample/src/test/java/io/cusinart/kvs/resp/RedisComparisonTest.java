@@ -3,6 +3,7 @@ package io.cusinart.kvs.resp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.kvs.store.InProcessShards;
 import io.cusinart.kvs.store.StoreBatch;
 import io.cusinart.kvs.store.TestScheduler;
@@ -203,8 +204,7 @@ final class RedisComparisonTest {
 
   @Test
   void randomRequestsGetTheRepliesOfRedis() throws IOException {
-    long seed = Long.getLong("kvs.seed", System.nanoTime());
-    System.out.println("kvs.seed=" + seed);
+    long seed = TestSeed.get();
     var random = new Random(seed);
     try (var theirs = new RawClient(redisPort);
         var mine = new RawClient(ours.address().getPort())) {
@@ -219,7 +219,7 @@ final class RedisComparisonTest {
         mine.send(pipeline.toString());
         for (String each : requests) {
           assertThat(mine.readReply())
-              .as("%s with kvs.seed=%d", each, seed)
+              .as("%s with cusinart.test.seed=%d", each, seed)
               .isEqualTo(theirs.readReply());
         }
       }
@@ -248,7 +248,7 @@ final class RedisComparisonTest {
 
   @Test
   void randomWatchedTransactionsGetTheRepliesOfRedis() throws IOException {
-    var random = new Random(Long.getLong("kvs.seed", 1));
+    var random = new Random(TestSeed.get());
     try (var theirs = new RawClient(redisPort);
         var mine = new RawClient(ours.address().getPort())) {
       for (int i = 0; i < 400; i++) {

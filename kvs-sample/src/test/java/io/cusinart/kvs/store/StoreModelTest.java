@@ -2,6 +2,7 @@ package io.cusinart.kvs.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.kvs.store.Operation.Condition;
 import io.cusinart.kvs.store.Operation.DeadlineChange;
 import io.cusinart.kvs.store.Operation.Lifetime;
@@ -136,8 +137,7 @@ final class StoreModelTest {
 
   @Test
   void storeBehavesLikeAMapThroughSnapshotsAndExpiry() throws IOException {
-    long seed = Long.getLong("kvs.seed", System.nanoTime());
-    System.out.println("kvs.seed=" + seed);
+    long seed = TestSeed.get();
     var random = new Random(seed);
     var model = new Model();
     var machine = new StoreStateMachine();
@@ -154,7 +154,7 @@ final class StoreModelTest {
       assertThat(replica.apply(command, time)).isEqualTo(reply);
       OperationResult result = BatchCodec.decodeReply(reply).results().getFirst();
       assertThat(describe(operation, result))
-          .as("step %d of kvs.seed=%d: %s", i, seed, operation)
+          .as("step %d of cusinart.test.seed=%d: %s", i, seed, operation)
           .isEqualTo(model.apply(operation, time));
       if (i % 5_000 == 0) {
         model.expire(time);

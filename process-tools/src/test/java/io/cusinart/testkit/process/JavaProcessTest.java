@@ -16,6 +16,8 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 final class JavaProcessTest {
@@ -87,6 +89,7 @@ final class JavaProcessTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void pausedProcessPrintsNothingUntilItIsResumed() {
     JavaProcess clock = group.start(command("tick").withName("clock"));
     JavaProcess child = group.start(command("tick"));

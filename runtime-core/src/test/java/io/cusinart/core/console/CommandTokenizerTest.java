@@ -3,6 +3,7 @@ package io.cusinart.core.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.core.TestSeed;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -52,7 +53,7 @@ final class CommandTokenizerTest {
   /** Fails if a character with a special meaning is written without quotes. */
   @Test
   void anyListOfWordsSurvivesJoiningAndSplitting() {
-    long seed = System.nanoTime();
+    long seed = TestSeed.get();
     var random = new Random(seed);
     for (int i = 0; i < 5_000; i++) {
       List<String> words =

@@ -2,6 +2,7 @@ package io.cusinart.core.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.operator.OperatorRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -245,7 +246,7 @@ final class ConsoleCommandHandlerTest {
   /** Fails if any line that can be typed ends in an exception. */
   @Test
   void anyRandomLineGetsAReplyAndRefusedOnesChangeNothing() {
-    long seed = System.nanoTime();
+    long seed = TestSeed.get();
     var random = new Random(seed);
     List<String> parts =
         List.of(

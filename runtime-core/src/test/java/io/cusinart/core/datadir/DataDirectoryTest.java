@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +80,7 @@ final class DataDirectoryTest {
    * and a node in another process could write the same files.
    */
   @Test
+  @EnabledOnOs(OS.LINUX)
   void rejectedSecondNodeLeavesTheLockOfTheFirst() throws IOException {
     try (DataDirectory _ = open()) {
       assertRejected("c", "a", "is in use by a node that runs; stop that node");

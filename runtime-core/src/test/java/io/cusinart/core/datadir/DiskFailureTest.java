@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +61,7 @@ final class DiskFailureTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void errorNumberOfAFullDeviceIsFoundByItsMessage() throws IOException {
     try (var full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
       var failed =

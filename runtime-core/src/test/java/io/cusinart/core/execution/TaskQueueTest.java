@@ -3,6 +3,7 @@ package io.cusinart.core.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Priority;
+import io.cusinart.core.TestSeed;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -42,7 +43,7 @@ final class TaskQueueTest {
 
   private static void withRandomSeeds(Consumer<SplittableRandom> test) {
     for (int i = 0; i < 20; i++) {
-      long seed = System.nanoTime() + i;
+      long seed = TestSeed.get() + i;
       try {
         test.accept(new SplittableRandom(seed));
       } catch (AssertionError failed) {

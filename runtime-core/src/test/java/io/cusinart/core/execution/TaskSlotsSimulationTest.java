@@ -3,6 +3,7 @@ package io.cusinart.core.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Priority;
+import io.cusinart.core.TestSeed;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -196,7 +197,7 @@ final class TaskSlotsSimulationTest {
 
   @Test
   void tasksThatWaitForTheirOwnTasksNeverDeadlock() {
-    long first = new Random().nextLong();
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS; seed++) {
       try {
         var cluster = new Cluster(seed);

@@ -2,6 +2,7 @@ package io.cusinart.core.joining;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.joining.JoinDecision.Form;
 import io.cusinart.core.joining.JoinDecision.Introduced;
 import io.cusinart.core.joining.JoinDecision.IntroductionReply;
@@ -119,22 +120,26 @@ final class JoinSimulationTest {
    */
   @Test
   void removedNodesFormAtMostOneClusterInAPartlyConnectedNetwork() {
-    long first = Long.getLong("join.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS; seed++) {
       var simulation = new Simulation(seed, false);
       simulation.run();
-      assertThat(simulation.formed).as("clusters, join.seed=%d", seed).isLessThanOrEqualTo(1);
+      assertThat(simulation.formed)
+          .as("clusters, cusinart.test.seed=%d", seed)
+          .isLessThanOrEqualTo(1);
     }
   }
 
   @Test
   void removedNodesFormOneClusterInAConnectedNetwork() {
-    long first = Long.getLong("join.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS / 10; seed++) {
       var simulation = new Simulation(seed, true);
       simulation.run();
-      assertThat(simulation.formed).as("clusters, join.seed=%d", seed).isEqualTo(1);
-      assertThat(simulation.members).as("members, join.seed=%d", seed).doesNotContain(false);
+      assertThat(simulation.formed).as("clusters, cusinart.test.seed=%d", seed).isEqualTo(1);
+      assertThat(simulation.members)
+          .as("members, cusinart.test.seed=%d", seed)
+          .doesNotContain(false);
     }
   }
 }

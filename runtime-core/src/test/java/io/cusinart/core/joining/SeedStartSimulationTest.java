@@ -2,6 +2,7 @@ package io.cusinart.core.joining;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.joining.JoinDecision.Claim;
 import io.cusinart.core.joining.JoinDecision.Form;
 import io.cusinart.core.joining.JoinDecision.Introduced;
@@ -152,24 +153,26 @@ final class SeedStartSimulationTest {
   /** Turns red (two clusters) when a node forms a cluster without announcing its claim first. */
   @Test
   void startingSeedsFormAtMostOneClusterInAPartlyConnectedNetwork() {
-    long first = Long.getLong("join.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS; seed++) {
       var simulation = new Simulation(seed, false);
       simulation.run();
-      assertThat(simulation.formed).as("clusters, join.seed=%d", seed).isLessThanOrEqualTo(1);
+      assertThat(simulation.formed)
+          .as("clusters, cusinart.test.seed=%d", seed)
+          .isLessThanOrEqualTo(1);
     }
   }
 
   /** Turns red (no cluster) when only the first seed may form one. */
   @Test
   void runningSeedsFormOneClusterWhenTheFirstSeedsAreDead() {
-    long first = Long.getLong("join.seed", System.nanoTime());
+    long first = TestSeed.get();
     for (long seed = first; seed < first + SEEDS; seed++) {
       var simulation = new Simulation(seed, true);
       simulation.run();
-      assertThat(simulation.formed).as("clusters, join.seed=%d", seed).isEqualTo(1);
+      assertThat(simulation.formed).as("clusters, cusinart.test.seed=%d", seed).isEqualTo(1);
       assertThat(simulation.nodes)
-          .as("started, join.seed=%d", seed)
+          .as("started, cusinart.test.seed=%d", seed)
           .allMatch(each -> each.decided || each.opensAt == Integer.MAX_VALUE);
     }
   }

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rules for a node's host. Addresses of other machines are only compared, never contacted. */
@@ -61,6 +63,7 @@ final class NodeAddressTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void clientFollowsItsMachineOnceItsCertificateHasTheNewAddress(@TempDir Path directory)
       throws IOException {
     var authority = TestAuthority.create("ours");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
@@ -33,7 +34,7 @@ final class TaskWireTest {
 
   /** Runs a test on random messages and reports the seed if it fails. */
   private static void withRandomMessages(Consumer<TaskMessages> test) {
-    long seed = new Random().nextLong();
+    long seed = TestSeed.get();
     try {
       test.accept(new TaskMessages(new Random(seed)));
     } catch (Throwable failed) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.databind.JavaType;
+import io.cusinart.core.TestSeed;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("JavaUtilDate") // States may contain dates.
 final class ConversionsTest {
 
-  private static final long SEED = Long.getLong("seed", 1);
+  private static final long SEED = TestSeed.get();
   private static final List<Object> VALUES = values(new Random(SEED));
   private static final List<Class<?>> TYPES =
       VALUES.stream().<Class<?>>map(TypeNames::classOf).distinct().toList();

@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.RecordCodec;
@@ -115,7 +116,7 @@ final class RecordFormatTest {
 
   @Test
   void recordsOfRandomShapesReadBackEqual(@TempDir Path directory) throws Exception {
-    long seed = Long.getLong("seed", 1);
+    long seed = TestSeed.get();
     int count = Integer.getInteger("shapes", 150);
     Path source =
         Files.writeString(directory.resolve("Shapes.java"), new RandomShapes(seed).source(count));

@@ -2,6 +2,7 @@ package io.cusinart.core.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import java.util.ArrayList;
 import java.util.Random;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ final class CopyOnWriteLongMapTest {
   /** Fails if a key is inserted at the wrong index, so that the binary search misses others. */
   @Test
   void copyOnWriteMapBehavesLikeATreeMap() {
-    long seed = new Random().nextLong();
+    long seed = TestSeed.get();
     var random = new Random(seed);
     var tried = new CopyOnWriteLongMap<String>();
     var model = new TreeMap<Long, String>();

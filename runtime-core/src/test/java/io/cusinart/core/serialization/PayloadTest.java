@@ -2,6 +2,7 @@ package io.cusinart.core.serialization;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.settings.NodeSettings;
 import java.util.Random;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -55,7 +56,7 @@ class PayloadTest {
   /** Fails if a part of an array is encoded, compared or hashed as the whole array. */
   @Test
   void payloadOfAnArrayPartEqualsACopyOfThatPart() {
-    long seed = new Random().nextLong();
+    long seed = TestSeed.get();
     var random = new Random(seed);
     var codec =
         UserObjectCodec.create(

@@ -3,6 +3,7 @@ package io.cusinart.core.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.esotericsoftware.kryo.io.Output;
+import io.cusinart.core.TestSeed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +42,7 @@ final class StringEncodingTest {
    */
   @Test
   void anyStringIsEncodedAsByKryoAndDecodedEqual() {
-    long seed = new Random().nextLong();
+    long seed = TestSeed.get();
     var random = new Random(seed);
     for (int i = 0; i < 20_000; i++) {
       String text = text(random);

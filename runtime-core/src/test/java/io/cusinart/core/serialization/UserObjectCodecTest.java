@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.acme.Shop;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.TestSeed;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -447,7 +448,7 @@ class UserObjectCodecTest {
 
   @Test
   void randomValuesArriveEqual() {
-    long seed = System.nanoTime();
+    long seed = TestSeed.get();
     var random = new Random(seed);
     for (int i = 0; i < 2_000; i++) {
       Object value = RandomValues.value(random, 6);

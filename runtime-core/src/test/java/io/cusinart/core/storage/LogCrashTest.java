@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.cusinart.core.TestSeed;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
@@ -15,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tests the logs of a service on a disk that may fail at any call. After each restart they contain
- * a prefix of all operations, with at least those that were confirmed. {@code -Dcrash.seed} repeats
- * a scenario.
+ * a prefix of all operations, with at least those that were confirmed. {@code -Dcusinart.test.seed}
+ * repeats a scenario.
  */
 final class LogCrashTest {
 
@@ -38,13 +39,13 @@ final class LogCrashTest {
   }
 
   private static LogScenario.Counts runScenarios(int count, Consumer<SimulatedDisk> fault) {
-    long first = Long.getLong("crash.seed", System.nanoTime());
+    long first = TestSeed.get();
     var counts = new LogScenario.Counts();
-    for (int i = 0; i < (Long.getLong("crash.seed") == null ? count : 1); i++) {
+    for (int i = 0; i < count; i++) {
       try {
         new LogScenario(new Random(first + i), fault, counts).run();
       } catch (RuntimeException | Error wrong) {
-        throw new AssertionError("with -Dcrash.seed=" + (first + i), wrong);
+        throw new AssertionError("with -Dcusinart.test.seed=" + (first + i), wrong);
       }
     }
     return counts;

@@ -2,6 +2,7 @@ package io.cusinart.core.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -82,7 +83,7 @@ final class RetryBudgetTest {
    */
   @Test
   void withdrawalsNeverExceedTheBudget() {
-    long seed = new Random().nextLong();
+    long seed = TestSeed.get();
     var random = new Random(seed);
     long now = START;
     long latest = now;

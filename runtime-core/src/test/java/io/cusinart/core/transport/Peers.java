@@ -3,6 +3,7 @@ package io.cusinart.core.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.settings.ChannelSettings;
 import io.cusinart.core.settings.PoolSettings;
@@ -68,10 +69,12 @@ final class Peers {
     };
   }
 
-  /** Returns a random generator whose seed is printed, and can be set by {@code fuzz.seed}. */
+  /**
+   * Returns a random generator whose seed is printed, and can be set by {@code cusinart.test.seed}.
+   */
   static Random random(String test) {
-    long seed = Long.getLong("fuzz.seed", System.nanoTime());
-    System.out.println(test + " fuzz.seed=" + seed);
+    long seed = TestSeed.get();
+    System.out.println(test + " cusinart.test.seed=" + seed);
     return new Random(seed);
   }
 

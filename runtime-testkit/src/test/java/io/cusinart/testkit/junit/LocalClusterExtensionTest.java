@@ -144,11 +144,12 @@ class LocalClusterExtensionTest {
 
   @Test
   void seedCanBeSetByASystemProperty() {
+    String before = System.getProperty(ClusterExtension.SEED, "1");
     System.setProperty(ClusterExtension.SEED, "-42");
     try {
       assertThat(ClusterExtension.local(1).seed()).isEqualTo(-42);
     } finally {
-      System.clearProperty(ClusterExtension.SEED);
+      System.setProperty(ClusterExtension.SEED, before);
     }
   }
 

@@ -22,6 +22,8 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The faults that can be injected. Each test ends with all three workers up. */
@@ -115,6 +117,7 @@ class ProcessClusterExtensionIT {
 
   // Fails if the client still reaches the isolated worker: the cluster would remove others.
   @Test
+  @EnabledOnOs(OS.LINUX)
   void isolatedWorkerIsRemovedAndRejoinsAfterTheFault() throws Exception {
     CLUSTER.awaitMembers(3);
 
@@ -130,6 +133,7 @@ class ProcessClusterExtensionIT {
 
   // Fails if the delay is not applied.
   @Test
+  @EnabledOnOs(OS.LINUX)
   void slowLinkDelaysOnlyTheTasksThatUseIt() throws Exception {
     CLUSTER.awaitMembers(3);
     hello("worker-1");

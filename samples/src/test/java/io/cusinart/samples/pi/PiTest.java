@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.cusinart.samples.CommandResult;
 import io.cusinart.testkit.computation.TaskHarness;
+import io.cusinart.testkit.junit.ClusterExtension;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -30,7 +31,7 @@ class PiTest {
 
   @RepeatedTest(100)
   void samplesAreDistributedEvenlyOverTheBatches() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong(ClusterExtension.SEED, 1);
     SplittableRandom random = new SplittableRandom(seed);
     long samples = random.nextLong(1_000_000);
     int batches = random.nextInt(1, 300);

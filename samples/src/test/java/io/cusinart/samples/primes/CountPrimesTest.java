@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.cusinart.api.Progress;
 import io.cusinart.testkit.computation.TaskHarness;
 import io.cusinart.testkit.computation.TaskRun;
+import io.cusinart.testkit.junit.ClusterExtension;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
@@ -19,7 +20,7 @@ class CountPrimesTest {
 
   @RepeatedTest(200)
   void trialDivisionAgreesWithTheSieve() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong(ClusterExtension.SEED, 1);
     SplittableRandom random = new SplittableRandom(seed);
     long from = random.nextLong(1L << random.nextInt(1, 23));
     Range range = new Range(from, from + random.nextLong(5_000));

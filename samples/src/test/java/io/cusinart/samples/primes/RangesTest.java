@@ -3,6 +3,7 @@ package io.cusinart.samples.primes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.cusinart.testkit.junit.ClusterExtension;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -13,7 +14,7 @@ class RangesTest {
 
   @RepeatedTest(200)
   void rangesCoverEveryNumberOnceAndInOrder() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong(ClusterExtension.SEED, 1);
     SplittableRandom random = new SplittableRandom(seed);
     long below = random.nextLong(3, 1L << random.nextInt(3, 54));
     int parts = (int) random.nextLong(1, Math.min(below - 2, 2_000) + 1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.testkit.junit.ClusterExtension;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -27,7 +28,7 @@ class TextChunksTest {
   // Fails if a full window is cut at its end.
   @RepeatedTest(300)
   void chunksOfRandomTextSplitNoWord() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong(ClusterExtension.SEED, 1);
     SplittableRandom random = new SplittableRandom(seed);
     String text = randomText(random);
     int maxChars = random.nextInt(LONGEST_WORD + 2, 200);
@@ -45,7 +46,7 @@ class TextChunksTest {
   // Fails if a cut ignores surrogate pairs.
   @RepeatedTest(300)
   void theSmallestChunksSplitNoCharacter() {
-    long seed = System.nanoTime();
+    long seed = Long.getLong(ClusterExtension.SEED, 1);
     SplittableRandom random = new SplittableRandom(seed);
     String text = randomText(random);
     int maxChars = random.nextInt(2, 6);

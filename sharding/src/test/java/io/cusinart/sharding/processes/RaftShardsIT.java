@@ -17,11 +17,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Checks that the histories of clients are linearizable while processes, networks and disks fail.
  */
+@EnabledOnOs(OS.LINUX)
 final class RaftShardsIT {
 
   private static final Duration AT_ONCE = Duration.ZERO;

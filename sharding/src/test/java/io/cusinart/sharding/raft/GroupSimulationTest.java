@@ -2,18 +2,19 @@ package io.cusinart.sharding.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs random schedules. {@code -Dseed=N} begins with another seed. */
+/** Runs random schedules. {@code -Dcusinart.test.seed=N} begins with another seed. */
 final class GroupSimulationTest {
 
   private static final int STEPS = 8_000;
 
   private static void run(int schedules, int size, boolean changes) {
-    long first = Long.getLong("seed", 1);
+    long first = TestSeed.get();
     for (long seed = first; seed < first + schedules; seed++) {
       try {
         var _ = GroupSimulation.run(seed, size, changes, STEPS);

@@ -3,6 +3,7 @@ package io.cusinart.sharding.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.testkit.services.SimulatedCluster;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Grows a cluster from one node to seven and drains it back to one in a random order, with
- * restarts, wiped disks and large snapshots, while a client writes. {@code -Dseed=N} begins with
- * another seed, and {@code -Dseeds=N} runs more.
+ * restarts, wiped disks and large snapshots, while a client writes. {@code -Dcusinart.test.seed=N}
+ * begins with another seed, and {@code -Dseeds=N} runs more.
  */
 final class SimulatedOperationsTest {
 
@@ -29,7 +30,7 @@ final class SimulatedOperationsTest {
 
   @Test
   void shardsStayAvailableWhileTheClusterGrowsAndShrinks() {
-    runSeeds(Long.getLong("seed", 1), Integer.getInteger("seeds", 2));
+    runSeeds(TestSeed.get(), Integer.getInteger("seeds", 2));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.cusinart.sharding.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks the histories of clients on a simulated cluster whose nodes are killed, paused and cut
- * off. {@code -Dseed=N} begins with another seed.
+ * off. {@code -Dcusinart.test.seed=N} begins with another seed.
  */
 final class SimulatedShardFaultsTest {
 
@@ -103,7 +104,7 @@ final class SimulatedShardFaultsTest {
 
   @Test
   void historiesAreLinearizableWhileNodesFail() {
-    long first = Long.getLong("seed", 1);
+    long first = TestSeed.get();
     for (long seed = first; seed < first + 8; seed++) {
       var _ = run(seed);
     }

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reserves that chunks leave on their disk. */
@@ -48,6 +50,7 @@ final class ChunkSpaceTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void theInodesAreThoseThatStatShows(@TempDir Path directory) throws IOException {
     assumeTrue(Files.exists(Path.of("/usr/bin/stat")), "needs stat");
     Process stat = new ProcessBuilder("/usr/bin/stat", "-fc", "%c", directory.toString()).start();

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 final class CpuReadingTest {
 
@@ -49,6 +51,7 @@ final class CpuReadingTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void thisProcessHasUsedCpuTime() {
     long pid = ProcessHandle.current().pid();
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 final class ProcessSizeTest {
 
@@ -21,6 +23,7 @@ final class ProcessSizeTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void thisProcessHasASize() {
     ProcessSize own = ProcessSize.of(ProcessHandle.current().pid());
 
