@@ -4,7 +4,7 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
-import io.cusinart.samples.Arguments;
+import io.cusinart.samples.arguments.Arguments;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;

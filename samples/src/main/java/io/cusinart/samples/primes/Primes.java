@@ -3,7 +3,7 @@ package io.cusinart.samples.primes;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
-import io.cusinart.samples.Arguments;
+import io.cusinart.samples.arguments.Arguments;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;

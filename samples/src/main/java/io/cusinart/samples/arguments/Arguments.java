@@ -1,4 +1,4 @@
-package io.cusinart.samples;
+package io.cusinart.samples.arguments;
 
 import java.util.List;
 

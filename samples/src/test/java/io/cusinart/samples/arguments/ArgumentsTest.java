@@ -1,4 +1,4 @@
-package io.cusinart.samples;
+package io.cusinart.samples.arguments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
