@@ -209,7 +209,7 @@ final class LauncherTest {
       for (String program : PROGRAMS_OF_THE_LAUNCHER) {
         Path file = Path.of(folder, program);
         if (Files.isExecutable(file) && Files.notExists(tools.resolve(program))) {
-          Files.createSymbolicLink(tools.resolve(program), file);
+          writeProgram(tools.resolve(program), "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(file));
         }
       }
     }
