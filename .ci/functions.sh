@@ -56,8 +56,10 @@ step() {
 }
 
 # Runs Maven without the optimizing JIT compiler, whose work would compete with the tests.
+# The long tests use the fixed seed too, unless TEST_SEED is set.
 maven() { # ARGUMENT...
-  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -ntp "$@"
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -ntp \
+    "-Dcusinart.test.seed=${TEST_SEED:-1}" "$@"
 }
 
 # Compiles in Maven's own JVM, so that the compiler warms up once and not twice per module.
