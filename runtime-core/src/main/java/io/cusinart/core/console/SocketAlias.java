@@ -20,7 +20,8 @@ final class SocketAlias implements AutoCloseable {
   static final int MAX_PATH_BYTES = System.getProperty("os.name", "").equals("Linux") ? 106 : 102;
 
   /** The longest suffix that an alias adds to the directory of temporary files. */
-  private static final int SUFFIX_BYTES = "/cusinart-18446744073709551615/d/console.sock".length();
+  private static final int SUFFIX_BYTES =
+      "/cusinart-tmp-4194304-18446744073709551615/d/console.sock".length();
 
   private final Path path;
   private final List<Path> temporary;
@@ -40,7 +41,7 @@ final class SocketAlias implements AutoCloseable {
       parent = Path.of("/tmp");
     }
     try {
-      return linkIn(Files.createTempDirectory(parent, "cusinart-"), socket);
+      return linkIn(TemporaryDirectory.createIn(parent), socket);
     } catch (IOException failed) {
       throw new IOException(
           "a path of more than %d bytes needs a link in %s, which cannot be created: %s"
