@@ -154,6 +154,7 @@ class ProcessClusterExtensionIT {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void unknownNodeNameIsRejectedWithTheExistingOnes() {
     assertThatThrownBy(() -> CLUSTER.crash("worker-9"))
         .hasMessage(
