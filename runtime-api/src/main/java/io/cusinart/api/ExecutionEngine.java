@@ -194,6 +194,32 @@ public interface ExecutionEngine extends AutoCloseable {
     return new InlineShared<>(value);
   }
 
+  /**
+   * Submits a computation whose result stays on the workers, and returns a handle that other tasks
+   * may capture. Returns at once, but waits while the engine is at its in-flight limit. The
+   * computation may return {@link Parts}.
+   *
+   * <p>Any task depends on every {@link SharedResult} in its computation or input. It waits on this
+   * node until they exist, and that time does not count towards its timeout. If one of them fails,
+   * the task fails without starting.
+   *
+   * <p>The result is deleted when the handle is closed and no unfinished task needs it, or when this
+   * node leaves the cluster. A handle that a task has created is closed when its attempt ends.
+   *
+   * @throws RuntimeFailure.Invalid if the delivery is effectively once, a captured handle was
+   *     closed, or this engine does not support shared results, as in the default implementation
+   */
+  default <I, O> SharedResult<O> submitShared(
+      DistributedComputation<I, O> computation, I input, Options options) {
+    throw new RuntimeFailure.Invalid(
+        "this engine does not support submitShared; use the engine of a node or a client");
+  }
+
+  /** Submits a computation whose result stays on the workers, with {@link Options#DEFAULT}. */
+  default <I, O> SharedResult<O> submitShared(DistributedComputation<I, O> computation, I input) {
+    return submitShared(computation, input, Options.DEFAULT);
+  }
+
   /** Runs a computation on every worker that is up, with {@link Options#DEFAULT}. */
   default <I, O> Map<NodeId, CompletionStage<O>> broadcast(
       DistributedComputation<I, O> computation, I input) {

@@ -50,6 +50,7 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
       case Indeterminate _ -> new Indeterminate(message);
       case NodeNotFound _ -> new NodeNotFound(message);
       case NodesDied _ -> new NodesDied(message);
+      case ResultLost _ -> new ResultLost(message);
       case Invalid _ -> new Invalid(message);
       case Corrupt _ -> new Corrupt(message);
       case ComputationFailed failed -> new ComputationFailed(failed, message);
@@ -148,6 +149,19 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
     }
 
     private NodesDied(String message) {
+      super(message);
+    }
+  }
+
+  /**
+   * A {@link SharedResult} was lost and cannot be computed again, or its recomputation differs from
+   * the value that tasks have already read. Run the job again from its sources.
+   */
+  public static final class ResultLost extends Invalid {
+    private static final long serialVersionUID = 1L;
+
+    /** Creates a failure with a message that names the computation and the reason. */
+    public ResultLost(String message) {
       super(message);
     }
   }
