@@ -1,6 +1,7 @@
 package io.cusinart.api;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -218,6 +219,23 @@ public interface ExecutionEngine extends AutoCloseable {
   /** Submits a computation whose result stays on the workers, with {@link Options#DEFAULT}. */
   default <I, O> SharedResult<O> submitShared(DistributedComputation<I, O> computation, I input) {
     return submitShared(computation, input, Options.DEFAULT);
+  }
+
+  /**
+   * Calls {@link #submitShared} for each input, and reports the tasks as one job, with a name or a
+   * progress bar. Returns the handles in the order of the inputs, without waiting for the tasks. If
+   * an input cannot be submitted, the handles of the earlier ones are closed.
+   */
+  default <I, O> List<SharedResult<O>> mapShared(
+      DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options) {
+    var results = new ArrayList<SharedResult<O>>();
+    try {
+      inputs.forEach(input -> results.add(submitShared(computation, input, options.tasks())));
+    } catch (RuntimeException failed) {
+      results.forEach(SharedResult::close);
+      throw failed;
+    }
+    return List.copyOf(results);
   }
 
   /** Runs a computation on every worker that is up, with {@link Options#DEFAULT}. */
