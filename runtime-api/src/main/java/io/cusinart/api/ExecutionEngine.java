@@ -204,8 +204,8 @@ public interface ExecutionEngine extends AutoCloseable {
    * node until they exist, and that time does not count towards its timeout. If one of them fails,
    * the task fails without starting.
    *
-   * <p>The result is deleted when the handle is closed and no unfinished task needs it, or when this
-   * node leaves the cluster. A handle that a task has created is closed when its attempt ends.
+   * <p>The result is deleted when the handle is closed and no unfinished task needs it, or when
+   * this node leaves the cluster. A handle that a task has created is closed when its attempt ends.
    *
    * @throws RuntimeFailure.Invalid if the delivery is effectively once, a captured handle was
    *     closed, or this engine does not support shared results, as in the default implementation

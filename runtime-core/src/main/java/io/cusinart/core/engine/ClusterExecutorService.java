@@ -188,7 +188,13 @@ final class ClusterExecutorService extends AbstractExecutorService {
             ? job
             : new JobSubmitter(engine.get(), TaskGroup.Kind.EXECUTOR, options, caller);
     EncodedTask task =
-        BodyThreads.as(owner.parent, () -> owner.engine().encodeCall(future.call(), options));
+        BodyThreads.as(
+            owner.parent,
+            () ->
+                owner
+                    .engine()
+                    .encoder
+                    .encode(future.call(), CallableComputation.NO_INPUT, options));
     var outcome = new CompletableFuture<Outcome<Optional<Object>>>();
     var sent =
         new JobTask<Optional<Object>>(

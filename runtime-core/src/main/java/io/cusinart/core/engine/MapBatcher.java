@@ -79,7 +79,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
 
   MapBatcher(Work<I, ?> work, JobSubmitter job, Sender<I, O> sender) {
     this.work = work;
-    this.name = ClusterExecutionEngine.classOf(work.computation()).getName();
+    this.name = TaskEncoder.classOf(work.computation()).getName();
     this.job = job;
     this.sender = sender;
     this.writer = job.codec().writer();

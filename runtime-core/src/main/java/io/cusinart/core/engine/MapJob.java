@@ -84,7 +84,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   }
 
   private String defaultName() {
-    String name = ClusterExecutionEngine.classOf(work.computation()).getSimpleName();
+    String name = TaskEncoder.classOf(work.computation()).getSimpleName();
     int lambda = name.indexOf("$$");
     return lambda < 0 ? name : "lambda in " + name.substring(0, lambda);
   }
@@ -93,7 +93,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   public Runnable send(
       EncodedTask task, Set<NodeId> holders, List<I> inputs, Consumer<List<R>> sink) {
     try {
-      submitter.engine().requireFits(task);
+      submitter.engine().encoder.requireFits(task);
     } catch (RuntimeFailure.Invalid tooLarge) {
       throw MapBatcher.withIndex(tooLarge, nextIndex);
     }

@@ -45,12 +45,6 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private static final long PROGRESS_INTERVAL_NANOS = 100_000_000;
   private static final int MAX_NOTE_CHARS = 200;
 
-  /**
-   * Shortest predicted run time for which processor time is measured. The two readings of a
-   * thread's clock cost up to 3 µs, over a hundredth of a shorter run.
-   */
-  private static final long MIN_MEASURED_NANOS = 250_000;
-
   private enum Phase {
     QUEUED,
     RUNNING,
@@ -65,17 +59,14 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private final EndListener listener;
   private final AttemptBody body;
   private final ChildTasks children = new ChildTasks();
-  private final long arrivedNanos = System.nanoTime();
+  private final AttemptClock clock;
 
   private Phase phase = Phase.QUEUED;
   private @Nullable Thread thread;
   private volatile boolean cancelled;
   private volatile boolean fetching;
-  private long startedNanos;
   private long interruptedNanos;
-  private long cpuStartedNanos = -1;
   private long lastProgressNanos;
-  private @Nullable Instant deadline;
   private @Nullable BatchCursor cursor;
   private volatile @Nullable Slot slot;
 
@@ -86,7 +77,9 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     this.context = context;
     this.listener = listener;
     this.body = new AttemptBody(this, context);
-    this.lastProgressNanos = arrivedNanos - PROGRESS_INTERVAL_NANOS;
+    long now = System.nanoTime();
+    this.clock = new AttemptClock(task, context.cpuClock(), now);
+    this.lastProgressNanos = now - PROGRESS_INTERVAL_NANOS;
   }
 
   /** Runs the attempt on the calling thread, which holds this slot. */
@@ -114,7 +107,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
       // In case this happens again, the submitter must know that this attempt has started.
       replies.tellAndFlush(new Reply.Reported(task.key(), 0, ""));
     }
-    cpuStartedNanos = measuresCpuTime() ? context.cpuClock().getAsLong() : -1;
+    clock.startCpuTime();
     Reply reply = body.run();
     context.heap().onEnded(task.key());
     if (markEnded()) {
@@ -122,10 +115,6 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
       replies.tell(withLoad(reply));
       context.services().scopes().get().recordEnd(new RunningAttempt(this), reply);
     }
-  }
-
-  private boolean measuresCpuTime() {
-    return !task.blocking() && task.predictedNanos() >= MIN_MEASURED_NANOS;
   }
 
   /**
@@ -145,7 +134,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
       return false;
     }
     phase = Phase.RUNNING;
-    startedNanos = nowNanos;
+    clock.start(nowNanos);
     thread = Thread.currentThread();
     return true;
   }
@@ -258,7 +247,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     return cancelled
         || body.isCausedByInterrupt(thrown)
         || (thrown instanceof OutOfMemoryError
-            && context.heap().blamesAnother(task.key(), startedNanos, System.nanoTime()));
+            && context.heap().blamesAnother(task.key(), startedNanos(), System.nanoTime()));
   }
 
   /**
@@ -276,7 +265,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
       synchronized (this) {
         phase = Phase.ENDED;
       }
-      listener.onEnd(task, System.nanoTime() - startedNanos);
+      listener.onEnd(task, System.nanoTime() - startedNanos());
       replies.tell(new Reply.Unusable(task.key(), SystemExitCall.message()));
     }
     return call;
@@ -289,7 +278,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
         attempt(),
         phase == Phase.QUEUED ? "waiting" : "running",
         task.blocking() ? "blocking" : "cpu",
-        (nowNanos - arrivedNanos) / 1_000_000,
+        clock.ageNanos(nowNanos) / 1_000_000,
         task.count());
   }
 
@@ -316,8 +305,8 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     return true;
   }
 
-  synchronized long startedNanos() {
-    return startedNanos;
+  long startedNanos() {
+    return clock.startedNanos();
   }
 
   /** Tests if the attempt has left the queue. */
@@ -347,27 +336,22 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   /** Tests if the deadline has passed. */
   boolean isOverdue(long nowNanos) {
-    return nowNanos - arrivedNanos > task.remainingNanos();
+    return clock.isOverdue(nowNanos);
   }
 
   /** Returns the durations of the running attempt up to now. */
   Timing timing() {
-    long ranNanos = System.nanoTime() - startedNanos;
-    return new Timing(startedNanos - arrivedNanos, ranNanos, cpuNanos(), waitedNanos());
+    return clock.timing(waitedNanos(), System.nanoTime());
   }
 
   /** Returns how long the attempt has held a slot, which is its cost to others; at least 1. */
   private long heldNanos() {
-    return Math.max(1, System.nanoTime() - startedNanos - waitedNanos());
+    return Math.max(1, System.nanoTime() - startedNanos() - waitedNanos());
   }
 
   private long waitedNanos() {
     Slot held = slot;
     return held == null ? 0 : held.waitedNanos();
-  }
-
-  private long cpuNanos() {
-    return cpuStartedNanos < 0 ? 0 : Math.max(0, context.cpuClock().getAsLong() - cpuStartedNanos);
   }
 
   @Override
@@ -386,12 +370,8 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   }
 
   @Override
-  public synchronized Instant deadline() {
-    if (deadline == null) {
-      long passedNanos = System.nanoTime() - arrivedNanos;
-      deadline = Instant.now().plusNanos(task.remainingNanos() - passedNanos);
-    }
-    return deadline;
+  public Instant deadline() {
+    return clock.deadline();
   }
 
   @Override

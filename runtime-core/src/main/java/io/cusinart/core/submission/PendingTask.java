@@ -50,8 +50,6 @@ public final class PendingTask {
       long sentNanos,
       WorkerWindows.Reservation reservation) {}
 
-  private static final long RETRY_INTERVAL_NANOS = 1_000_000_000;
-  private static final long STATUS_QUERY_INTERVAL_NANOS = 5_000_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long MAX_WAIT_FOR_FIRST_NODE_NANOS = 10_000_000_000L;
 
@@ -68,6 +66,7 @@ public final class PendingTask {
   final @Nullable TaskBatch batch;
   final long submittedNanos;
   final TaskDeadline deadline;
+  final TaskTimers timers = new TaskTimers();
 
   /** The job that the task belongs to, if any. Set before submission. */
   @Nullable TaskGroup group;
@@ -98,12 +97,7 @@ public final class PendingTask {
   private @Nullable ProgressPublisher progress;
 
   private long endedNanos;
-  private long retryNanos;
-  private long resumeNanos = Long.MAX_VALUE;
-  private long lateNanos = HedgingPolicy.NEVER;
   private long postponedMoveFrom;
-  private long queriedNanos;
-  private long graceEndsNanos = Long.MAX_VALUE;
   private int depth;
 
   PendingTask(TaskId id, EncodedTask task, TaskStateMachine machine, Sink sink, long nowNanos) {
@@ -165,6 +159,11 @@ public final class PendingTask {
 
   boolean wasNeverSent() {
     return decisions.isEmpty();
+  }
+
+  /** Returns whether a program has just submitted this task on its own, outside a job. */
+  boolean isNewTopLevelSubmission() {
+    return group == null && depth == 0 && !wasHeld && wasNeverSent();
   }
 
   WorkerWindows.Lane lane() {
@@ -257,7 +256,6 @@ public final class PendingTask {
     }
     decisions.add(decision);
     waitingFor = null;
-    queriedNanos = nowNanos;
     // Blocking tasks do not occupy the cpu pool, so only their number counts and not their run
     // time.
     long nanos = task.cost().blocking() ? 0 : decision.predictedRunNanos();
@@ -292,20 +290,12 @@ public final class PendingTask {
 
   synchronized void waitFor(String what, long nowNanos) {
     waitingFor = what;
-    retryNanos = nowNanos + RETRY_INTERVAL_NANOS;
+    timers.startRetryInterval(nowNanos);
   }
 
-  /**
-   * Returns whether it is time to place a task without a node again. Returns true at most once a
-   * second.
-   */
-  synchronized boolean retryDue(long nowNanos) {
-    boolean due =
-        outcome == null && ticket == null && waitingFor != null && nowNanos - retryNanos >= 0;
-    if (due) {
-      retryNanos = nowNanos + RETRY_INTERVAL_NANOS;
-    }
-    return due;
+  /** Returns whether it is time to place a task without a node again. */
+  boolean retryDue(long nowNanos) {
+    return outcome == null && ticket == null && waitingFor != null && timers.retryDue(nowNanos);
   }
 
   /**
@@ -325,46 +315,7 @@ public final class PendingTask {
             nanos / NANOS_PER_MILLI,
             pause.why()),
         System.nanoTime());
-    resumeNanos = System.nanoTime() + nanos;
-  }
-
-  /** Returns whether the backoff after a failure is over. Returns true only once per backoff. */
-  synchronized boolean resumeDue(long nowNanos) {
-    boolean due = outcome == null && resumeNanos != Long.MAX_VALUE && nowNanos - resumeNanos >= 0;
-    if (due) {
-      resumeNanos = Long.MAX_VALUE;
-    }
-    return due;
-  }
-
-  /** Sets the time after which the latest attempt is late, or {@link HedgingPolicy#NEVER}. */
-  synchronized void setLateAfter(long nanos) {
-    lateNanos = nanos == HedgingPolicy.NEVER ? HedgingPolicy.NEVER : System.nanoTime() + nanos;
-  }
-
-  /** Returns whether a hedge is due, if the budget allows it. */
-  synchronized boolean hedgeDue(long nowNanos) {
-    return lateNanos != HedgingPolicy.NEVER && nowNanos - lateNanos >= 0 && machine.mayHedge();
-  }
-
-  /**
-   * Returns whether it is time to ask the nodes for the status of their attempts. Returns true at
-   * most once in 5 s.
-   */
-  synchronized boolean statusQueryDue(long nowNanos) {
-    boolean due =
-        outcome == null
-            && nowNanos - queriedNanos >= STATUS_QUERY_INTERVAL_NANOS
-            && !machine.outstanding().isEmpty();
-    if (due) {
-      queriedNanos = nowNanos;
-    }
-    return due;
-  }
-
-  /** Returns whether the latest attempt was sent before this time. */
-  synchronized boolean sentBefore(long nanos) {
-    return queriedNanos - nanos < 0;
+    timers.startBackoff(nanos, System.nanoTime());
   }
 
   /**
@@ -382,14 +333,6 @@ public final class PendingTask {
 
   synchronized boolean hasEnded() {
     return machine.hasEnded();
-  }
-
-  synchronized void startCancelGrace(long endsNanos) {
-    graceEndsNanos = endsNanos;
-  }
-
-  synchronized boolean cancelGraceExpired(long nowNanos) {
-    return graceEndsNanos != Long.MAX_VALUE && nowNanos - graceEndsNanos >= 0;
   }
 
   synchronized void recordProgress(AttemptKey key, double fraction, String note, NodeId node) {

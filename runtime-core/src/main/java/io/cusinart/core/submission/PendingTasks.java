@@ -68,6 +68,7 @@ public final class PendingTasks {
   private final InFlightLimiter inFlight;
   private final HedgingPolicy hedges;
   private final TaskDriver driver;
+  private final TaskSweeper sweeper;
   private final AttemptResultHandler results;
   private final TaskMetrics metrics;
   private final WaitTimes waits = new WaitTimes();
@@ -92,6 +93,7 @@ public final class PendingTasks {
     this.rebalancer = new Rebalancer(dependencies, placer);
     this.heapWarnings = new HeapWarnings(dependencies.views());
     this.driver = new TaskDriver(dependencies, placer, queue, hedges, inspector, this::forgetEnded);
+    this.sweeper = new TaskSweeper(entries.values(), driver, placer);
     this.results = new AttemptResultHandler(dependencies, driver, waits, placer);
     this.metrics = new TaskMetrics(registry, this::tasksOut);
   }
@@ -458,25 +460,7 @@ public final class PendingTasks {
   /** Handles deadlines, retries and hedges that are due, and asks for attempts that may be lost. */
   public void sweep(long nowNanos) {
     pauses.tick(System.currentTimeMillis());
-    var probe = new LostAttemptProbe();
-    for (PendingTask entry : entries.values()) {
-      driver.cancelIfOverdue(entry, nowNanos);
-      if (entry.cancelGraceExpired(nowNanos)) {
-        driver.applyEvent(entry, TaskStateMachine::cancelGraceExpired);
-      }
-      if (entry.retryDue(nowNanos)) {
-        driver.applyEvent(entry, TaskStateMachine::retryPlacement);
-      }
-      if (entry.resumeDue(nowNanos)) {
-        driver.applyEvent(entry, TaskStateMachine::resumeAfterPause);
-      }
-      driver.hedgeIfLate(entry, nowNanos);
-      driver.moveIfPostponed(entry);
-      if (entry.statusQueryDue(nowNanos)) {
-        probe.add(entry);
-      }
-    }
-    probe.send(placer.routes());
+    sweeper.sweep(nowNanos);
     dispatchHeld();
     rebalancer.sweep(entries.values(), nowNanos);
     heapWarnings.expire(nowNanos);
@@ -486,11 +470,7 @@ public final class PendingTasks {
 
   /** Asks a node immediately for the status of the attempts sent to it before this time. */
   public void queryAttempts(long incarnation, long sentBeforeNanos) {
-    var probe = new LostAttemptProbe();
-    entries.values().stream()
-        .filter(entry -> entry.sentBefore(sentBeforeNanos))
-        .forEach(probe::add);
-    probe.send(placer.routes(), incarnation);
+    sweeper.queryAttempts(incarnation, sentBeforeNanos);
   }
 
   private void applyToAll(Function<TaskStateMachine, TaskAction> event) {

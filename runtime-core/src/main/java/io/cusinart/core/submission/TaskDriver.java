@@ -177,7 +177,7 @@ final class TaskDriver {
    */
   void hedgeIfLate(PendingTask entry, long nowNanos) {
     synchronized (entry) {
-      if (entry.hedgeDue(nowNanos) && hedges.withdraw(nowNanos)) {
+      if (entry.timers.isLate(nowNanos) && entry.machine.mayHedge() && hedges.withdraw(nowNanos)) {
         int before = entry.machine.outstanding().size();
         applyEvent(entry, TaskStateMachine::startHedge);
         hedges.countStarted(entry.machine.outstanding().size() - before);
@@ -207,7 +207,7 @@ final class TaskDriver {
           dispatch(entry, attempt, avoid, queue.positionOf(entry));
       case TaskAction.Revoke(var attempts) -> {
         long grace = dependencies.settings().cancelGrace().toNanos();
-        entry.startCancelGrace(System.nanoTime() + grace);
+        entry.timers.startCancelGrace(grace, System.nanoTime());
         revokeAll(entry, attempts);
       }
       case TaskAction.End(TaskOutcome outcome) -> finish(entry, outcome, result);
@@ -244,8 +244,7 @@ final class TaskDriver {
    * Holds a task, or rejects a new one of a program's {@code submit} if too many wait before it.
    */
   private void hold(PendingTask entry, TaskRequest request, long now) {
-    boolean limited =
-        entry.group == null && entry.lane().depth() == 0 && !entry.wasHeld && entry.wasNeverSent();
+    boolean limited = entry.isNewTopLevelSubmission();
     queue.hold(entry, request, now);
     if (limited) {
       new HoldAdmission(dependencies.settings(), placer.windows)
@@ -284,7 +283,7 @@ final class TaskDriver {
     if (attempt > 1 && (!entry.recalled || entry.machine.startedOrLost() > 1)) {
       redispatched.incrementAndGet();
     }
-    entry.setLateAfter(hedges.lateAfterNanos(entry.task, chosen));
+    entry.timers.attemptSent(hedges.lateAfterNanos(entry.task, chosen), now);
     route.send(entry.createRequest(attempt, chosen, now));
     recheckNode(entry, incarnation);
   }
