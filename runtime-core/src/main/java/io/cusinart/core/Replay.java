@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.blocks.SharingComputation;
 import io.cusinart.core.internal.debug.TaskRecording;
 import io.cusinart.core.internal.results.KeyedComputation;
 import io.cusinart.core.internal.results.KeyedInput;
@@ -63,10 +64,15 @@ public final class Replay {
    * changed since the task ran.
    *
    * @throws RuntimeFailure.Invalid if a class is missing, or has changed so that the task cannot be
-   *     decoded; the message names the class
+   *     decoded, or if the task depends on shared results
    * @throws Exception whatever the body throws
    */
   public @Nullable Object run() throws Exception {
+    if (recording.dependent()) {
+      throw new RuntimeFailure.Invalid(
+          "task %s depends on shared results, which are not recorded; debug it on its worker with `cusinart up --debug`"
+              .formatted(task()));
+    }
     UserObjectCodec codec =
         UserObjectCodec.create(recording.code().serialization(), ProgramClassLoader.ofCaller());
     codec.allowBuildClassesWhen(() -> true);
@@ -81,6 +87,9 @@ public final class Replay {
       throw new RuntimeFailure.Invalid(
           "task %s cannot be replayed here: %s; put the build with which it ran on the class path, or pass it with --lib"
               .formatted(task(), other.problem()));
+    }
+    if (computation instanceof SharingComputation<?> sharing) {
+      return execute(sharing.body(), input);
     }
     return computation instanceof KeyedComputation<?>(var body)
             && input instanceof KeyedInput<?> keyed

@@ -23,6 +23,8 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.history", "internal.memory"),
           Set.of("internal.debug"),
           Set.of("engine", "routing", "internal.code"),
+          Set.of("internal.lineage"),
+          Set.of("internal.blocks"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
           Set.of("protocol", "task", "scheduling"),
@@ -32,7 +34,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("facts", "internal.heartbeats", "internal.admin"),
           Set.of("membership"),
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
-          Set.of("security", "datadir", "configuration"),
+          Set.of("security", "datadir", "configuration", "internal.handles"),
           Set.of("settings"),
           Set.of("services", "json", "internal.files"),
           Set.of("records", "program", "internal.heap"));

@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.PendingTask;
@@ -13,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task or batch of a job. It submits inputs again as {@link ResubmissionPolicy} decides, and
@@ -35,6 +38,7 @@ final class JobTask<O> {
   private final Payload inlineComputation;
   private final Sink<O> sink;
   private final int resubmissions;
+  private final @Nullable InputGate inputs;
   private final ClusterExecutionEngine engine;
   private final PendingTask entry;
   private final long submittedMillis = System.currentTimeMillis();
@@ -47,7 +51,11 @@ final class JobTask<O> {
    * @param inlineComputation the whole computation, of which {@code task} may have only a handle
    */
   JobTask(JobSubmitter job, EncodedTask task, Payload inlineComputation, Sink<O> sink) {
-    this(job, task, inlineComputation, sink, 0);
+    this(job, task, inlineComputation, sink, job.engine().openInputs(task));
+  }
+
+  private JobTask(JobSubmitter job, EncodedTask task, Payload inlineComputation, Sink<O> sink, @Nullable InputGate inputs) {
+    this(job, task, inlineComputation, inputs == null ? sink : closingAtEnd(inputs, task, sink), inputs, 0);
   }
 
   private JobTask(
@@ -55,18 +63,34 @@ final class JobTask<O> {
       EncodedTask task,
       Payload inlineComputation,
       Sink<O> sink,
+      @Nullable InputGate inputs,
       int resubmissions) {
     this.job = job;
     this.task = task;
     this.inlineComputation = inlineComputation;
     this.sink = sink;
+    this.inputs = inputs;
     this.resubmissions = resubmissions;
     this.engine = job.engine();
     this.entry = engine.createJobTask(job, this, task, this::onOutcomes);
   }
 
+  /** Keeps the shared results until every input has its final outcome, perhaps of a resubmission. */
+  private static <O> Sink<O> closingAtEnd(InputGate inputs, EncodedTask task, Sink<O> sink) {
+    var open = new AtomicInteger(Math.max(1, task.elements()));
+    return (firstSequence, outcomes) -> {
+      if (open.addAndGet(-outcomes.size()) == 0) {
+        inputs.close();
+      }
+      sink.accept(firstSequence, outcomes);
+    };
+  }
+
   /** Submits the task, and returns the action that cancels it. */
   Runnable submit() {
+    if (inputs != null) {
+      entry.dependOn(inputs);
+    }
     engine.submitJobTask(job, this, entry);
     return this::cancel;
   }
@@ -146,6 +170,7 @@ final class JobTask<O> {
             task.select(new int[] {index}).withComputation(computation),
             inlineComputation,
             (_, outcomes) -> deliver(outcomes.stream().map(last -> merge(first, last)).toList()),
+            inputs,
             resubmissions + (first instanceof Outcome.Rejected ? 0 : 1));
     var _ = cancelled.thenRun(next.submit(holders));
   }

@@ -5,6 +5,7 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.serialization.BatchDecoder;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  *
  * <p>Inputs travel together if they have the same estimated cost and are no larger than the first
  * one; small inputs count as equally large. Then the run time that was learned for that size
- * applies to all of them.
+ * applies to all of them. They must also depend on the same shared results.
  *
  * @param <I> an input
  * @param <O> the outcome of an input
@@ -64,6 +65,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
   // State of the batch that is being gathered.
   private ComputationCost cost = ComputationCost.UNKNOWN;
   private Set<NodeId> holders = Set.of();
+  private Captures captures = Captures.NONE;
   private long largestBytes;
   private int limit = 1;
   private boolean slow;
@@ -79,10 +81,10 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
 
   MapBatcher(Work<I, ?> work, JobSubmitter job, Sender<I, O> sender) {
     this.work = work;
-    this.name = TaskEncoder.classOf(work.computation()).getName();
+    this.name = TaskEncoder.nameOf(work.computation());
     this.job = job;
     this.sender = sender;
-    this.writer = job.codec().writer();
+    this.writer = job.codec().inputWriter();
     int maxBytes = job.engine().settings.serialization().maxBytes();
     this.maxBatchBytes = Math.min(BatchEncoder.FULL_BYTES, maxBytes - work.encoded().size());
   }
@@ -111,7 +113,8 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
           writer.size() > maxBatchBytes
               || lastBytes > largestBytes
               || !haveEqualCost(cost, lastCost)
-              || !holders.equals(lastHolders);
+              || !holders.equals(lastHolders)
+              || !captures.results().equals(writer.lastCaptures().results());
     }
   }
 
@@ -127,6 +130,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
     PendingTasks pendingTasks = job.engine().pendingTasks;
     cost = lastCost;
     holders = lastHolders;
+    captures = writer.lastCaptures();
     largestBytes = Math.max(SMALL_BYTES, lastBytes);
     limit =
         // Elements of a batch are not retried after an exception, so a task with retries must
@@ -185,6 +189,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
     }
     ComputationCost batchCost = cost;
     Set<NodeId> batchHolders = holders;
+    Captures batchCaptures = captures;
     Payload inputs;
     if (lastStartsNextBatch) {
       inputs = writer.takeAllButLast();
@@ -199,7 +204,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
         new EncodedTask(
             name,
             work.encoded(),
-            alone ? BatchDecoder.only(inputs) : inputs,
+            (alone ? BatchDecoder.only(inputs) : inputs).withCaptures(batchCaptures),
             batchCost,
             work.options(),
             alone ? 0 : count);

@@ -1,6 +1,8 @@
 package io.cusinart.core.engine;
 
+import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.JobOptions;
+import io.cusinart.api.NamedComputation;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
@@ -8,6 +10,7 @@ import io.cusinart.core.jobs.JobProgress;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.SharedHandle;
+import io.cusinart.core.services.Registration;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.TaskGroup;
 import java.util.ArrayList;
@@ -45,6 +48,9 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   private Optional<ResultHeapGuard> guard = Optional.empty();
   private long nextIndex;
 
+  /** Keeps the shared results in the computation for the inputs that are not read yet. */
+  private Registration capturedResults = () -> {};
+
   MapJob(JobSubmitter submitter, MapBatcher.Work<I, O> work, Shape<I, O, R> shape) {
     this.submitter = submitter;
     this.services = submitter.engine().services();
@@ -65,15 +71,10 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
     if (submitter.parent == null && submitter.group.kind() == TaskGroup.Kind.MAP_ALL) {
       guard = Optional.of(new ResultHeapGuard(ResultHeapGuard.Heap.ofThisJvm(), total));
     }
-    // The maps of tasks would crowd the jobs of programs out of the list.
-    if (submitter.parent == null || options.name().isPresent() || options.progressBar()) {
-      progress =
-          Optional.of(
-              services
-                  .reporter()
-                  .start(
-                      options.name().orElseGet(this::defaultName), total, options.progressBar()));
+    if (!work.encoded().captures().results().isEmpty()) {
+      capturedResults = services.results().open(work.encoded().captures());
     }
+    progress = startProgress(services.reporter(), submitter.parent != null, work.computation(), total, options);
     Payload sent = work.encoded();
     if (sent.size() > MAX_INLINE_BYTES) {
       handle = Optional.of(services.shared().shareEncoded(sent));
@@ -83,8 +84,22 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
         new MapBatcher.Work<>(work.computation(), sent, work.options()), submitter, this);
   }
 
-  private String defaultName() {
-    String name = TaskEncoder.classOf(work.computation()).getSimpleName();
+  /** Adds a job to the list, unless it is a nested one without a name or a progress bar. */
+  static Optional<JobProgress> startProgress(
+      JobReporter reporter, boolean nested, DistributedComputation<?, ?> computation, long total, JobOptions options) {
+    // The maps of tasks would crowd the jobs of programs out of the list.
+    if (nested && options.name().isEmpty() && !options.progressBar()) {
+      return Optional.empty();
+    }
+    String name = options.name().orElseGet(() -> defaultName(computation));
+    return Optional.of(reporter.start(name, total, options.progressBar()));
+  }
+
+  private static String defaultName(DistributedComputation<?, ?> computation) {
+    if (TaskEncoder.bodyOf(computation) instanceof NamedComputation named) {
+      return named.computationName();
+    }
+    String name = TaskEncoder.bodyOf(computation).getClass().getSimpleName();
     int lambda = name.indexOf("$$");
     return lambda < 0 ? name : "lambda in " + name.substring(0, lambda);
   }
@@ -139,6 +154,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   @Override
   public void end(JobReporter.End end) {
     handle.ifPresent(SharedHandle::close);
+    capturedResults.close();
     progress.ifPresent(job -> services.reporter().end(job, reasonOf(job, end)));
   }
 

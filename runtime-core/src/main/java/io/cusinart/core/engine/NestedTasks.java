@@ -29,6 +29,15 @@ final class NestedTasks {
     return parent.tasksOut() < CallingBody.ALWAYS_OUT;
   }
 
+  /** Checks that a task is not nested too deeply to submit another one. */
+  static void requireDepth(CallingBody parent) {
+    if (parent.depth() >= Request.RunTask.MOST_DEPTH) {
+      throw new RuntimeFailure.Invalid(
+          "a task at depth %s, the limit, cannot submit another one; end the recursion earlier"
+              .formatted(Request.RunTask.MOST_DEPTH));
+    }
+  }
+
   /** Blocks while the engine is full and the parent has many unfinished tasks. */
   void awaitRoom(CallingBody parent) {
     Thread caller = Thread.currentThread();
@@ -54,11 +63,7 @@ final class NestedTasks {
    * submitted.
    */
   void addChild(CallingBody parent, Object child, PendingTask entry) {
-    if (parent.depth() >= Request.RunTask.MOST_DEPTH) {
-      throw new RuntimeFailure.Invalid(
-          "a task at depth %s, the limit, cannot submit another one; end the recursion earlier"
-              .formatted(Request.RunTask.MOST_DEPTH));
-    }
+    requireDepth(parent);
     entry.nestBelow(parent.depth());
     // The child is cancelled on another thread, because the thread that cancels the parent may hold
     // the lock of this task.

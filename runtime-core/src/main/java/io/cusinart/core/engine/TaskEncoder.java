@@ -1,7 +1,10 @@
 package io.cusinart.core.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.BodyThreads;
@@ -16,10 +19,17 @@ import io.cusinart.core.submission.EncodedTask;
  */
 record TaskEncoder(Submitters submitters, int maxBytes) {
 
-  /** Returns the class under which run times are recorded: the user's, not that of an adapter. */
-  static Class<?> classOf(DistributedComputation<?, ?> computation) {
-    return (computation instanceof DelegatingComputation adapter ? adapter.body() : computation)
-        .getClass();
+  /** Returns the user's computation, which may be inside an adapter. */
+  static Object bodyOf(DistributedComputation<?, ?> computation) {
+    return computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
+  }
+
+  /** Returns the name under which run times are recorded. */
+  static String nameOf(DistributedComputation<?, ?> computation) {
+    Object body = bodyOf(computation);
+    return body instanceof NamedComputation named
+        ? requireNonNull(named.computationName(), "computationName")
+        : body.getClass().getName();
   }
 
   Payload encodeComputation(DistributedComputation<?, ?> computation) {
@@ -36,9 +46,9 @@ record TaskEncoder(Submitters submitters, int maxBytes) {
     ComputationCost cost = LocatedInputs.costOf(computation, input);
     var task =
         EncodedTask.single(
-            classOf(computation).getName(),
+            nameOf(computation),
             encoded,
-            submitters.codecsOf(BodyThreads.caller()).values().pack(input),
+            submitters.codecsOf(BodyThreads.caller()).values().packForTask(input),
             cost,
             options);
     requireFits(task);

@@ -1,19 +1,25 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.internal.handles.InputLoader;
+import io.cusinart.core.internal.handles.InputMissingException;
+import io.cusinart.core.internal.handles.UnstorableResult;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
+import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.Registration;
 import java.nio.charset.Charset;
 import java.time.Duration;
 import java.util.Objects;
@@ -38,6 +44,7 @@ final class AttemptBody {
 
   private volatile TaskScope scope = TaskScope.OWN;
   private volatile @Nullable Class<?> computationClass;
+  private volatile @Nullable String declaredName;
   private volatile RunningAttempt.@Nullable Failure firstFailure;
   private @Nullable LineSplitter out;
   private @Nullable LineSplitter err;
@@ -51,7 +58,13 @@ final class AttemptBody {
   /** Returns the class name of the computation. */
   String computationName() {
     Class<?> type = computationClass;
-    return type == null ? "computation that was not decoded yet" : type.getName();
+    return declaredName()
+        .orElse(type == null ? "computation that was not decoded yet" : type.getName());
+  }
+
+  /** Returns the name of a {@link NamedComputation}. */
+  Optional<String> declaredName() {
+    return Optional.ofNullable(declaredName);
   }
 
   TaskScope.@Nullable Build build() {
@@ -102,7 +115,7 @@ final class AttemptBody {
    */
   Reply run() {
     try {
-      Optional<Reply> refusal = openScope();
+      Optional<Reply> refusal = openScope().or(this::loadInputs);
       return refusal.isPresent() ? refusal.get() : runInScope();
     } finally {
       views.close();
@@ -135,6 +148,45 @@ final class AttemptBody {
     return Optional.empty();
   }
 
+  /** Fetches the shared results of the task. Returns the last reply if the task cannot start. */
+  private Optional<Reply> loadInputs() {
+    Payload locations = task.originOrNone().inputs();
+    if (locations == null) {
+      return Optional.empty();
+    }
+    attempt.setFetching(true);
+    try {
+      var loader = (InputLoader) context.services().byType().apply(InputLoader.class);
+      var _ = onEnd(loader.load(locations.bytes())::close);
+      attempt.restartClock();
+      return Optional.empty();
+    } catch (RuntimeException | Error failed) { // also a cancellation during the wait
+      return Optional.of(
+          attempt.cancelled() ? new Reply.GivenUp(task.key(), false) : notLoaded(failed));
+    } finally {
+      attempt.setFetching(false);
+    }
+  }
+
+  private Reply notLoaded(Throwable failed) {
+    return switch (failed) {
+      case InputMissingException missing ->
+          new Reply.Recalled(
+              task.key(), 0,
+              missing.missing().stream()
+                  .map(copy -> new AttemptKey(copy.run(), 0, copy.holder()))
+                  .toList());
+      case RuntimeFailure.Invalid full ->
+          new Reply.Unusable(task.key(), ThrowableFormatter.shorten(full.getMessage()));
+      default ->
+          refused(Outcome.Reason.NO_ELIGIBLE_NODE, "the inputs cannot be fetched: " + failed);
+    };
+  }
+
+  Registration onEnd(Runnable action) {
+    return views.onClose(action);
+  }
+
   private Reply refused(Outcome.Reason reason, String detail) {
     String text = "node %s: %s".formatted(context.node(), ThrowableFormatter.shorten(detail));
     return new Reply.Refused(task.key(), reason, text, RETRY_AFTER);
@@ -161,6 +213,9 @@ final class AttemptBody {
       Object named =
           computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
       computationClass = named == null ? Void.class : named.getClass();
+      if (named instanceof NamedComputation declared) {
+        declaredName = declared.computationName();
+      }
       if (computation instanceof DistributedComputation<?, ?> body && task.elements() != null) {
         return BatchAttempt.run(attempt, body, task.elements());
       }
@@ -244,13 +299,16 @@ final class AttemptBody {
   }
 
   private Reply completed(@Nullable Object result) {
+    if (result instanceof UnstorableResult(String message)) {
+      return new Reply.Unusable(task.key(), ThrowableFormatter.shorten(message));
+    }
     Payload encoded;
     try {
       encoded = codec().pack(ReusedResult.unwrap(result));
     } catch (RuntimeFailure.Invalid unsendable) {
       return new Reply.Unusable(
           task.key(),
-          "the result cannot travel: " + ThrowableFormatter.shorten(unsendable.getMessage()));
+          "the result cannot be sent: " + ThrowableFormatter.shorten(unsendable.getMessage()));
     }
     return new Reply.Completed(
         task.key(), encoded, attempt.timing(), null, result instanceof ReusedResult);

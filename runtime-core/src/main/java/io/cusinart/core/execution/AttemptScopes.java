@@ -2,13 +2,44 @@ package io.cusinart.core.execution;
 
 import io.cusinart.core.services.Registration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 
-/** The views of {@link AttemptScoped} services that one attempt has opened. Thread-safe. */
+/** The views of {@link AttemptScoped} services and the other resources that end with one attempt. Thread-safe. */
 final class AttemptScopes {
 
   /** Replaced on each change, since most attempts have none. */
   private volatile Map<AttemptScoped, Registration> opened = Map.of();
+
+  private Set<Runnable> endActions = Set.of();
+  private boolean closed;
+
+  /** Adds an action for {@link #close}, or runs it if that was called. Returns its removal. */
+  Registration onClose(Runnable action) {
+    synchronized (this) {
+      if (!closed) {
+        endActions = endActions.isEmpty() ? new LinkedHashSet<>() : endActions;
+        endActions.add(action);
+        return () -> remove(action);
+      }
+    }
+    action.run();
+    return () -> {};
+  }
+
+  private synchronized void remove(Runnable action) {
+    if (!endActions.isEmpty()) {
+      endActions.remove(action);
+    }
+  }
+
+  private synchronized Set<Runnable> takeEndActions() {
+    Set<Runnable> taken = endActions;
+    endActions = Set.of();
+    closed = true;
+    return taken;
+  }
 
   /** Returns the attempt's view of a service, or the service itself if it has no views. */
   Object viewOf(Object service) {
@@ -23,6 +54,10 @@ final class AttemptScopes {
   }
 
   void close() {
+    Set<Runnable> actions = takeEndActions();
+    if (!actions.isEmpty()) {
+      actions.forEach(Runnable::run);
+    }
     if (!opened.isEmpty()) {
       opened.values().forEach(Registration::close);
     }

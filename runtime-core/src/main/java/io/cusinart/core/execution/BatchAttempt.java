@@ -155,7 +155,7 @@ final class BatchAttempt {
     } catch (RuntimeFailure.Invalid unsendable) {
       addFlaw(
           unusable(
-              "the result cannot travel: " + ThrowableFormatter.shorten(unsendable.getMessage())));
+              "the result cannot be sent: " + ThrowableFormatter.shorten(unsendable.getMessage())));
       return;
     } catch (Throwable thrown) { // an error in a user's accessor
       addFlaw(ThrowableFormatter.of(thrown));

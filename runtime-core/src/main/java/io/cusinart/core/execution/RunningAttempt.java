@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.NamedComputation;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.BatchDecoder;
@@ -31,6 +32,11 @@ public final class RunningAttempt {
   /** Returns the class name of the computation. */
   public String computation() {
     return attempt.computationName();
+  }
+
+  /** Returns the name of a {@link NamedComputation}; empty for others. */
+  public Optional<String> declaredName() {
+    return attempt.body().declaredName();
   }
 
   /** Returns the class of the computation; empty if it has not been decoded. */

@@ -10,6 +10,7 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Timing;
 import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.services.Registration;
 import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.List;
@@ -461,6 +462,17 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   @Override
   public void setFetching(boolean newFetching) {
     fetching = newFetching;
+  }
+
+  @Override
+  public Registration onEnd(Runnable action) {
+    return body.onEnd(action);
+  }
+
+  /** Starts the run time again, so that it does not include the fetching of inputs. */
+  void restartClock() {
+    clock.start(System.nanoTime());
+    clock.startCpuTime();
   }
 
   boolean isFetching() {

@@ -9,7 +9,10 @@ import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.engine.NodeEngine;
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.blocks.BlockService;
+import io.cusinart.core.internal.blocks.BlockSettings;
 import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -134,6 +137,7 @@ public final class RunningNode implements AutoCloseable {
     Config config = given.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart"));
     // Read now, so that an invalid value fails before the node has joined.
     var _ = CodeSettings.from(config);
+    var _ = BlockSettings.from(config);
     NodeAddress.requireReachable(requested);
     Extensions extensions = given.withPlugins(given.plugins().withConfig(config));
     LiveSettings live = LiveSettings.open(requested, extensions);
@@ -178,6 +182,9 @@ public final class RunningNode implements AutoCloseable {
     var node = new RunningNode(rejoinState, Incarnation.startFirst(rejoinState, START_TIMEOUTS));
     UserObjectCodec codec = rejoinState.programs().codec();
     var shared = new SharedValues(node.services, codec, codec.settings().maxBytes());
+    var blocks = new BlockService(node.services, shared, codec, rejoinState.data().map(data -> data.path().resolve("shared")));
+    rejoinState.services().provideBuiltIn(BlockService.class, blocks);
+    rejoinState.services().provideBuiltIn(InputLoader.class, blocks);
     node.engine.startServices(
         node.services, shared, rejoinState.services(), rejoinState.settings().worker());
     rejoinState.programs().start(rejoinState, node.services, shared, () -> node.current);
@@ -278,6 +285,7 @@ public final class RunningNode implements AutoCloseable {
       console.getAndSet(Optional.empty()).ifPresent(ConsoleServer::close);
       shutdown.removeExitHook();
       engine.nodeEnded();
+      services.findService(BlockService.class).ifPresent(BlockService::close);
       services.close();
       rejoinState.close();
       // Last, so that the watchdog can try again if a step above runs out of memory.

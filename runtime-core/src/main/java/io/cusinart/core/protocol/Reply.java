@@ -277,10 +277,20 @@ public sealed interface Reply extends WireMessage {
    *
    * @param kept number of leading elements of a batch with which the attempt continues; 0 if the
    *     whole attempt was returned
+   * @param missing the shared results that the executor could not fetch, if that is the reason: the
+   *     tasks that have computed them, each with the incarnation of a holder that was tried
    */
-  record Recalled(AttemptKey key, int kept) implements Reply {
+  record Recalled(
+      AttemptKey key, int kept, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AttemptKey> missing)
+      implements Reply {
     public Recalled {
       requireNonNull(key, "key");
+      missing = List.copyOf(requireNonNullElse(missing, List.of()));
+    }
+
+    /** Creates the reply to a {@link Request.Recall}. */
+    public Recalled(AttemptKey key, int kept) {
+      this(key, kept, List.of());
     }
   }
 

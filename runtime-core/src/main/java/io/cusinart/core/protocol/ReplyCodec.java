@@ -46,7 +46,8 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
           case Reply.Refused refused -> bytes(refused.detail());
           case Reply.Reported reported -> bytes(reported.note());
           case Reply.GivenUp _, Reply.Missing _ -> 0;
-          case Reply.Recalled _, Reply.Capacity _, Reply.HeapWarning _ -> 0;
+          case Reply.Recalled recalled -> KEY_BYTES * recalled.missing().size();
+          case Reply.Capacity _, Reply.HeapWarning _ -> 0;
         };
   }
 
@@ -88,8 +89,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
       case Reply.GivenUp(AttemptKey key, boolean started) ->
           TaskCodec.writeFlag(TaskCodec.startMessage(target, GIVEN_UP, key), started);
       case Reply.Missing(AttemptKey key) -> TaskCodec.startMessage(target, MISSING, key);
-      case Reply.Recalled(AttemptKey key, int kept) ->
-          TaskCodec.writeCount(TaskCodec.startMessage(target, RECALLED, key), kept);
+      case Reply.Recalled recalled -> writeRecalled(recalled, target);
       case Reply.Capacity(AttemptKey key, Reply.Pool cpu, Reply.Pool blocking) ->
           TaskCodec.writePools(TaskCodec.startMessage(target, CAPACITY, key), cpu, blocking);
       case Reply.HeapWarning(AttemptKey key, boolean suspect, boolean proven) ->
@@ -127,6 +127,12 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
     TaskCodec.writeRetryAfter(out, threw.retryAfterNanos());
   }
 
+  private static void writeRecalled(Reply.Recalled recalled, ByteBuf target) {
+    var out = TaskCodec.startMessage(target, RECALLED, recalled.key());
+    TaskCodec.writeCount(out, recalled.kept());
+    TaskCodec.writeKeys(out, recalled.missing());
+  }
+
   private static void writeRefused(Reply.Refused refused, ByteBuf target) {
     var out = TaskCodec.startMessage(target, REFUSED, refused.key());
     TaskCodec.writeNanos(out, refused.retryAfter().toNanos(), 0);
@@ -149,7 +155,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
       case PARTIAL -> new Reply.Partial(in.key(), in.results(), in.timing());
       case FINISHED -> new Reply.Finished(in.key(), in.results(), in.timing(), in.load);
       case REPORTED -> new Reply.Reported(in.key(), in.fraction, in.firstText);
-      case RECALLED -> new Reply.Recalled(in.key(), in.count);
+      case RECALLED -> new Reply.Recalled(in.key(), in.count, in.keys);
       case CAPACITY ->
           new Reply.Capacity(in.key(), TaskCodec.pool(in.cpuPool), TaskCodec.pool(in.blockingPool));
       case HEAP_WARNING -> new Reply.HeapWarning(in.key(), in.flag, in.proven);

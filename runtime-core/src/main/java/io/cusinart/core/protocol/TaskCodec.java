@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,8 @@ final class TaskCodec {
   private static final int PARENT = 33;
   private static final int MEMORY = 34;
   private static final int RETRY_AFTER = 35;
+  private static final int INPUTS = 36;
+  private static final int RECOMPUTATION = 37;
 
   /** Field numbers of a load report, which is a nested message. */
   private static final class LoadField {
@@ -106,6 +109,8 @@ final class TaskCodec {
   private long build;
   private boolean output;
   private @Nullable TaskId parent;
+  private @Nullable Payload inputs;
+  private boolean recomputation;
 
   /** Reads a message. */
   static TaskCodec read(ProtobufReader in) {
@@ -146,7 +151,7 @@ final class TaskCodec {
       case BLOCKING_POOL -> blockingPool = in.numbers();
       case PROVEN -> proven = in.flag();
       case LOAD -> load = readLoad(in.nested());
-      case PROGRAM, BUILD, OUTPUT, PARENT -> readOriginField(field, in);
+      case PROGRAM, BUILD, OUTPUT, PARENT, INPUTS, RECOMPUTATION -> readOriginField(field, in);
       default -> in.skip();
     }
   }
@@ -163,13 +168,15 @@ final class TaskCodec {
       case PROGRAM -> program = in.fixed();
       case BUILD -> build = in.fixed();
       case OUTPUT -> output = in.flag();
+      case INPUTS -> inputs = in.bytes(Payload::new);
+      case RECOMPUTATION -> recomputation = in.flag();
       default -> parent = readKey(in.nested()).task();
     }
   }
 
   /** Returns the origin of a task, or null if it has none. */
   @Nullable Origin origin() {
-    return build == 0 && parent == null ? null : new Origin(program, build, output, parent);
+    return build == 0 && parent == null && inputs == null && !recomputation ? null : new Origin(program, build, output, parent, inputs, recomputation);
   }
 
   private void readKeyField(int field, ProtobufReader in) {
@@ -330,6 +337,8 @@ final class TaskCodec {
     if (parent != null) {
       out.nested(PARENT, nested -> writeKey(nested, new AttemptKey(parent, 0, 0)));
     }
+    writeBytes(out, INPUTS, Objects.requireNonNullElse(origin.inputs(), Payload.EMPTY));
+    out.flag(RECOMPUTATION, origin.recomputation());
   }
 
   static ProtobufWriter writeIdentity(ProtobufWriter out, long identity) {

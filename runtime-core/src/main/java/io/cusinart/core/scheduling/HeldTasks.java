@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tasks that wait on their submitter for a worker with capacity. Not thread-safe.
@@ -23,6 +24,9 @@ import java.util.TreeSet;
  * Multiprocessing Timing Anomalies", 1969). Flows share the workers by the weights of their
  * priorities (self-clocked fair queueing; Golestani, 1994). A flow that finds no worker delays only
  * flows with the same constraint.
+ *
+ * <p>Tasks that depend on shared results pass other tasks of the same or a lower priority, because
+ * they free the memory of their inputs, which further sources would fill.
  *
  * @param <T> a task
  */
@@ -37,8 +41,15 @@ public final class HeldTasks<T> {
    *
    * @param job equal for the tasks of one job
    * @param constraint equal for tasks that compete for the same windows
+   * @param dependent whether the tasks depend on shared results
    */
-  public record FlowKey(Object job, Priority priority, Object constraint) {}
+  public record FlowKey(Object job, Priority priority, Object constraint, boolean dependent) {
+
+    /** Identifies a flow of tasks without dependencies. */
+    public FlowKey(Object job, Priority priority, Object constraint) {
+      this(job, priority, constraint, false);
+    }
+  }
 
   /**
    * A held task.
@@ -73,6 +84,7 @@ public final class HeldTasks<T> {
   private final Map<FlowKey, TaskFlow> flows = new HashMap<>();
   private final NavigableMap<Tag, TaskFlow> schedule =
       new TreeMap<>(Comparator.comparingDouble(Tag::virtualTime).thenComparingLong(Tag::serial));
+  private int dependentFlows;
   private double virtualTime;
   private long serial;
   private long lastCostNanos = MIN_COST_NANOS;
@@ -107,6 +119,7 @@ public final class HeldTasks<T> {
       long costNanos = Math.min(ticket.predictedNanos(), lastCostNanos);
       flow = new TaskFlow(nextTag(ticket.flow(), costNanos), nowNanos);
       flows.put(ticket.flow(), flow);
+      dependentFlows += ticket.flow().dependent() ? 1 : 0;
       schedule.put(flow.tag, flow);
     }
     flow.tickets.add(ticket);
@@ -122,6 +135,7 @@ public final class HeldTasks<T> {
       flow.totalNanos -= (double) ticket.predictedNanos();
       if (flow.tickets.isEmpty()) {
         flows.remove(ticket.flow());
+        dependentFlows -= ticket.flow().dependent() ? 1 : 0;
         schedule.remove(flow.tag);
       }
     }
@@ -140,14 +154,16 @@ public final class HeldTasks<T> {
   }
 
   private Tag nextTag(FlowKey flow, long costNanos) {
-    double weight =
-        switch (flow.priority()) {
-          case HIGH -> 8;
-          case NORMAL -> 4;
-          case LOW -> 1;
-        };
     return new Tag(
-        virtualTime + Math.clamp(costNanos, MIN_COST_NANOS, MAX_COST_NANOS) / weight, serial++);
+        virtualTime + Math.clamp(costNanos, MIN_COST_NANOS, MAX_COST_NANOS) / weightOf(flow), serial++);
+  }
+
+  private static double weightOf(FlowKey flow) {
+    return switch (flow.priority()) {
+      case HIGH -> 8;
+      case NORMAL -> 4;
+      case LOW -> 1;
+    };
   }
 
   /** Starts to offer the held tasks to the workers. Tasks may be added and removed meanwhile. */
@@ -164,16 +180,32 @@ public final class HeldTasks<T> {
 
     /** Returns the next task, which the caller must dispatch, remove, skip or block. */
     public Optional<Head<T>> next(long nowNanos) {
+      TaskFlow flow = nextFlow();
+      if (flow == null) {
+        return Optional.empty();
+      }
+      Ticket<T> first = flow.tickets.first();
+      double behind = Math.max(0, flow.totalSize / first.size() - 1);
+      return Optional.of(
+          new Head<>(first, new LateBinding.Position(true, behind, nowNanos - flow.advancedNanos)));
+    }
+
+    private @Nullable TaskFlow nextFlow() {
+      TaskFlow inTurn = null;
       for (TaskFlow flow : schedule.values()) {
-        Ticket<T> first = flow.tickets.first();
-        if (!blocked.contains(first.flow().constraint()) && !skipped.contains(first.flow())) {
-          double behind = Math.max(0, flow.totalSize / first.size() - 1);
-          return Optional.of(
-              new Head<>(
-                  first, new LateBinding.Position(true, behind, nowNanos - flow.advancedNanos)));
+        FlowKey key = flow.tickets.first().flow();
+        if (blocked.contains(key.constraint()) || skipped.contains(key)) {
+          continue;
+        }
+        if (inTurn == null && (key.dependent() || dependentFlows == 0)) {
+          return flow;
+        } else if (inTurn == null) {
+          inTurn = flow;
+        } else if (key.dependent() && weightOf(key) >= weightOf(inTurn.tickets.first().flow())) {
+          return flow;
         }
       }
-      return Optional.empty();
+      return inTurn;
     }
 
     /** Passes over the flow of this task. */

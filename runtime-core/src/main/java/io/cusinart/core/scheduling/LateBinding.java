@@ -19,6 +19,10 @@ import java.util.random.RandomGenerator;
  * tasks, and among these the ones that report enough free heap. On any other, it waits in the
  * queue.
  *
+ * <p>A task whose shared results are on busy workers waits for them. Another worker takes it only
+ * if both have waited for as long as fetching the results would take (delay scheduling; Zaharia et
+ * al., EuroSys 2010).
+ *
  * <p>The technique is the late binding of Ousterhout et al., "Sparrow: Distributed, Low Latency
  * Scheduling" (SOSP 2013), with windows in place of reservations on the workers.
  */
@@ -60,13 +64,39 @@ public final class LateBinding {
   }
 
   /**
+   * The wait of a task for the busy holders of its shared results.
+   *
+   * @param bytes the bytes that another worker would have to fetch in addition
+   * @param readyNanos the time since which all the results exist
+   */
+  public record Delay(long bytes, long readyNanos, long nowNanos) {
+
+    /** The delay of a task that any free worker may take. */
+    public static final Delay NONE = new Delay(0, 0, 0);
+
+    /** Fetching less costs about as much as holding a task and placing it again. */
+    private static final long MIN_BYTES = 128 * 1_024;
+
+    /** Returns whether the task waits at all. */
+    public boolean applies() {
+      return bytes >= MIN_BYTES;
+    }
+  }
+
+  /**
    * A task to be bound.
    *
    * @param recalled whether it was recalled from a worker's queue, so that it prefers idle workers
    * @param holders the nodes that have its data, which it prefers; empty if it has none
+   * @param delay its wait for busy holders
    */
   public record Demand(
-      TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders) {
+      TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders, Delay delay) {
+
+    /** Creates the demand of a task that does not wait for its holders. */
+    public Demand(TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders) {
+      this(request, lane, position, recalled, holders, Delay.NONE);
+    }
 
     /** Creates the demand of a task that prefers no node. */
     public Demand(TaskRequest request, Lane lane, Position position, boolean recalled) {
@@ -125,13 +155,20 @@ public final class LateBinding {
     Lane lane = demand.lane();
     long memoryBytes = demand.request().cost().memoryBytes();
     Candidates free = drawn.available(node -> windows.hasCapacity(node, lane));
-    if (demand.recalled()) {
+    boolean delayed = demand.delay().applies() && hasHolder(drawn, demand);
+    if (delayed) {
+      drawn.nodes().forEach(node -> windows.observeCapacity(node, lane, demand.delay().nowNanos()));
+    } else if (demand.recalled()) {
       Candidates idle = free.available(node -> windows.isIdleFor(node, lane, memoryBytes));
       free = idle.nodes().isEmpty() ? free : idle;
     }
     if (!demand.holders().isEmpty()) {
       Candidates near = free.available(node -> demand.holders().contains(node.info().id()));
-      free = near.nodes().isEmpty() && !demand.position().holdersOnly() ? free : near;
+      if (!near.nodes().isEmpty() || demand.position().holdersOnly()) {
+        free = near;
+      } else if (delayed) {
+        free = free.available(node -> isDelayOver(scheduler, demand.delay(), node));
+      }
     }
     if (free.nodes().isEmpty()) {
       return Optional.empty();
@@ -147,6 +184,16 @@ public final class LateBinding {
     return scheduler.isCostAware() && isWaitingQuicker(view, demand, expected, chosen)
         ? Optional.empty()
         : Optional.of(chosen);
+  }
+
+  private static boolean hasHolder(Candidates drawn, Demand demand) {
+    return drawn.nodes().stream().anyMatch(node -> demand.holders().contains(node.info().id()));
+  }
+
+  private boolean isDelayOver(TaskScheduler scheduler, Delay delay, NodeView node) {
+    long taskNanos = delay.nowNanos() - delay.readyNanos();
+    long workerNanos = windows.freeNanos(node, delay.nowNanos());
+    return Math.min(taskNanos, workerNanos) >= scheduler.transferNanos(delay.bytes());
   }
 
   /**

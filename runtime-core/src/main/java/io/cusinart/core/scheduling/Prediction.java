@@ -45,8 +45,13 @@ final class Prediction {
     int tasksOut = out.tasks();
     long wait = request.cost().blocking() ? 0 : queueWait(node, out.nanos(), tasksOut);
     long transfer =
-        self ? 0 : ClampedNanos.of(latencyNanos + request.encodedBytes() * nanosPerByte);
+        self ? 0 : transferNanos(request.encodedBytes());
     return new ScoredNode(node.info(), node.load(), self, tasksOut, wait, transfer, runNanos);
+  }
+
+  /** Returns the time for sending this many bytes to another node. */
+  long transferNanos(long bytes) {
+    return ClampedNanos.of(latencyNanos + (double) bytes * nanosPerByte);
   }
 
   static long queueWait(NodeView node, long ownNanos, int ownTasks) {

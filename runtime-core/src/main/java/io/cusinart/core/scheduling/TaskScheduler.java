@@ -260,4 +260,8 @@ public final class TaskScheduler {
         shown,
         more > 0 ? String.format(Locale.ROOT, "; and %d more", more) : "");
   }
+
+  long transferNanos(long bytes) {
+    return prediction.transferNanos(bytes);
+  }
 }

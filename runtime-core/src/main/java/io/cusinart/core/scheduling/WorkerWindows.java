@@ -18,6 +18,7 @@ public final class WorkerWindows {
   private static final int ROUND_TRIPS_PER_HORIZON = 10;
   private static final long MIN_HORIZON_NANOS = 20_000_000;
   private static final long MAX_HORIZON_NANOS = 500_000_000;
+  private static final long BUSY = Long.MIN_VALUE;
 
   /**
    * The tasks that share a window. Each depth of nesting has its own, so that a parent never waits
@@ -99,6 +100,7 @@ public final class WorkerWindows {
     final CopyOnWriteLongMap<AtomicLong> usedByLane = new CopyOnWriteLongMap<>();
     final AtomicLong declaredBytes = new AtomicLong();
     volatile long horizonNanos = MIN_HORIZON_NANOS;
+    volatile long freeSinceNanos = BUSY;
     volatile Pool cpu = Pool.UNKNOWN;
     volatile Pool blocking = Pool.UNKNOWN;
 
@@ -123,6 +125,22 @@ public final class WorkerWindows {
   boolean hasCapacity(NodeView node, Lane lane) {
     long used = of(node.info().incarnation()).used(lane).get();
     return used < THREAD || used < THREAD * threads(node, lane);
+  }
+
+  /** Notes whether the worker has capacity, for {@link #freeNanos}. */
+  void observeCapacity(NodeView node, Lane lane, long nowNanos) {
+    Window window = of(node.info().incarnation());
+    if (!hasCapacity(node, lane)) {
+      window.freeSinceNanos = BUSY;
+    } else if (window.freeSinceNanos == BUSY) {
+      window.freeSinceNanos = nowNanos;
+    }
+  }
+
+  /** Returns for how long the worker has had capacity at every observation. */
+  long freeNanos(NodeView node, long nowNanos) {
+    long since = of(node.info().incarnation()).freeSinceNanos;
+    return since == BUSY ? 0 : nowNanos - since;
   }
 
   /** Returns whether a task fits into the worker's heap beside those of this submitter. */

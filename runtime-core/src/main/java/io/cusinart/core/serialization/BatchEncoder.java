@@ -2,6 +2,7 @@ package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import com.esotericsoftware.kryo.io.Output;
+import io.cusinart.core.internal.handles.Captures;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class BatchEncoder implements AutoCloseable {
   private final KryoSession session;
   private final Output output;
   private final int maxBytes;
+  private final boolean allowsResults;
 
   /**
    * Fingerprints of the classes of all values except the last one. They are kept separately,
@@ -36,11 +38,13 @@ public final class BatchEncoder implements AutoCloseable {
   /** Fingerprints of the classes of the last value. */
   private final SmallLongSet lastFingerprints = new SmallLongSet();
 
+  private Captures lastCaptures = Captures.NONE;
   private int count;
   private int lastStart;
   private boolean closed;
 
-  BatchEncoder(UserObjectCodec codec, KryoSession session, int maxBytes) {
+  BatchEncoder(UserObjectCodec codec, KryoSession session, int maxBytes, boolean allowsResults) {
+    this.allowsResults = allowsResults;
     this.codec = codec;
     this.session = session;
     this.output = session.batchOutput();
@@ -72,6 +76,10 @@ public final class BatchEncoder implements AutoCloseable {
       if (length > maxBytes) {
         throw new KryoBufferOverflowException("the value is larger than the limit");
       }
+      lastCaptures = session.takeCaptures();
+      if (!allowsResults && !lastCaptures.results().isEmpty()) {
+        throw new UnsupportedTypeException(UserObjectCodec.misplacedResult(lastCaptures));
+      }
       endSlot(start, length);
       lastFingerprints.addAll(session.fingerprints());
       done = true;
@@ -80,8 +88,14 @@ public final class BatchEncoder implements AutoCloseable {
     } finally {
       if (!done) {
         output.setPosition(start);
+        var _ = session.takeCaptures();
       }
     }
+  }
+
+  /** Returns the handles in the value that was added last. */
+  public Captures lastCaptures() {
+    return lastCaptures;
   }
 
   /** Adds a slot without a value. */

@@ -2,6 +2,7 @@ package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Output;
+import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.settings.SerializationSettings;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -33,12 +34,14 @@ final class KryoSession {
   private AsciiOutput output;
   private @Nullable Output batchOutput;
   private final GuardedInput input = new GuardedInput();
+  private final CaptureCollector collector = new CaptureCollector();
 
   /**
    * Creates a session.
    *
    * @param allowsGraphs tells if the classes of a shipped build are allowed; asked for each graph
    */
+  @SuppressWarnings("unchecked") // Kryo's context is a raw map.
   KryoSession(
       SerializationSettings settings,
       ClassPolicy policy,
@@ -53,6 +56,7 @@ final class KryoSession {
     this.maxBytes = settings.maxBytes();
     this.output = newOutput();
     configure(kryo, path);
+    kryo.getContext().put(CaptureCollector.class, collector);
     kryo.setMaxDepth(settings.maxDepth() * 2);
   }
 
@@ -108,7 +112,7 @@ final class KryoSession {
   Payload write(@Nullable Object value) {
     output.reset();
     writeTo(output, value);
-    return output.takePayload(fingerprints().toArray());
+    return output.takePayload(fingerprints().toArray()).withCaptures(takeCaptures());
   }
 
   /**
@@ -143,6 +147,14 @@ final class KryoSession {
   /** Returns the fingerprints of the application classes in the value that was written last. */
   SmallLongSet fingerprints() {
     return (wroteGraph ? graphs().classes() : classes).fingerprints();
+  }
+
+  /**
+   * Returns the handles in the value that was written last. Must also be called after a failure, so
+   * that they do not count for the next value.
+   */
+  Captures takeCaptures() {
+    return collector.take((wroteGraph ? graphs().classes() : classes).wroteHashed());
   }
 
   /** Returns the output for batches, which is created on first use. */

@@ -2,6 +2,7 @@ package io.cusinart.core.serialization;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.cusinart.core.internal.handles.Captures;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -22,6 +23,7 @@ public final class Payload {
   private final int offset;
   private final int size;
   private final long[] classes;
+  private final Captures captures;
 
   /** Creates a payload of an array, which must not be modified afterwards. */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -39,11 +41,26 @@ public final class Payload {
 
   /** Creates a payload that was encoded on this node, with the fingerprints of its classes. */
   Payload(byte[] array, int offset, int size, long[] classes) {
+    this(array, offset, size, classes, Captures.NONE);
+  }
+
+  private Payload(byte[] array, int offset, int size, long[] classes, Captures captures) {
     Objects.checkFromIndexSize(offset, size, array.length);
     this.array = array;
     this.offset = offset;
     this.size = size;
     this.classes = classes;
+    this.captures = captures;
+  }
+
+  /** Returns the handles in the value. Like {@link #classes}, they are known only to its encoder. */
+  public Captures captures() {
+    return captures;
+  }
+
+  /** Returns a payload with the same bytes and these handles. */
+  public Payload withCaptures(Captures other) {
+    return captures.equals(other) ? this : new Payload(array, offset, size, classes, other);
   }
 
   /**

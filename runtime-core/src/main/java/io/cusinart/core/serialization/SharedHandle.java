@@ -8,6 +8,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
+import io.cusinart.core.internal.handles.ResultRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,12 @@ public final class SharedHandle<T> implements Shared<T> {
 
     /** Closes a value through a handle that was decoded. Does not block. */
     default void close(String owner, long id) {}
+
+    /** Returns a shared result, or the elements of a part, that a running task depends on. */
+    default @Nullable Object readResult(ResultRef ref) {
+      throw new RuntimeFailure.Invalid(
+          "the shared result %s can only be read in a task on a worker".formatted(ref.result()));
+    }
   }
 
   private final String owner;
@@ -84,6 +91,7 @@ public final class SharedHandle<T> implements Shared<T> {
     @Override
     public void write(Kryo kryo, Output output, Object value) {
       var handle = (SharedHandle<?>) value;
+      CaptureCollector.of(kryo).addSharedValue(handle.id);
       output.writeString(handle.owner);
       output.writeLong(handle.id);
     }

@@ -74,7 +74,7 @@ public final class StatelessComputations {
     if (cached != null) {
       return cached;
     }
-    var fresh = codec.pack(computation);
+    var fresh = codec.packForTask(computation);
     requireEncodableResult(
         computation instanceof DelegatingComputation of ? of.body() : computation);
     if (type.stateless) {

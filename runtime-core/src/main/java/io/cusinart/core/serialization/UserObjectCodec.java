@@ -3,6 +3,8 @@ package io.cusinart.core.serialization;
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.handles.Captures;
+import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.SerializationSettings;
 import java.util.Arrays;
@@ -99,6 +101,20 @@ public final class UserObjectCodec {
    * @throws RuntimeFailure.Invalid as {@link #encode} does
    */
   public Payload pack(@Nullable Object value) {
+    Payload encoded = packForTask(value);
+    if (!encoded.captures().results().isEmpty()) {
+      throw new RuntimeFailure.Invalid(misplacedResult(encoded.captures()));
+    }
+    return encoded;
+  }
+
+  static String misplacedResult(Captures captures) {
+    return "%s may only be in the computation or the input of a task; use the value from its get()"
+        .formatted(captures.results().getFirst());
+  }
+
+  /** Like {@link #pack}, for a computation or an input, which may contain shared results. */
+  public Payload packForTask(@Nullable Object value) {
     KryoSession session = acquireSession();
     try {
       return session.write(value);
@@ -121,7 +137,12 @@ public final class UserObjectCodec {
 
   /** Returns an encoder for many values. It must be closed. */
   public BatchEncoder writer() {
-    return new BatchEncoder(this, acquireSession(), settings.maxBytes());
+    return new BatchEncoder(this, acquireSession(), settings.maxBytes(), false);
+  }
+
+  /** Like {@link #writer}, for inputs, which may contain shared results. */
+  public BatchEncoder inputWriter() {
+    return new BatchEncoder(this, acquireSession(), settings.maxBytes(), true);
   }
 
   /**
@@ -168,8 +189,18 @@ public final class UserObjectCodec {
   private final class StartedStore implements SharedHandle.Store {
     @Override
     public Object get(String owner, long id) {
-      var started = store.isDone() ? store : store.copy().orTimeout(1, TimeUnit.MINUTES);
-      return Stages.join(started).get(owner, id);
+      return started().get(owner, id);
+    }
+
+    @Override
+    public @Nullable Object readResult(ResultRef ref) {
+      return started().readResult(ref);
+    }
+
+    private SharedHandle.Store started() {
+      return store.isDone()
+          ? store.resultNow()
+          : Stages.join(store.copy().orTimeout(1, TimeUnit.MINUTES));
     }
 
     @Override
@@ -185,7 +216,7 @@ public final class UserObjectCodec {
     Payload own = pack(handle);
     long[] classes =
         LongStream.concat(Arrays.stream(own.classes()), Arrays.stream(value.classes())).toArray();
-    return new Payload(own.array(), own.offset(), own.size(), classes);
+    return new Payload(own.array(), own.offset(), own.size(), classes).withCaptures(value.captures());
   }
 
   private KryoSession acquireSession() {
@@ -199,6 +230,7 @@ public final class UserObjectCodec {
   }
 
   void releaseSession(KryoSession session) {
+    var _ = session.takeCaptures();
     session.shrinkBuffers();
     idleSessions.offer(session);
   }

@@ -7,6 +7,8 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Util;
+import io.cusinart.core.internal.handles.ResultFormat;
+import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.serialization.ClassPolicy.Decision;
 import io.cusinart.core.serialization.ClassPolicy.Kind;
 import java.lang.reflect.Modifier;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.BaseStream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,12 @@ final class WireClasses implements ClassResolver {
   private static final int IDS = 128;
   private static final int CACHE_SIZE = 64;
   private static final int MAX_DIMENSIONS = 16;
+
+  /** The ids of the sets and maps whose order may depend on hash codes, less 64, as bits. */
+  private static final long HASHED_IDS =
+      IntStream.of(70, 72, 73, 78, 80, 83, 84, 87, 103, 104, 123, 124)
+          .mapToLong(id -> 1L << (id - Long.SIZE))
+          .sum();
 
   /** The registration of an application class. */
   private static final class Named extends Registration {
@@ -87,6 +96,8 @@ final class WireClasses implements ClassResolver {
   private final SmallLongSet fingerprints = new SmallLongSet();
   private final Registration lambdas;
   private final @Nullable CacheEntry[] cache = new @Nullable CacheEntry[CACHE_SIZE];
+
+  private boolean wroteHashed;
 
   WireClasses(ClassPolicy policy, ValueSerializers serializers, ObjectPath path) {
     this.policy = policy;
@@ -150,6 +161,7 @@ final class WireClasses implements ClassResolver {
     names.reset();
     capturingClasses.reset();
     fingerprints.clear();
+    wroteHashed = false;
   }
 
   @Override
@@ -161,6 +173,7 @@ final class WireClasses implements ClassResolver {
     Registration registration = registrationOf(type);
     int id = registration.getId();
     if (id >= 0) {
+      wroteHashed |= id >= Long.SIZE && (HASHED_IDS >>> (id - Long.SIZE) & 1) != 0;
       output.writeVarInt(id + FIRST_ID, true);
       return registration;
     }
@@ -207,7 +220,8 @@ final class WireClasses implements ClassResolver {
     if (known != null && known.getId() == -CUSTOM) {
       return known;
     }
-    if (serializers.find(type).isPresent() && registrationOf(type).getId() == -CUSTOM) {
+    boolean builtIn = type == ResultHandle.class || type == ResultFormat.class;
+    if ((builtIn || serializers.find(type).isPresent()) && registrationOf(type).getId() == -CUSTOM) {
       return registrationOf(type);
     }
     throw new IncompatibleClassException(
@@ -269,6 +283,11 @@ final class WireClasses implements ClassResolver {
    */
   SmallLongSet fingerprints() {
     return fingerprints;
+  }
+
+  /** Returns whether the value that was written last contains a hashed set or map. */
+  boolean wroteHashed() {
+    return wroteHashed;
   }
 
   /**
@@ -398,6 +417,12 @@ final class WireClasses implements ClassResolver {
   private Registration registrationOfUser(Class<?> type) {
     if (type == SharedHandle.class) {
       return new Named(type, new SharedHandle.HandleSerializer(), names.of(type));
+    }
+    if (type == ResultHandle.class) {
+      return new Named(type, new CaptureCollector.ResultSerializer(), names.of(type), CUSTOM);
+    }
+    if (type == ResultFormat.class) {
+      return new Named(type, new EnumSerializer(type), names.of(type), CUSTOM);
     }
     Class<?> canonical = policy.allowsJdkData(type.getName()) ? type : canonical(type);
     if (canonical != type) {

@@ -5,9 +5,11 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
+import io.cusinart.api.Stages;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.SharedHandle;
@@ -17,7 +19,9 @@ import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.Registration;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +31,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The shared values that a node owns, and its copies of those of others. Thread-safe.
@@ -54,10 +61,18 @@ public final class SharedValues implements SharedHandle.Store {
     }
   }
 
+  /** The owner under which decoded shared results are cached. No node has this name. */
+  private static final String RESULTS = "";
+
+  /** Stands for null in the cache. */
+  private static final Object NULL = new Object();
+
   private final long maxOwnedBytes = Runtime.getRuntime().maxMemory() / 4;
   private final ValueCache cache = new ValueCache(Runtime.getRuntime().maxMemory() / 16);
   private final Map<Long, Owned> owned = new ConcurrentHashMap<>();
   private final AtomicLong ownedBytes = new AtomicLong();
+  private final RetainedValues retained = new RetainedValues();
+  private final CompletableFuture<BiFunction<ResultRef, UserObjectCodec, @Nullable Object>> results = new CompletableFuture<>();
   private final String self;
   private final Membership membership;
   private final UserObjectCodec codec;
@@ -79,7 +94,7 @@ public final class SharedValues implements SharedHandle.Store {
   /** Shares a value of the program; see {@link io.cusinart.api.ExecutionEngine#share}. */
   public <T> Shared<T> share(T value, UserObjectCodec valueCodec) {
     Payload encoded = valueCodec.pack(requireNonNull(value, "value"));
-    long open = ownedBytes.get();
+    long open = ownedBytes.get() - retained.closedBytes();
     if (open > 0 && open + sizeOf(encoded) > maxOwnedBytes) {
       throw new RuntimeFailure.Unavailable(
           "this node shares %s bytes, and %s more would exceed the limit of %s, a quarter of its heap; close other shared values, or raise the heap with `up --heap` or -Xmx"
@@ -108,7 +123,59 @@ public final class SharedValues implements SharedHandle.Store {
     return Math.max(MIN_BYTES, encoded.size());
   }
 
+  /** Postpones the release of this node's values among these until the registration is closed. */
+  public Registration retain(List<Long> ids) {
+    ids.forEach(retained::retain);
+    return () -> ids.stream().filter(retained::release).forEach(this::release);
+  }
+
+  /** Returns the size of the values that were closed, but are still {@linkplain #retain kept}. */
+  public long retainedBytes() {
+    return retained.closedBytes();
+  }
+
+  /** Sets the function by which decoded handles read shared results. */
+  public void readResultsWith(BiFunction<ResultRef, UserObjectCodec, @Nullable Object> reader) {
+    results.complete(reader);
+  }
+
+  @Override
+  public @Nullable Object readResult(ResultRef ref) {
+    return Stages.join(results).apply(ref, codec);
+  }
+
+  /**
+   * Returns a shared result, which is decoded only once while it stays in the cache. Blocks.
+   *
+   * @param id a random number that stands for the result on this node
+   */
+  public @Nullable Object decodeResult(long id, UserObjectCodec valueCodec, Supplier<Payload> bytes) {
+    var key = new ValueCache.Key(id, valueCodec);
+    Object value = cache.find(key);
+    if (value == null) {
+      value =
+          loadIntoCache(
+              RESULTS,
+              key,
+              () -> {
+                Payload encoded = bytes.get();
+                Object decoded = valueCodec.decode(encoded);
+                return new ValueCache.Loaded(decoded == null ? NULL : decoded, sizeOf(encoded));
+              });
+    }
+    return NULL.equals(value) ? null : value;
+  }
+
+  /** Drops the decoded copies of a shared result. */
+  public void dropResult(long id) {
+    cache.remove(id);
+  }
+
   private void release(long id) {
+    Owned open = owned.get(id);
+    if (open == null || retained.postponeRelease(id, sizeOf(open.encoded()))) {
+      return;
+    }
     Owned value = owned.remove(id);
     if (value != null) {
       ownedBytes.addAndGet(-sizeOf(value.encoded()));
@@ -126,6 +193,11 @@ public final class SharedValues implements SharedHandle.Store {
       @Override
       public Object get(String owner, long id) {
         return SharedValues.this.get(owner, id, valueCodec);
+      }
+
+      @Override
+      public @Nullable Object readResult(ResultRef ref) {
+        return Stages.join(results).apply(ref, valueCodec);
       }
 
       @Override
@@ -191,13 +263,14 @@ public final class SharedValues implements SharedHandle.Store {
   private Object get(String owner, long id, UserObjectCodec valueCodec) {
     var key = new ValueCache.Key(id, valueCodec);
     Object cached = cache.find(key);
-    if (cached != null) {
-      return cached;
-    }
+    return cached != null ? cached : loadIntoCache(owner, key, () -> load(owner, id, valueCodec));
+  }
+
+  private Object loadIntoCache(String owner, ValueCache.Key key, Supplier<ValueCache.Loaded> loader) {
     Optional<CallingBody> task = Optional.ofNullable(BodyThreads.caller());
     task.ifPresent(each -> each.setFetching(true));
     try {
-      return cache.load(owner, key, () -> load(owner, id, valueCodec));
+      return cache.load(owner, key, loader);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException(

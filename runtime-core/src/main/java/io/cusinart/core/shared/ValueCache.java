@@ -1,12 +1,12 @@
 package io.cusinart.core.shared;
 
 import java.lang.ref.WeakReference;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The decoded shared values of a node, limited by their encoded size. Thread-safe.
  *
- * <p>One thread loads a value while the others that need it wait. The least recently used values
- * are evicted, but stay available until they are garbage-collected, so that a value that a running
- * task still refers to is not loaded a second time.
+ * <p>One thread loads a value while the others that need it wait. Values that were not used
+ * recently are evicted (the clock algorithm), but stay available until they are garbage-collected,
+ * so that a value that a running task still refers to is not loaded a second time.
  */
 final class ValueCache {
+
   /** A decoded value and its encoded size. */
   record Loaded(Object value, int bytes) {}
 
@@ -29,8 +30,7 @@ final class ValueCache {
     final String owner;
     final ReentrantLock loading = new ReentrantLock();
     volatile WeakReference<@Nullable Object> value = new WeakReference<>(null);
-    volatile @Nullable Loaded retained;
-    volatile long usedAtLoad;
+    volatile boolean used;
 
     Slot(String owner) {
       this.owner = owner;
@@ -38,8 +38,12 @@ final class ValueCache {
   }
 
   private final Map<Key, Slot> slots = new ConcurrentHashMap<>();
-  private final AtomicLong loads = new AtomicLong();
+  private final Set<Object> codecs = ConcurrentHashMap.newKeySet();
   private final long maxBytes;
+
+  // Guarded by this object.
+  private final SequencedMap<Slot, Loaded> retained = new LinkedHashMap<>();
+  private long retainedBytes;
 
   ValueCache(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -51,16 +55,16 @@ final class ValueCache {
     if (slot == null) {
       return null;
     }
-    // Tasks may call this in their innermost loop, so it writes only once between two loads.
-    long now = loads.get();
-    if (slot.usedAtLoad != now) {
-      slot.usedAtLoad = now;
+    // Tasks may call this in their innermost loop, so it writes only once between two evictions.
+    if (!slot.used) {
+      slot.used = true;
     }
     return slot.value.get();
   }
 
   /** Returns a value, and loads it unless another thread has. Blocks. A failure is not cached. */
   Object load(String owner, Key key, Supplier<Loaded> loader) throws InterruptedException {
+    codecs.add(key.codec());
     Slot slot = slots.computeIfAbsent(key, _ -> new Slot(owner));
     slot.loading.lockInterruptibly();
     try {
@@ -69,7 +73,7 @@ final class ValueCache {
         return present;
       }
       Loaded loaded = loader.get();
-      retain(slot, loaded);
+      retain(key, slot, loaded);
       return loaded.value();
     } finally {
       if (slot.value.get() == null && !slot.loading.hasQueuedThreads()) {
@@ -79,34 +83,43 @@ final class ValueCache {
     }
   }
 
-  private synchronized void retain(Slot slot, Loaded loaded) {
-    while (retainedBytes() > Math.max(0, maxBytes - loaded.bytes())) {
-      slots.values().stream()
-          .filter(each -> each.retained != null)
-          .min(Comparator.comparingLong(each -> each.usedAtLoad))
-          .ifPresent(oldest -> oldest.retained = null);
-    }
-    slot.usedAtLoad = loads.getAndIncrement();
-    slot.retained = loaded;
+  private synchronized void retain(Key key, Slot slot, Loaded loaded) {
     slot.value = new WeakReference<>(loaded.value());
+    if (!slot.equals(slots.get(key))) {
+      return; // The value was removed while it was loaded.
+    }
+    int secondChances = retained.size();
+    while (retainedBytes > Math.max(0, maxBytes - loaded.bytes())) {
+      Map.Entry<Slot, Loaded> oldest = retained.pollFirstEntry();
+      if (oldest.getKey().used && secondChances-- > 0) {
+        oldest.getKey().used = false;
+        retained.put(oldest.getKey(), oldest.getValue());
+      } else {
+        retainedBytes -= oldest.getValue().bytes();
+      }
+    }
+    retained.put(slot, loaded);
+    retainedBytes += loaded.bytes();
   }
 
   /** Returns the encoded size of the values that are not evicted. */
-  long retainedBytes() {
-    long sum = 0;
-    for (Slot slot : slots.values()) {
-      Loaded loaded = slot.retained;
-      sum += loaded == null ? 0 : loaded.bytes();
-    }
-    return sum;
+  synchronized long retainedBytes() {
+    return retainedBytes;
   }
 
   void remove(long id) {
-    slots.keySet().removeIf(key -> key.id() == id);
+    codecs.forEach(codec -> remove(new Key(id, codec)));
+  }
+
+  private synchronized void remove(Key key) {
+    Slot slot = slots.remove(key);
+    Loaded loaded = slot == null ? null : retained.remove(slot);
+    retainedBytes -= loaded == null ? 0 : loaded.bytes();
   }
 
   void removeDecodedBy(Object codec) {
-    slots.keySet().removeIf(key -> key.codec().equals(codec));
+    codecs.remove(codec);
+    slots.keySet().stream().filter(key -> key.codec().equals(codec)).forEach(this::remove);
   }
 
   /** Returns the values of these owners that a codec has decoded, by id. */
@@ -122,6 +135,10 @@ final class ValueCache {
   }
 
   void removeAllOf(String owner) {
-    slots.values().removeIf(slot -> slot.owner.equals(owner));
+    slots.forEach((key, slot) -> {
+      if (slot.owner.equals(owner)) {
+        remove(key);
+      }
+    });
   }
 }

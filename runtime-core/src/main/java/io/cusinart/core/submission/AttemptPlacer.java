@@ -91,8 +91,7 @@ final class AttemptPlacer {
         decision = place(view, entry, excluded);
       } else {
         TaskRequest request = requestFor(entry, excluded);
-        var demand =
-            new LateBinding.Demand(request, entry.lane(), position, entry.recalled, entry.holders);
+        LateBinding.Demand demand = demandOf(entry, request, position);
         Optional<Decision> bound =
             binding.place(
                 dependencies.scheduler().get(), view, demand, ThreadLocalRandom.current());
@@ -106,7 +105,7 @@ final class AttemptPlacer {
           return new Result.NotPlaced(reason, view);
         }
         case Decision.Chosen chosen -> {
-          int bytes = entry.task.encodedBytes();
+          int bytes = entry.requestBytes();
           Optional<ExecutorRoute> route = routes.to(chosen.node().incarnation());
           if (route.isPresent() && route.get().accepts(bytes)) {
             return new Result.Placed(chosen, route.get());
@@ -122,6 +121,14 @@ final class AttemptPlacer {
         }
       }
     }
+  }
+
+  private static LateBinding.Demand demandOf(
+      PendingTask entry, TaskRequest request, LateBinding.Position position) {
+    LateBinding.Delay delay =
+        entry.inputs == null ? LateBinding.Delay.NONE : entry.inputs.delay(System.nanoTime());
+    return new LateBinding.Demand(
+        request, entry.lane(), position, entry.recalled, entry.holders, delay);
   }
 
   private static Result noRoute(Decision.Chosen chosen, Optional<String> why, ClusterView view) {

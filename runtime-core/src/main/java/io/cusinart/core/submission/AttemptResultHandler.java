@@ -11,6 +11,7 @@ import io.cusinart.core.protocol.Reply.Results;
 import io.cusinart.core.protocol.Reply.Timing;
 import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.task.AttemptResult;
 import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskAction;
@@ -197,10 +198,15 @@ final class AttemptResultHandler {
   }
 
   /** Handles work that a worker has returned. Returns the new batches that must be submitted. */
-  List<PendingTask> attemptRecalled(PendingTask entry, AttemptKey key, int kept) {
+  List<PendingTask> attemptRecalled(PendingTask entry, Reply.Recalled reply) {
+    AttemptKey key = reply.key();
+    int kept = reply.kept();
     synchronized (entry) {
       if (!entry.machine.accepts(key.number(), key.incarnation())) {
         return List.of();
+      }
+      if (entry.inputs != null && !reply.missing().isEmpty()) {
+        entry.inputs.returned(peerOf(key), reply.missing());
       }
       if (kept <= 0) {
         entry.recalled = true;
@@ -232,6 +238,10 @@ final class AttemptResultHandler {
     }
   }
 
+  private PeerId peerOf(AttemptKey key) {
+    return new PeerId(dependencies.views().nameOf(key.incarnation()), key.incarnation());
+  }
+
   private void finishBatch(
       PendingTask entry, AttemptKey key, Results results, Timing timing, boolean last) {
     recordRun(entry, key, timing, Math.max(1, results.first() + results.count()));
@@ -252,5 +262,8 @@ final class AttemptResultHandler {
   private void recordRun(PendingTask entry, AttemptKey key, Timing timing, int elements) {
     costs.recordRun(entry.task, key.incarnation(), timing.costNanos() / elements);
     waits.observe(entry.task.name(), timing.waitedNanos() / elements);
+    if (entry.inputs != null) {
+      entry.inputs.gate.completed(peerOf(key));
+    }
   }
 }

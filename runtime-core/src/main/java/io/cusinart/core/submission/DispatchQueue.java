@@ -74,6 +74,11 @@ final class DispatchQueue {
     return group != null && group.isPaused();
   }
 
+  private static boolean waitsForHolders(PendingTask entry) {
+    TaskDependencies inputs = entry.inputs;
+    return inputs != null && inputs.waitsForHolders();
+  }
+
   private static boolean isLongestFirst(PendingTask entry) {
     TaskGroup group = entry.group;
     return group != null && group.kind() == TaskGroup.Kind.MAP_ALL;
@@ -117,7 +122,7 @@ final class DispatchQueue {
     }
     remove(entry, nowNanos);
     Object job = entry.group == null ? NO_JOB : entry.group;
-    var flow = new HeldTasks.FlowKey(job, entry.task.options().priority(), constraint);
+    var flow = new HeldTasks.FlowKey(job, entry.task.options().priority(), constraint, entry.inputs != null);
     boolean measured =
         costs.isMeasured(request.computation(), request.inputBytes(), request.cost());
     long nanos = measured ? entry.task.predictNanos(costs) : 0;
@@ -185,6 +190,8 @@ final class DispatchQueue {
         round.skip(ticket);
       } else if (offerToHolders(next.get(), offer) || offer.test(next.get())) {
         offers++;
+      } else if (waitsForHolders(ticket.task())) {
+        round.skip(ticket);
       } else {
         round.block(ticket);
       }

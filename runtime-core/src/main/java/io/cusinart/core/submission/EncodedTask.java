@@ -2,6 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Options;
+import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.serialization.BatchDecoder;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A task in its encoded form, which is the same for every node and attempt. Immutable.
  *
- * @param name class name of the computation, for which run times are learned
+ * @param name name of the computation or its class, for which run times are learned
  * @param computation the encoded computation
  * @param input the encoded input; of a batch, the inputs of all elements as written by {@code
  *     ValuesWriter}
@@ -98,6 +99,28 @@ public record EncodedTask(
             indexes.length,
             origin)
         : this;
+  }
+
+  /** Returns whether the task depends on shared results. */
+  public boolean isDependent() {
+    return !computation.captures().results().isEmpty() || !input.captures().results().isEmpty();
+  }
+
+  /** Returns the handles in the computation and the input. */
+  public Captures captures() {
+    return computation.captures().and(input.captures());
+  }
+
+  /** Returns a copy that does not keep the handles in the task from being garbage-collected. */
+  public EncodedTask withoutCaptures() {
+    return new EncodedTask(
+        name,
+        computation.withCaptures(Captures.NONE),
+        input.withCaptures(Captures.NONE),
+        cost,
+        options,
+        elements,
+        origin);
   }
 
   /** Returns a copy with another encoding of the computation. */

@@ -3,10 +3,14 @@ package io.cusinart.core.submission;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Explanation;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.Progress;
 import io.cusinart.api.Receipt;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.HeldTasks;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
@@ -73,6 +78,9 @@ public final class PendingTask {
 
   /** The nodes that have the data of the input; empty if it has none. Set before submission. */
   Set<NodeId> holders = Set.of();
+
+  /** The shared results that the task depends on, if any. Set before submission. */
+  @Nullable TaskDependencies inputs;
 
   /** True if the task is sent even to a worker without capacity. Set before submission. */
   boolean immediate;
@@ -152,6 +160,24 @@ public final class PendingTask {
     holders = nodes;
   }
 
+  /**
+   * Makes the task wait for shared results. Must be called after {@link #prefer} and before
+   * submission. The caller closes the gate when the task has ended.
+   */
+  public void dependOn(InputGate gate) {
+    inputs = new TaskDependencies(gate, holders);
+  }
+
+  /** Lets the task wait for a worker even if there is none. Must be called before submission. */
+  public void awaitWorkers() {
+    wasHeld = true;
+  }
+
+  /** Returns the size of the task's requests. */
+  int requestBytes() {
+    return task.encodedBytes() + (inputs == null ? 0 : inputs.requestBytes());
+  }
+
   /** Exempts the task from late binding. Must be called before submission. */
   public void bindImmediately() {
     immediate = true;
@@ -218,6 +244,9 @@ public final class PendingTask {
       part.depth = depth;
       part.holders = holders;
       part.recalled = true;
+      if (inputs != null) {
+        part.dependOn(inputs.gate);
+      }
     }
     parts = Stream.concat(parts.stream(), more.stream()).toList();
   }
@@ -226,8 +255,19 @@ public final class PendingTask {
     return parts;
   }
 
+  /**
+   * Returns the origin of an attempt on this node, with the locations of the task's inputs.
+   *
+   * @throws RuntimeFailure.Invalid if they are too large
+   */
+  @Nullable Origin originFor(NodeInfo node) {
+    return inputs == null
+        ? task.origin()
+        : Objects.requireNonNullElse(task.origin(), Origin.NONE).withInputs(inputs.locate(node));
+  }
+
   /** Creates the request for an attempt. */
-  synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen, long nowNanos) {
+  synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen, @Nullable Origin origin, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
@@ -239,7 +279,7 @@ public final class PendingTask {
         elements == null ? task.input() : TaskBatch.inputsOf(elements, task.input()),
         elements,
         depth,
-        task.origin(),
+        origin,
         task.cost().memoryBytes());
   }
 
@@ -384,7 +424,11 @@ public final class PendingTask {
   /** Explains the placements of the task to its caller. */
   public synchronized Explanation explain() {
     String state = outcome == null ? machine.state() : outcome;
-    return TaskTrace.explain(id, state, task.cost(), List.copyOf(decisions), waitingFor);
+    return TaskTrace.explain(id, state, task.cost(), List.copyOf(decisions), waitingFor, fetchedBytes());
+  }
+
+  private long fetchedBytes() {
+    return inputs == null ? TaskTrace.NO_INPUTS : inputs.fetchedBytes();
   }
 
   /** Returns a summary for operators. */
@@ -426,13 +470,14 @@ public final class PendingTask {
     TaskStateMachine over = machine;
     // The list need not be copied, because it no longer changes.
     List<Decision.Chosen> made = decisions;
+    long fetched = fetchedBytes();
     long elapsedNanos = endedNanos - submittedNanos;
     return new CompletedTaskHistory.CompletedTask(
         first,
         task.outcomes(),
         () ->
             new TaskTrace(
-                TaskTrace.explain(first, state, cost, made, lastWait),
+                TaskTrace.explain(first, state, cost, made, lastWait, fetched),
                 over.receipt(),
                 Duration.ofNanos(elapsedNanos)));
   }

@@ -384,7 +384,7 @@ public final class PendingTasks {
   public void attemptRecalled(Reply.Recalled reply) {
     PendingTask entry = entries.get(reply.key().task());
     if (entry != null) {
-      results.attemptRecalled(entry, reply.key(), reply.kept()).forEach(this::submit);
+      results.attemptRecalled(entry, reply).forEach(this::submit);
     }
   }
 

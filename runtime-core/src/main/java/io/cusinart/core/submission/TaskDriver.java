@@ -2,7 +2,11 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.HeldTasks;
@@ -216,7 +220,7 @@ final class TaskDriver {
 
   private void dispatch(
       PendingTask entry, int attempt, Set<Long> avoid, LateBinding.Position position) {
-    if (entry.machine.hasEnded()) {
+    if (entry.machine.hasEnded() || (entry.inputs != null && !hasInputs(entry, entry.inputs))) {
       return;
     }
     Result placement = placer.findNode(entry, avoid, position);
@@ -238,6 +242,39 @@ final class TaskDriver {
         onNoNode(entry, notPlaced, now);
       }
     }
+  }
+
+  /** Returns whether the shared results of a task exist. If not, the task waits or has ended. */
+  private boolean hasInputs(PendingTask entry, TaskDependencies inputs) {
+    long now = System.nanoTime();
+    InputGate.State state =
+        inputs.check(() -> applyEvent(entry, TaskStateMachine::retryPlacement), now);
+    if (entry.machine.isHedging() && !(state instanceof InputGate.Ready)) {
+      applyEvent(entry, machine -> machine.noNodeFound("an input is lost", false));
+      return false;
+    }
+    switch (state) {
+      case InputGate.Ready _ -> {
+        entry.holders = inputs.holders();
+        if (inputs.setWaiting(false)) {
+          entry.deadline.resume(now);
+          entry.waitingFor = null;
+        }
+      }
+      case InputGate.Waiting(TaskId result) -> {
+        queue.remove(entry, now);
+        if (inputs.setWaiting(true)) {
+          entry.deadline.stop(now);
+        }
+        entry.machine.hold();
+        entry.awaitWorkers();
+        entry.waitFor("the result of " + result, now);
+      }
+      case InputGate.Failed(RuntimeFailure cause) ->
+          applyEvent(entry, machine -> machine.inputFailed(cause));
+      case InputGate.Cancelled(Outcome.Cause by) -> cancel(entry, by);
+    }
+    return state instanceof InputGate.Ready;
   }
 
   /**
@@ -278,13 +315,20 @@ final class TaskDriver {
       perform(entry, action, Payload.EMPTY);
       return;
     }
+    Origin origin;
+    try {
+      origin = entry.originFor(chosen.node());
+    } catch (RuntimeFailure.Invalid tooLarge) {
+      applyEvent(entry, machine -> machine.inputFailed(tooLarge));
+      return;
+    }
     entry.chargeAttempt(
         attempt, chosen, dependencies.outstanding(), placer.reserve(entry, chosen), now);
     if (attempt > 1 && (!entry.recalled || entry.machine.startedOrLost() > 1)) {
       redispatched.incrementAndGet();
     }
     entry.timers.attemptSent(hedges.lateAfterNanos(entry.task, chosen), now);
-    route.send(entry.createRequest(attempt, chosen, now));
+    route.send(entry.createRequest(attempt, chosen, origin, now));
     recheckNode(entry, incarnation);
   }
 

@@ -18,7 +18,9 @@ public final class TaskGroup {
     /** A {@code stream}, which pauses while its caller has not read many results. */
     STREAM,
     /** An executor service, whose tasks are unrelated. */
-    EXECUTOR
+    EXECUTOR,
+    /** The calls of {@code submitShared}, whose tasks are unrelated. */
+    SHARED
   }
 
   /** Number of results that workers have read from the result store. */
@@ -52,7 +54,7 @@ public final class TaskGroup {
 
   /** Returns whether a map has had a worker, so that it waits if all its workers are gone. */
   boolean isUnderWay() {
-    return dispatched && kind != Kind.EXECUTOR;
+    return dispatched && kind != Kind.EXECUTOR && kind != Kind.SHARED;
   }
 
   /** Returns the number of results that workers have read from the result store. */

@@ -2,10 +2,12 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Explanation;
+import io.cusinart.api.Placement;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.scheduling.Decision;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param age time from submission until now, or until the end of the task
  */
 public record TaskTrace(Explanation explanation, List<Receipt.Attempt> attempts, Duration age) {
+
+  /** The fetched bytes of a task that depends on no shared result. */
+  static final long NO_INPUTS = -1;
 
   /** Copies the attempts. */
   public TaskTrace {
@@ -44,14 +49,22 @@ public record TaskTrace(Explanation explanation, List<Receipt.Attempt> attempts,
       String state,
       ComputationCost cost,
       List<Decision.Chosen> decisions,
-      @Nullable String waitingFor) {
+      @Nullable String waitingFor,
+      long fetchedBytes) {
+    var placements = new ArrayList<Placement>();
+    decisions.forEach(each -> placements.add(each.evidence().explain(each.node().id())));
+    if (fetchedBytes != NO_INPUTS && !placements.isEmpty()) {
+      Placement last = placements.removeLast();
+      String strategy = last.strategy() + "; " + fetchedBytes + " bytes of shared results fetched";
+      placements.add(new Placement(last.chosen(), strategy, last.candidates()));
+    }
     long base = decisions.isEmpty() ? 0 : decisions.getLast().predictedBaseNanos();
     return new Explanation(
         id,
         state,
         cost.cpuTime(),
         Duration.ofNanos(base),
-        decisions.stream().map(d -> d.evidence().explain(d.node().id())).toList(),
+        placements,
         Optional.ofNullable(waitingFor));
   }
 }

@@ -137,7 +137,12 @@ public class TaskStateMachine {
     return new TaskAction.Wait();
   }
 
-  /** Lets the task wait until {@link #retryPlacement}, because no worker has capacity for it. */
+  /** Ends the task, because a shared result that it depends on will never be available. */
+  public final TaskAction inputFailed(RuntimeFailure cause) {
+    return hasEnded() ? new TaskAction.Wait() : end(new TaskOutcome.Failed(cause));
+  }
+
+  /** Lets the task wait until {@link #retryPlacement}, for a worker's capacity or for an input. */
   public final void hold() {
     parked = true;
   }

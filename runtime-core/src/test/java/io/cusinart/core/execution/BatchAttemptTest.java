@@ -172,7 +172,7 @@ final class BatchAttemptTest {
 
     assertThat(values(finished())).containsExactly("t-1-1", "flaw", "t-1-3");
     assertThat(finished().flaws().getFirst().message())
-        .startsWith("the result cannot travel: ")
+        .startsWith("the result cannot be sent: ")
         .contains("cusinart.serialization.max-bytes");
   }
 

@@ -112,7 +112,7 @@ final class MisbehavingBodiesTest {
   @Test
   void resultAboveTheSizeLimitIsRejectedBeforeItIsEncoded() throws Exception {
     assertThat(replyTo(new ReturnsAHugeResult(), Reply.Unusable.class).message())
-        .startsWith("the result cannot travel: ArrayList: is at least ")
+        .startsWith("the result cannot be sent: ArrayList: is at least ")
         .contains("cusinart.serialization.max-bytes 65536");
   }
 
@@ -126,7 +126,7 @@ final class MisbehavingBodiesTest {
   @Test
   void resultThatCannotBeEncodedIsReportedAsUnusable() throws Exception {
     assertThat(replyTo(new ReturnsAThread(), Reply.Unusable.class).message())
-        .startsWith("the result cannot travel: ");
+        .startsWith("the result cannot be sent: ");
   }
 
   /** An exception whose own methods throw. */

@@ -196,7 +196,7 @@ final class TaskAttemptTest {
   @Test
   void resultWithAThrowingAccessorIsUnusable() {
     assertThat(replyTo(new ReturnsABrokenResult(), Unusable.class).message())
-        .startsWith("the result cannot travel: ")
+        .startsWith("the result cannot be sent: ")
         .contains("its accessor threw", "not this way");
   }
 
@@ -210,7 +210,7 @@ final class TaskAttemptTest {
   @Test
   void resultThatCannotBeEncodedIsUnusable() {
     assertThat(replyTo(new ReturnsAThread(), Unusable.class).message())
-        .startsWith("the result cannot travel: ");
+        .startsWith("the result cannot be sent: ");
   }
 
   @Test

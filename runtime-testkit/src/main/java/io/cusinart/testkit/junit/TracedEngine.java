@@ -10,6 +10,7 @@ import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.Shared;
+import io.cusinart.api.SharedResult;
 import io.cusinart.api.TaskHandle;
 import io.cusinart.core.engine.NodeEngine;
 import java.time.Duration;
@@ -72,6 +73,16 @@ record TracedEngine(ExecutionEngine engine, ClusterTrace trace) implements Execu
   }
 
   @Override
+  public <I, O> SharedResult<O> submitShared(DistributedComputation<I, O> computation, I input, Options options) {
+    return traced(engine.submitShared(computation, input, options));
+  }
+
+  @Override
+  public <I, O> List<SharedResult<O>> mapShared(DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options) {
+    return engine.<I, O>mapShared(computation, inputs, options).stream().map(this::traced).toList();
+  }
+
+  @Override
   public <T> Shared<T> share(T value) {
     return engine.share(value);
   }
@@ -100,6 +111,11 @@ record TracedEngine(ExecutionEngine engine, ClusterTrace trace) implements Execu
     public void onComplete() {
       target.onComplete();
     }
+  }
+
+  private <O> SharedResult<O> traced(SharedResult<O> result) {
+    var _ = result.task().outcome().thenAccept(this::traceOutcome);
+    return result;
   }
 
   private void traceOutcome(Outcome<?> outcome) {

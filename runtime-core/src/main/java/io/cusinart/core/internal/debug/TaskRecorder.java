@@ -130,7 +130,8 @@ public final class TaskRecorder {
         task.request().computation().bytes(),
         task.input().bytes(),
         encodeShared(task, build == null ? own : build.codecs().values()),
-        code);
+        code,
+        task.request().originOrNone().inputs() != null);
   }
 
   /** Returns the name of a computation for people. */
@@ -150,7 +151,7 @@ public final class TaskRecorder {
       }
       String id = each.getKey().toString();
       SharedCopy known = sharedCopies.get(id);
-      byte[] value = known == null ? codec.encode(each.getValue()) : known.bytes;
+      byte[] value = known == null ? codec.packForTask(each.getValue()).bytes() : known.bytes;
       if (value.length <= room) {
         encoded.put(id, value);
         room -= value.length;

@@ -26,10 +26,11 @@ import java.util.zip.CRC32;
  *
  * @param shared the encoded shared values, by their ids in decimal
  * @param code the classes with which the task ran
+ * @param dependent whether the task depends on shared results, which are not recorded
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record TaskRecording(
-    TaskSummary summary, byte[] computation, byte[] input, Map<String, byte[]> shared, Code code) {
+    TaskSummary summary, byte[] computation, byte[] input, Map<String, byte[]> shared, Code code, boolean dependent) {
 
   /** The first bytes of a file. The last one is the version of the format. */
   private static final byte[] SIGNATURE = "cusinart-task\1".getBytes(UTF_8);
@@ -41,6 +42,12 @@ public record TaskRecording(
    * @param classHash the result of {@link #hashOf} for the computation
    */
   public record Code(List<CodeFile> files, String classHash, SerializationSettings serialization) {}
+
+  /** Creates the recording of a task that depends on no shared result. */
+  public TaskRecording(
+      TaskSummary summary, byte[] computation, byte[] input, Map<String, byte[]> shared, Code code) {
+    this(summary, computation, input, shared, code, false);
+  }
 
   /** Returns the class that declares a lambda, or else the class itself. */
   public static Class<?> declaringClassOf(Class<?> computation) {

@@ -33,11 +33,21 @@ record AttemptRecord(
     return new AttemptRecord(
         attempt.request().key(),
         attempt.request().count(),
-        attempt.computationClass().map(NAMES::get).orElse(""),
+        nameOf(attempt),
         attempt.startedNanos(),
         nowNanos,
         state,
         attempt.firstFailure());
+  }
+
+  private static String nameOf(RunningAttempt attempt) {
+    String name =
+        attempt
+            .declaredName()
+            .map(declared -> HealthIssue.oneLine(declared, MAX_NAME_CHARS))
+            .or(() -> attempt.computationClass().map(NAMES::get))
+            .orElse("");
+    return attempt.request().originOrNone().recomputation() ? name + " (recomputed)" : name;
   }
 
   TimelinePage.Span toSpan(long nowNanos) {

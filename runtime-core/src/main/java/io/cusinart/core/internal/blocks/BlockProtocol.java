@@ -1,0 +1,58 @@
+package io.cusinart.core.internal.blocks;
+
+import io.cusinart.api.TaskId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import java.time.Duration;
+import java.util.List;
+
+/** The messages by which nodes read and release shared results. */
+final class BlockProtocol {
+
+  /** The size from which a reply takes no further chunk. */
+  static final int REPLY_BYTES = 768 * 1_024;
+
+  /** The maximum number of parts or tasks in a request. */
+  static final int MAX_ENTRIES = 1_000;
+
+  static final PeerProtocol<Call, Answer> PROTOCOL =
+      new PeerProtocol<>(
+          BlockUsage.SERVICE,
+          RecordCodec.of(Read.class, Release.class, Reconcile.class, Measure.class),
+          RecordCodec.of(Data.class, Runs.class, Usage.class),
+          new PeerProtocol.Limits(Duration.ofSeconds(10), 10_000, 4 << 20, 64L << 20));
+
+  private BlockProtocol() {}
+
+  sealed interface Call {}
+
+  /** Asks for the next chunks of parts. Answered with {@link Data}. */
+  record Read(List<Position> parts) implements Call {}
+
+  /** A part, and the index of the first chunk that is wanted. */
+  record Position(BlockKey key, int chunk) {}
+
+  /** Sent by the owner to delete the results of these tasks. Answered with empty {@link Runs}. */
+  record Release(List<TaskId> runs) implements Call {}
+
+  /** Asks the owner about the results of these tasks. Answered with those it no longer needs. */
+  record Reconcile(List<TaskId> runs) implements Call {}
+
+  /** Asks for the {@link Usage}. */
+  record Measure() implements Call {}
+
+  sealed interface Answer {}
+
+  /** The chunks of the first parts that were asked for, as many as fit into a reply. */
+  record Data(List<Slice> parts) implements Answer {}
+
+  /** Consecutive chunks of a part; none if the node does not have it. */
+  record Slice(List<Bytes> chunks) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Bytes(byte[] bytes, boolean endsBlock) {}
+
+  record Runs(List<TaskId> runs) implements Answer {}
+
+  record Usage(BlockUsage usage) implements Answer {}
+}

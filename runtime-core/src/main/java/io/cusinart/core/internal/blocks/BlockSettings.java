@@ -1,0 +1,33 @@
+package io.cusinart.core.internal.blocks;
+
+import com.typesafe.config.Config;
+
+/**
+ * The settings {@code cusinart.shared}. Immutable.
+ *
+ * @param maxMemoryBytes limit for the results in the heap; 0 for a quarter of the heap
+ * @param maxDiskBytes limit for the results on disk
+ */
+public record BlockSettings(long maxMemoryBytes, long maxDiskBytes) {
+
+  static final String MAX_MEMORY = "cusinart.shared.max-memory";
+  static final String MAX_DISK = "cusinart.shared.max-disk";
+
+  /** Checks that the limits are not negative. */
+  public BlockSettings {
+    if (maxMemoryBytes < 0 || maxDiskBytes < 0) {
+      throw new IllegalArgumentException(
+          "%s and %s must be at least 0 but are %s and %s"
+              .formatted(MAX_MEMORY, MAX_DISK, maxMemoryBytes, maxDiskBytes));
+    }
+  }
+
+  /** Reads the settings. */
+  public static BlockSettings from(Config config) {
+    return new BlockSettings(config.hasPath(MAX_MEMORY) ? config.getBytes(MAX_MEMORY) : 0, config.hasPath(MAX_DISK) ? config.getBytes(MAX_DISK) : 10L << 30);
+  }
+
+  long effectiveMaxMemoryBytes(long heapBytes) {
+    return maxMemoryBytes == 0 ? heapBytes / 4 : maxMemoryBytes;
+  }
+}

@@ -1,0 +1,86 @@
+package io.cusinart.core.internal.blocks;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.serialization.IncompatibleClassException;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.serialization.UserObjectCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the elements of a part, one block at a time. Not thread-safe. */
+final class PartReader implements Iterator<@Nullable Object> {
+
+  private final PinnedPart part;
+  private final UserObjectCodec codec;
+  private final Deque<BlockStore.Piece> pieces = new ArrayDeque<>();
+  private int nextChunk;
+  private boolean ended;
+  private Iterator<?> elements = Collections.emptyIterator();
+
+  PartReader(PinnedPart part, UserObjectCodec codec) {
+    this.part = part;
+    this.codec = codec;
+  }
+
+  /** Returns the next block, or null at the end. A result without parts is one block. */
+  @Nullable Payload nextBlock() {
+    var block = new ArrayList<Payload>(1);
+    while (!ended) {
+      if (pieces.isEmpty()) {
+        pieces.addAll(part.read(nextChunk));
+        nextChunk += pieces.size();
+        ended = pieces.isEmpty();
+      } else {
+        BlockStore.Piece piece = pieces.removeFirst();
+        block.add(piece.bytes());
+        if (piece.endsBlock()) {
+          return block.size() == 1 ? block.getFirst() : concatenate(block);
+        }
+      }
+    }
+    return null;
+  }
+
+  private static Payload concatenate(List<Payload> chunks) {
+    ByteBuffer all = ByteBuffer.allocate(chunks.stream().mapToInt(Payload::size).sum());
+    chunks.forEach(chunk -> all.put(chunk.array(), chunk.offset(), chunk.size()));
+    return new Payload(all.array());
+  }
+
+  static RuntimeFailure undecodable(IncompatibleClassException foreign) {
+    return new RuntimeFailure.Invalid("the shared result cannot be decoded: " + foreign.getMessage());
+  }
+
+  @Override
+  public boolean hasNext() {
+    while (!elements.hasNext()) {
+      Payload block = nextBlock();
+      if (block == null) {
+        return false;
+      }
+      try {
+        elements = ((List<?>) requireNonNull(codec.decode(block))).iterator();
+      } catch (IncompatibleClassException foreign) {
+        throw undecodable(foreign);
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public @Nullable Object next() {
+    if (!hasNext()) {
+      throw new NoSuchElementException();
+    }
+    return elements.next();
+  }
+}

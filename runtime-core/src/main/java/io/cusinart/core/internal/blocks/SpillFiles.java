@@ -1,0 +1,162 @@
+package io.cusinart.core.internal.blocks;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.blocks.StoredValue.Chunk;
+import io.cusinart.core.serialization.Payload;
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files to which a node writes the results that do not fit into its heap, one for each value.
+ * They are not forced to disk, because no result outlives the process. Thread-safe.
+ *
+ * <p>No {@code FileChannel} is used, because the interrupt of a cancelled task would close it.
+ */
+final class SpillFiles {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SpillFiles.class);
+  private static final int BUFFER_BYTES = 64 * 1_024;
+
+  private final Optional<Path> configured;
+  private final long maxBytes;
+  private final long minFreeBytes;
+  private @Nullable Path directory;
+
+  /**
+   * Deletes the files that an earlier process has left.
+   *
+   * @param configured the directory; empty for a temporary one
+   * @param minFreeBytes the space that must remain on its disk
+   */
+  SpillFiles(Optional<Path> configured, long maxBytes, long minFreeBytes) {
+    this.configured = configured;
+    this.maxBytes = maxBytes;
+    this.minFreeBytes = minFreeBytes;
+    configured.ifPresent(TemporaryDirectory::delete);
+  }
+
+  private synchronized Path directory() throws IOException {
+    if (directory == null) {
+      directory = configured.isPresent() ? configured.get() : TemporaryDirectory.create();
+    }
+    return directory;
+  }
+
+  private File fileOf(StoredValue value) throws IOException {
+    return directory().resolve(Long.toHexString(value.id)).toFile();
+  }
+
+  /**
+   * Writes chunks to the end of a value's file, and sets their offsets and checksums.
+   *
+   * @param offset the bytes that the file has so far
+   * @param totalBytes the bytes that all files have so far
+   * @throws IOException also if a limit would be exceeded
+   */
+  void append(StoredValue value, List<Chunk> chunks, long offset, long totalBytes) throws IOException {
+    requireRoom(totalBytes, chunks.stream().mapToLong(chunk -> chunk.length).sum());
+    try (var file = new RandomAccessFile(fileOf(value), "rw")) {
+      file.seek(offset);
+      var out = new BufferedOutputStream(new FileOutputStream(file.getFD()), BUFFER_BYTES);
+      long next = offset;
+      for (Chunk chunk : chunks) {
+        Payload bytes = requireNonNull(chunk.bytes);
+        out.write(bytes.array(), bytes.offset(), bytes.size());
+        chunk.offset = next;
+        chunk.checksum = checksumOf(bytes);
+        next += chunk.length;
+      }
+      out.flush();
+    }
+  }
+
+  private void requireRoom(long totalBytes, long moreBytes) throws IOException {
+    if (totalBytes + moreBytes > maxBytes) {
+      throw new IOException("they would take more than %s bytes there".formatted(maxBytes));
+    }
+    Path place = Files.createDirectories(directory());
+    long free = DiskSpace.at(place).map(DiskSpace::usable).orElse(Long.MAX_VALUE);
+    if (free - moreBytes < minFreeBytes) {
+      throw new IOException(
+          "%s has %s MiB free, and %s MiB must stay free".formatted(place, free >> 20, minFreeBytes >> 20));
+    }
+  }
+
+  static int checksumOf(Payload bytes) {
+    var crc = new CRC32C();
+    crc.update(bytes.array(), bytes.offset(), bytes.size());
+    return (int) crc.getValue();
+  }
+
+  /**
+   * Returns the bytes of chunks, wherever they are.
+   *
+   * @throws IOException also if a chunk does not match its checksum
+   */
+  List<Payload> read(StoredValue value, List<Chunk> chunks) throws IOException {
+    var all = new ArrayList<Payload>(chunks.size());
+    for (Chunk chunk : chunks) {
+      Payload bytes = chunk.bytes;
+      if (bytes == null) {
+        break;
+      }
+      all.add(bytes);
+    }
+    if (all.size() < chunks.size()) {
+      try (var file = new RandomAccessFile(fileOf(value), "r")) {
+        for (Chunk chunk : chunks.subList(all.size(), chunks.size())) {
+          Payload bytes = chunk.bytes;
+          all.add(bytes == null ? read(file, chunk) : bytes);
+        }
+      }
+    }
+    return all;
+  }
+
+  private static Payload read(RandomAccessFile file, Chunk chunk) throws IOException {
+    byte[] array = new byte[chunk.length];
+    file.seek(chunk.offset);
+    file.readFully(array);
+    var bytes = new Payload(array);
+    if (checksumOf(bytes) != chunk.checksum) {
+      throw new IOException("the bytes at offset " + chunk.offset + " do not match their checksum");
+    }
+    return bytes;
+  }
+
+  /** Deletes the file of a value, if it has one. */
+  void delete(StoredValue value) {
+    Path place = createdDirectory();
+    try {
+      if (place != null) {
+        Files.deleteIfExists(fileOf(value).toPath());
+      }
+    } catch (IOException failed) {
+      LOG.warn("A file of a shared result in [{}] could not be deleted", place, failed);
+    }
+  }
+
+  private synchronized @Nullable Path createdDirectory() {
+    return directory;
+  }
+
+  /** Deletes all files. */
+  void close() {
+    Optional.ofNullable(createdDirectory()).ifPresent(TemporaryDirectory::delete);
+  }
+}
