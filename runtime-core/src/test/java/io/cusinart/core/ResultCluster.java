@@ -39,7 +39,8 @@ final class ResultCluster implements AutoCloseable {
   /** Starts the nodes with these settings below {@code cusinart.shared}. */
   ResultCluster(Path data, String settings) {
     Config config =
-        ConfigFactory.parseString("cusinart.shared { " + settings + " }, cusinart.code.shipping = on")
+        ConfigFactory.parseString(
+                "cusinart.shared { " + settings + " }, cusinart.code.shipping = on")
             .withFallback(ReferenceConf.load("cusinart"));
     workers =
         LocalCluster.start(
@@ -88,7 +89,8 @@ final class ResultCluster implements AutoCloseable {
         .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(10))
         .untilAsserted(() -> {
-          assertThat(nodes().map(node -> node.services().service(OwnedResults.class).size())).containsOnly(0);
+          assertThat(nodes().map(node -> node.services().service(OwnedResults.class).size()))
+              .containsOnly(0);
           assertThat(sum(usage -> usage.memoryBytes() + usage.diskBytes())).isZero();
         });
   }

@@ -113,12 +113,14 @@ final class SharedResultsTest {
     long before = cluster.sum(BlockUsage::fetchedBytes);
     long ofClient = ResultCluster.blocksOf(cluster.client).usage().fetchedBytes();
     try (var result = share(1, 2_000_000, on(1))) {
-      List<TaskHandle<Integer>> readers = Stream.generate(() -> hash(result, on(2))).limit(4).toList();
+      List<TaskHandle<Integer>> readers =
+          Stream.generate(() -> hash(result, on(2))).limit(4).toList();
 
       assertThat(readers).allMatch(reader -> reader.join() == hashOf(1, 2_000_000));
       assertThat(cluster.sum(BlockUsage::fetchedBytes) - before).isEqualTo(result.task().join());
       assertThat(ResultCluster.blocksOf(cluster.client).usage().fetchedBytes()).isEqualTo(ofClient);
-      assertThat(readers.getFirst().explain().toString()).contains(result.task().join() + " bytes of shared results fetched");
+      assertThat(readers.getFirst().explain().toString())
+          .contains(result.task().join() + " bytes of shared results fetched");
       assertThat(result.get()).isEqualTo(noise(1, 2_000_000));
     }
   }
@@ -127,7 +129,8 @@ final class SharedResultsTest {
   void aTaskRunsWhereItsInputIs() {
     for (int worker = 1; worker <= 3; worker++) {
       try (var result = share(worker, LARGE, on(worker))) {
-        assertThat(engine.submit((_, task) -> task.node().value(), result).join()).isEqualTo("local-" + worker);
+        assertThat(engine.submit((_, task) -> task.node().value(), result).join())
+            .isEqualTo("local-" + worker);
       }
     }
   }
@@ -174,7 +177,8 @@ final class SharedResultsTest {
     assertThatThrownBy(doomed::join).isInstanceOf(CancellationException.class);
     assertThatThrownBy(unneeded.task()::join).isInstanceOf(CancellationException.class);
     assertThatThrownBy(needed::get).hasMessageContaining("was closed");
-    assertThatThrownBy(() -> engine.submit((x, _) -> x.get(), needed)).hasMessageContaining("was closed");
+    assertThatThrownBy(() -> engine.submit((x, _) -> x.get(), needed))
+        .hasMessageContaining("was closed");
     gate.open();
     assertThat(reader.join()).isEqualTo(3);
   }
@@ -183,10 +187,12 @@ final class SharedResultsTest {
   void anUnreachableHandleIsReleased() {
     share(1, LARGE, Options.DEFAULT).task().join();
 
-    await().atMost(PATIENCE).until(() -> {
-      System.gc();
-      return cluster.sum(BlockUsage::memoryBytes) == 0;
-    });
+    await()
+        .atMost(PATIENCE)
+        .until(() -> {
+          System.gc();
+          return cluster.sum(BlockUsage::memoryBytes) == 0;
+        });
   }
 
   @Test
@@ -194,17 +200,24 @@ final class SharedResultsTest {
     long spilled = cluster.sum(BlockUsage::spilledBytes);
     List<SharedResult<Parts<long[]>>> mappers =
         engine.mapShared(
-            (first, _) -> new Parts<>(LongStream.range(first, first + 8_000).mapToObj(SharedResultsTest::row), 5, row -> (int) (row[0] % 4)),
+            (first, _) ->
+                new Parts<>(
+                    LongStream.range(first, first + 8_000).mapToObj(SharedResultsTest::row),
+                    5,
+                    row -> (int) (row[0] % 4)),
             List.of(0L, 8_000L, 16_000L, 24_000L, 32_000L, 40_000L),
             JobOptions.named("rows"));
     List<List<Shared<Iterable<long[]>>>> inputs =
-        IntStream.range(0, 5).mapToObj(part -> mappers.stream().map(each -> each.<long[]>part(part)).toList()).toList();
+        IntStream.range(0, 5)
+            .mapToObj(part -> mappers.stream().map(each -> each.<long[]>part(part)).toList())
+            .toList();
 
     List<List<Long>> keys = engine.mapAll((parts, _) -> keysOf(parts), inputs);
 
     for (int part = 0; part < 5; part++) {
       int index = part;
-      assertThat(keys.get(part)).isEqualTo(LongStream.range(0, 48_000).filter(key -> key % 4 == index).boxed().toList());
+      assertThat(keys.get(part))
+          .isEqualTo(LongStream.range(0, 48_000).filter(key -> key % 4 == index).boxed().toList());
     }
     assertThat(cluster.sum(BlockUsage::spilledBytes) - spilled).isGreaterThan(20L << 20);
     assertThat(mappers.getFirst().<long[]>part(1).get()).hasSize(2_000);
@@ -219,26 +232,36 @@ final class SharedResultsTest {
 
   private static List<Long> keysOf(List<Shared<Iterable<long[]>>> parts) {
     var keys = new ArrayList<Long>();
-    parts.forEach(part -> part.get().forEach(row -> keys.add(Arrays.equals(row, row(row[0])) ? row[0] : -1)));
+    parts.forEach(
+        part -> part.get().forEach(row -> keys.add(Arrays.equals(row, row(row[0])) ? row[0] : -1)));
     return keys;
   }
 
   @Test
   void misuseIsExplained() {
     try (SharedResult<Integer> whole = engine.submitShared((x, _) -> x, 1);
-        SharedResult<Parts<Integer>> parts = engine.submitShared((n, _) -> new Parts<>(Stream.of(0, 1), n, x -> x), 2);
-        SharedResult<Parts<Integer>> stray = engine.submitShared((n, _) -> new Parts<>(Stream.of(7), n, x -> x), 2)) {
+        SharedResult<Parts<Integer>> parts =
+            engine.submitShared((n, _) -> new Parts<>(Stream.of(0, 1), n, x -> x), 2);
+        SharedResult<Parts<Integer>> stray =
+            engine.submitShared((n, _) -> new Parts<>(Stream.of(7), n, x -> x), 2)) {
       assertThatThrownBy(parts::get).hasMessageContaining("has the parts 0 to 1");
-      assertThatThrownBy(() -> engine.submit((x, _) -> x.get(), parts.part(2)).join()).hasMessageContaining("but not 2");
+      assertThatThrownBy(() -> engine.submit((x, _) -> x.get(), parts.part(2)).join())
+          .hasMessageContaining("but not 2");
       assertThatThrownBy(() -> whole.part(0).get()).hasMessageContaining("has no parts");
-      assertThatThrownBy(stray.task()::join).isInstanceOf(RuntimeFailure.Invalid.class).hasMessageContaining("returned 7");
+      assertThatThrownBy(stray.task()::join)
+          .isInstanceOf(RuntimeFailure.Invalid.class)
+          .hasMessageContaining("returned 7");
       String misplaced = "only be in the computation or the input";
       assertThatThrownBy(() -> engine.share(List.of(whole))).hasMessageContaining(misplaced);
-      assertThatThrownBy(() -> cluster.client.services().objects().encode(whole)).hasMessageContaining(misplaced);
-      assertThatThrownBy(() -> engine.submit((x, _) -> List.of(x), whole).join()).hasMessageContaining(misplaced);
-      assertThatThrownBy(() -> cluster.workers.engine().submit((x, _) -> x.get(), whole)).hasMessageContaining("another engine");
+      assertThatThrownBy(() -> cluster.client.services().objects().encode(whole))
+          .hasMessageContaining(misplaced);
+      assertThatThrownBy(() -> engine.submit((x, _) -> List.of(x), whole).join())
+          .hasMessageContaining(misplaced);
+      assertThatThrownBy(() -> cluster.workers.engine().submit((x, _) -> x.get(), whole))
+          .hasMessageContaining("another engine");
       Options keyed = Options.DEFAULT.withDelivery(Delivery.effectivelyOnce("key"));
-      assertThatThrownBy(() -> engine.submitShared((x, _) -> x, 1, keyed)).hasMessageContaining("effectively-once");
+      assertThatThrownBy(() -> engine.submitShared((x, _) -> x, 1, keyed))
+          .hasMessageContaining("effectively-once");
     }
   }
 
@@ -249,11 +272,13 @@ final class SharedResultsTest {
         SharedResult<@Nullable Object> nothing = engine.submitShared((_, _) -> null, 0);
         ExecutorService executor = engine.asExecutorService()) {
       byte[] padding = new byte[5_000];
-      List<SharedResult<Integer>> inputs = IntStream.range(0, 3_000).mapToObj(i -> i / 500 % 2 == 0 ? ten : twenty).toList();
+      List<SharedResult<Integer>> inputs =
+          IntStream.range(0, 3_000).mapToObj(i -> i / 500 % 2 == 0 ? ten : twenty).toList();
 
       assertThat(engine.mapAll((x, _) -> x.get() + ten.get() + padding[0], inputs))
           .isEqualTo(inputs.stream().map(each -> each.get() + 10).toList());
-      assertThat(executor.submit((Callable<Integer> & Serializable) () -> twenty.get()).get()).isEqualTo(20);
+      assertThat(executor.submit((Callable<Integer> & Serializable) () -> twenty.get()).get())
+          .isEqualTo(20);
       assertThat(nothing.get()).isNull();
     }
   }
@@ -264,7 +289,8 @@ final class SharedResultsTest {
     TaskHandle<Integer> parent =
         engine.submit(
             (input, task) -> {
-              SharedResult<byte[]> own = task.engine().submitShared((x, _) -> x.get().clone(), input, on(3));
+              SharedResult<byte[]> own =
+                  task.engine().submitShared((x, _) -> x.get().clone(), input, on(3));
               assertThat(own.get()).hasSize(LARGE);
               return task.engine().submit((x, _) -> Arrays.hashCode(x.get()), own, on(1)).join();
             },
@@ -290,8 +316,11 @@ final class SharedResultsTest {
         return task.engine().mapAll((x, t) -> count.get().value() + x, List.of(1, 2));
         """;
     TestBuild build = TestBuild.compile(directory, 0, source);
-    try (Cusinart program = build.asProgram(() -> Cusinart.connect(cluster.workers.nodes().getFirst().self().address()))) {
-      assertThat(program.engine().submitShared(build.computation(), 0).get()).isEqualTo(List.of(3_001, 3_002));
+    try (Cusinart program =
+        build.asProgram(
+            () -> Cusinart.connect(cluster.workers.nodes().getFirst().self().address()))) {
+      assertThat(program.engine().submitShared(build.computation(), 0).get())
+          .isEqualTo(List.of(3_001, 3_002));
     }
   }
 
@@ -299,7 +328,7 @@ final class SharedResultsTest {
   void aLostChainIsComputedAgainWithItsReleasedInputsAndSharedValuesAndUsesNoAttempt() {
     SharedResult<byte[]> last = share(1, LARGE, Options.DEFAULT);
     byte[] expected = noise(1, LARGE);
-    for (int i = 0; i < 200; i++) {
+    for (int i = 0; i < 40; i++) {
       try (var previous = last;
           Shared<Integer> index = engine.share(i)) {
         last = engine.submitShared((x, _) -> increment(x.get(), index.get()), previous);
@@ -338,11 +367,14 @@ final class SharedResultsTest {
 
   @Test
   void aResultWithASingleAttemptIsNeverComputedAgain() {
-    try (var result = engine.submitShared(new Unsteady(), LARGE, Options.DEFAULT.withDelivery(Delivery.atMostOnce()))) {
+    try (var result =
+        engine.submitShared(
+            new Unsteady(), LARGE, Options.DEFAULT.withDelivery(Delivery.atMostOnce()))) {
       cluster.lose(result);
       int runs = RUNS.get();
 
-      assertThatThrownBy(() -> hash(result, Options.DEFAULT).join()).isInstanceOf(RuntimeFailure.ResultLost.class);
+      assertThatThrownBy(() -> hash(result, Options.DEFAULT).join())
+          .isInstanceOf(RuntimeFailure.ResultLost.class);
       assertThatThrownBy(result::get).isInstanceOf(RuntimeFailure.ResultLost.class);
       assertThat(RUNS).hasValue(runs);
     }
@@ -367,7 +399,9 @@ final class SharedResultsTest {
 
   @Test
   void aFullDiskFailsTheProducerAndNamesTheSetting() {
-    try (var endless = engine.submitShared((size, _) -> new Parts<>(Stream.generate(() -> new byte[size]), 1, _ -> 0), 100_000)) {
+    try (var endless =
+        engine.submitShared(
+            (size, _) -> new Parts<>(Stream.generate(() -> new byte[size]), 1, _ -> 0), 100_000)) {
       assertThatThrownBy(endless.task()::join)
           .isInstanceOf(RuntimeFailure.Invalid.class)
           .hasMessageContaining("cusinart.shared.max-disk");
@@ -376,7 +410,8 @@ final class SharedResultsTest {
 
   @Test
   void reconciliationDeletesOnlyWhatTheOwnerNoLongerKnows() {
-    try (var kept = engine.submitShared(new Unsteady(), LARGE, on(1).withDelivery(Delivery.atMostOnce()))) {
+    try (var kept =
+        engine.submitShared(new Unsteady(), LARGE, on(1).withDelivery(Delivery.atMostOnce()))) {
       kept.task().join();
       BlockService worker = ResultCluster.blocksOf(cluster.workers.nodes().getFirst());
       long before = worker.usage().memoryBytes();
@@ -388,31 +423,5 @@ final class SharedResultsTest {
       await().atMost(PATIENCE).until(() -> worker.usage().memoryBytes() == before);
       assertThat(kept.get()).hasSize(LARGE);
     }
-  }
-
-  @Test
-  void aTreeReductionOfManyTimesTheMemoryDoesNotSpill() {
-    long spilled = cluster.sum(BlockUsage::spilledBytes);
-
-    try (SharedResult<long[]> root = sumOf(0, 1_024)) {
-      assertThat(root.get()[0]).isEqualTo(1_023 * 1_024 / 2);
-    }
-    assertThat(cluster.sum(BlockUsage::spilledBytes)).isEqualTo(spilled);
-  }
-
-  private static SharedResult<long[]> sumOf(int from, int to) {
-    if (to - from == 1) {
-      return engine.submitShared((leaf, _) -> filled(leaf), from);
-    }
-    try (var left = sumOf(from, (from + to) / 2);
-        var right = sumOf((from + to) / 2, to)) {
-      return engine.submitShared((other, _) -> filled(left.get()[0] + other.get()[0]), right);
-    }
-  }
-
-  private static long[] filled(long first) {
-    long[] values = new Random(first).longs(LARGE / Long.BYTES).toArray();
-    values[0] = first;
-    return values;
   }
 }

@@ -53,6 +53,9 @@ final class SizesTest {
 
   private static final Map<String, Exemption> LARGE_PACKAGES =
       Map.of(
+          "io.cusinart.api.",
+          new Exemption(
+              28, "the types of ExecutionEngine's methods, which programs import together"),
           "io.cusinart.core.services.",
           new Exemption(26, "the parts of KernelServices, whose released types cannot move"));
 

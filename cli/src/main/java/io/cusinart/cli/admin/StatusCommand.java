@@ -36,11 +36,13 @@ public final class StatusCommand implements Callable<Integer> {
     try (OperatorClient client = endpoint.openClient()) {
       Status status = client.status();
       MemoryList memory = MemoryList.collect(client);
+      SharedResultList results = SharedResultList.collect(client);
       if (json) {
-        out.println(StatusJson.of(status, shardsOf(client, status).all(), memory));
+        out.println(StatusJson.of(status, shardsOf(client, status).all(), memory, results));
       } else {
         print(status, out);
         memory.summary().forEach(out::println);
+        results.summary().forEach(out::println);
         shardsOf(client, status).summary().forEach(out::println);
       }
     }

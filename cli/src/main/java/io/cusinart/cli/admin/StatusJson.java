@@ -80,11 +80,13 @@ final class StatusJson {
     return JSON.writer().without(SerializationFeature.INDENT_OUTPUT).writeValueAsString(fields);
   }
 
-  static String of(Status status, Collection<ShardStatus> shards, MemoryList memory)
+  static String of(
+      Status status, Collection<ShardStatus> shards, MemoryList memory, SharedResultList results)
       throws JsonProcessingException {
     ObjectNode fields = JSON.valueToTree(status);
     fields.set("shards", JSON.valueToTree(shards));
     fields.set("memory", JSON.valueToTree(memory.reports()));
+    fields.set("sharedResults", JSON.valueToTree(results.workers()));
     return JSON.writeValueAsString(fields);
   }
 }

@@ -28,7 +28,8 @@ final class StatusJsonTest {
         StatusJson.of(
                 new Status("c", "a", "", List.of(new NodeLine(node, load, List.of()))),
                 List.of(),
-                new MemoryList(List.of()))
+                new MemoryList(List.of()),
+                new SharedResultList(List.of()))
             .replaceAll("\\s", "");
 
     assertThat(json)
@@ -43,7 +44,10 @@ final class StatusJsonTest {
 
     assertThat(
             StatusJson.of(
-                    new Status("c", "a", "", List.of(line)), List.of(), new MemoryList(List.of()))
+                    new Status("c", "a", "", List.of(line)),
+                    List.of(),
+                    new MemoryList(List.of()),
+                    new SharedResultList(List.of()))
                 .replaceAll("\\s", ""))
         .contains("\"reasons\":[{\"check\":\"disk\",\"blocking\":true,\"text\":\"full\"}]");
     assertThat(StatusJson.of("b", new Event(7, 1_000, "up", "a", "a is up")))

@@ -1,6 +1,7 @@
 package io.cusinart.dashboard.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.cusinart.core.internal.blocks.BlockUsage;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.ArrayList;
@@ -10,9 +11,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Sends the queries of {@code cusinart jobs}, {@code heal}, {@code shards}, {@code log list} and
- * {@code files status}. Thread-safe; methods block. The replies go to the page as they are, so this
- * module depends on none of these services.
+ * Sends the queries of {@code cusinart jobs}, {@code status}, {@code heal}, {@code shards}, {@code
+ * log list} and {@code files status}. Thread-safe; methods block. The replies go to the page as
+ * they are, so this module depends on none of these services.
  */
 final class ServiceQueries {
 
@@ -23,6 +24,7 @@ final class ServiceQueries {
   private static final List<Source> SOURCES =
       List.of(
           new Source("programs", "drivers", "list", Map.of()),
+          new Source("sharedResults", BlockUsage.SERVICE, "list", Map.of()),
           new Source("healing", "healing", "status", Map.of()),
           new Source("logs", "log", "get", Map.of("path", List.of("logs"))),
           new Source("files", "files", "status", Map.of()));

@@ -73,7 +73,7 @@ function render() {
   update(byId("nodes"), tables.nodes(cluster, lanes));
   update(byId("exceptional"), tables.exceptionalTasks([...kept.bars, ...lanes.flatMap((lane) => lane.running)]));
   update(byId("events"), tables.events(kept.events));
-  for (const name of ["jobs", "programs", "healing", "shards", "logs", "files"]) {
+  for (const name of ["jobs", "programs", "sharedResults", "healing", "shards", "logs", "files"]) {
     update(byId(name), tables.topic(topics[name], now, tables[name]));
   }
 }

@@ -58,6 +58,20 @@ export function nodes(cluster, lanes) {
   ], rows, "No node has replied yet.");
 }
 
+/** The results that stay on the workers. A cluster that has had none shows no table. */
+export function sharedResults(list) {
+  if (!list?.some((each) => each.memoryBytes + each.spilledBytes + each.fetchedBytes > 0)) {
+    return [];
+  }
+  return limitedTable([
+    ["Shared results on", (each) => each.node, "text"],
+    ["In memory", (each) => bytes(each.memoryBytes), "number"],
+    ["On disk", (each) => bytes(each.diskBytes), "number"],
+    ["Spilled so far", (each) => bytes(each.spilledBytes), "number"],
+    ["Fetched so far", (each) => bytes(each.fetchedBytes), "number"],
+  ], list, "");
+}
+
 export function healing(status) {
   const title = element("strong", {}, "Self-healing: ");
   if (status === null) {

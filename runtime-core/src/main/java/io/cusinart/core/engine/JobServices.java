@@ -7,4 +7,8 @@ import io.cusinart.core.shared.SharedValues;
 
 /** The services that the engines of all incarnations of a node use for jobs. */
 record JobServices(
-    SharedValues shared, OwnedResults results, JobReporter reporter, ServiceRegistry registry, boolean worker) {}
+    SharedValues shared,
+    OwnedResults results,
+    JobReporter reporter,
+    ServiceRegistry registry,
+    boolean worker) {}

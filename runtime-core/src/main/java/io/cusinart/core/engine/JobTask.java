@@ -54,8 +54,19 @@ final class JobTask<O> {
     this(job, task, inlineComputation, sink, job.engine().openInputs(task));
   }
 
-  private JobTask(JobSubmitter job, EncodedTask task, Payload inlineComputation, Sink<O> sink, @Nullable InputGate inputs) {
-    this(job, task, inlineComputation, inputs == null ? sink : closingAtEnd(inputs, task, sink), inputs, 0);
+  private JobTask(
+      JobSubmitter job,
+      EncodedTask task,
+      Payload inlineComputation,
+      Sink<O> sink,
+      @Nullable InputGate inputs) {
+    this(
+        job,
+        task,
+        inlineComputation,
+        inputs == null ? sink : closingAtEnd(inputs, task, sink),
+        inputs,
+        0);
   }
 
   private JobTask(
@@ -75,7 +86,9 @@ final class JobTask<O> {
     this.entry = engine.createJobTask(job, this, task, this::onOutcomes);
   }
 
-  /** Keeps the shared results until every input has its final outcome, perhaps of a resubmission. */
+  /**
+   * Keeps the shared results until every input has its final outcome, perhaps of a resubmission.
+   */
   private static <O> Sink<O> closingAtEnd(InputGate inputs, EncodedTask task, Sink<O> sink) {
     var open = new AtomicInteger(Math.max(1, task.elements()));
     return (firstSequence, outcomes) -> {

@@ -74,7 +74,9 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
     if (!work.encoded().captures().results().isEmpty()) {
       capturedResults = services.results().open(work.encoded().captures());
     }
-    progress = startProgress(services.reporter(), submitter.parent != null, work.computation(), total, options);
+    progress =
+        startProgress(
+            services.reporter(), submitter.parent != null, work.computation(), total, options);
     Payload sent = work.encoded();
     if (sent.size() > MAX_INLINE_BYTES) {
       handle = Optional.of(services.shared().shareEncoded(sent));
@@ -86,7 +88,11 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
 
   /** Adds a job to the list, unless it is a nested one without a name or a progress bar. */
   static Optional<JobProgress> startProgress(
-      JobReporter reporter, boolean nested, DistributedComputation<?, ?> computation, long total, JobOptions options) {
+      JobReporter reporter,
+      boolean nested,
+      DistributedComputation<?, ?> computation,
+      long total,
+      JobOptions options) {
     // The maps of tasks would crowd the jobs of programs out of the list.
     if (nested && options.name().isEmpty() && !options.progressBar()) {
       return Optional.empty();

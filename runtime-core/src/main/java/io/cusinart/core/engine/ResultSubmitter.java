@@ -54,7 +54,8 @@ final class ResultSubmitter {
     this.common = new JobSubmitter(engine, TaskGroup.Kind.SHARED, Options.DEFAULT, null);
   }
 
-  <I, O> SharedResult<O> submit(DistributedComputation<I, O> computation, I input, Options options) {
+  <I, O> SharedResult<O> submit(
+      DistributedComputation<I, O> computation, I input, Options options) {
     requireSupported(options);
     EncodedTask task = engine.encoder.encode(SharingComputation.of(computation), input, options);
     return submit(task, LocatedInputs.holdersOf(input), common.group);
@@ -77,7 +78,9 @@ final class ResultSubmitter {
     } catch (RuntimeException failed) {
       job.end(JobReporter.End.FAILED);
       results.reversed().forEach(SharedResult::close);
-      throw failed instanceof RuntimeFailure.Invalid invalid ? MapBatcher.withIndex(invalid, results.size()) : failed;
+      throw failed instanceof RuntimeFailure.Invalid invalid
+          ? MapBatcher.withIndex(invalid, results.size())
+          : failed;
     }
     return List.copyOf(results);
   }
@@ -101,8 +104,19 @@ final class ResultSubmitter {
             parent == null ? 0 : parent.depth() + 1,
             task.isDependent());
     var firstRun = new ClusterTaskHandle<Long>(engine.pendingTasks);
-    Consumer<Outcome<Long>> sink = ClusterExecutionEngine.removingFromParent(parent, firstRun, firstRun::complete);
-    PendingTask entry = producer.createRun(engine, producer.task, true, outcome -> sink.accept(sizeOf(outcome)));
+    Consumer<Outcome<Long>> sink =
+        ClusterExecutionEngine.removingFromParent(parent, firstRun, firstRun::complete);
+    PendingTask entry =
+        producer.createRun(
+            engine,
+            producer.task,
+            true,
+            outcome -> {
+              if (outcome instanceof Outcome.Completed<ResultSummary> completed) {
+                group.recordStored(completed.value().bytes());
+              }
+              sink.accept(sizeOf(outcome));
+            });
     firstRun.attach(entry);
     entry.joinGroup(group);
     if (parent != null) {
@@ -113,7 +127,8 @@ final class ResultSubmitter {
     if (parent != null) {
       engine.nested.addChild(parent, firstRun, entry);
     }
-    SharedResult<O> handle = results.handleOf(firstRun, engine.submitters.codecsOf(parent).values());
+    SharedResult<O> handle =
+        results.handleOf(firstRun, engine.submitters.codecsOf(parent).values());
     engine.submitUnlessClosing(entry);
     return handle;
   }
@@ -139,16 +154,20 @@ final class ResultSubmitter {
     return switch (outcome) {
       case Outcome.Completed<ResultSummary>(ResultSummary summary, Receipt receipt) ->
           new Outcome.Completed<>(summary.bytes(), receipt);
-      case Outcome.Failed<ResultSummary>(var cause, var receipt) -> new Outcome.Failed<>(cause, receipt);
+      case Outcome.Failed<ResultSummary>(var cause, var receipt) ->
+          new Outcome.Failed<>(cause, receipt);
       case Outcome.Rejected<ResultSummary>(var reason, var detail, var retryAfter, var receipt) ->
           new Outcome.Rejected<>(reason, detail, retryAfter, receipt);
       case Outcome.Cancelled<ResultSummary>(var started, var by, var receipt) ->
           new Outcome.Cancelled<>(started, by, receipt);
-      case Outcome.Unknown<ResultSummary>(var detail, var receipt) -> new Outcome.Unknown<>(detail, receipt);
+      case Outcome.Unknown<ResultSummary>(var detail, var receipt) ->
+          new Outcome.Unknown<>(detail, receipt);
     };
   }
 
-  /** The task of one shared result. It refers to no class of the user, and so keeps no build loaded. */
+  /**
+   * The task of one shared result. It refers to no class of the user, and so keeps no build loaded.
+   */
   private final class TaskProducer implements OwnedResults.Producer {
     private final EncodedTask task;
     private final Set<NodeId> holders;
@@ -179,7 +198,9 @@ final class ResultSubmitter {
                   member -> {
                     ClusterExecutionEngine latest = common.engine();
                     Origin origin = Objects.requireNonNullElse(task.origin(), Origin.NONE);
-                    PendingTask entry = createRun(latest, task.withOrigin(origin.asRecomputation()), member, _ -> {});
+                    PendingTask entry =
+                        createRun(
+                            latest, task.withOrigin(origin.asRecomputation()), member, _ -> {});
                     entry.joinGroup(common.group);
                     entry.nestBelow(depth - 1);
                     entry.awaitWorkers();
@@ -195,7 +216,10 @@ final class ResultSubmitter {
      * @param mayRejoin false if the node has failed to rejoin its cluster
      */
     PendingTask createRun(
-        ClusterExecutionEngine target, EncodedTask run, boolean mayRejoin, Consumer<Outcome<ResultSummary>> sink) {
+        ClusterExecutionEngine target,
+        EncodedTask run,
+        boolean mayRejoin,
+        Consumer<Outcome<ResultSummary>> sink) {
       PendingTasks tasks = target.pendingTasks;
       long submittedMillis = System.currentTimeMillis();
       var decoder = new OutcomeDecoder(target.submitters.codecsOf(null).values());
@@ -219,16 +243,28 @@ final class ResultSubmitter {
       }
       int before = interruptions.getAndAdd(outcome instanceof Outcome.Rejected ? 0 : 1);
       return ResubmissionPolicy.allows(
-          outcome, task.options().delivery(), before, tasks.hasLeftCluster(), tasks.pausedSince(submittedMillis));
+          outcome,
+          task.options().delivery(),
+          before,
+          tasks.hasLeftCluster(),
+          tasks.pausedSince(submittedMillis));
     }
 
-    void prepare(ClusterExecutionEngine target, TaskId result, PendingTask entry, InputGate inputs, Set<NodeId> preferred) {
+    void prepare(
+        ClusterExecutionEngine target,
+        TaskId result,
+        PendingTask entry,
+        InputGate inputs,
+        Set<NodeId> preferred) {
       entry.prefer(preferred);
       if (dependent) {
         entry.dependOn(inputs);
       }
       PendingTasks tasks = target.pendingTasks;
-      target.services().results().runStarted(result, entry.id(), () -> tasks.cancel(entry, Outcome.Cause.CALLER));
+      target
+          .services()
+          .results()
+          .runStarted(result, entry.id(), () -> tasks.cancel(entry, Outcome.Cause.CALLER));
     }
   }
 }

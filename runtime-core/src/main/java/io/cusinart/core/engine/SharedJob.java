@@ -18,9 +18,14 @@ final class SharedJob {
   private final AtomicInteger open;
 
   /** Starts a job of this many inputs. */
-  SharedJob(JobReporter reporter, DistributedComputation<?, ?> computation, int inputs, JobOptions options) {
+  SharedJob(
+      JobReporter reporter,
+      DistributedComputation<?, ?> computation,
+      int inputs,
+      JobOptions options) {
     this.reporter = reporter;
-    this.progress = MapJob.startProgress(reporter, BodyThreads.isCurrent(), computation, inputs, options);
+    this.progress =
+        MapJob.startProgress(reporter, BodyThreads.isCurrent(), computation, inputs, options);
     this.open = new AtomicInteger(inputs);
     if (inputs == 0) {
       end(JobReporter.End.FINISHED);
@@ -29,7 +34,8 @@ final class SharedJob {
 
   /** Counts an outcome. The first one without a result ends the job. */
   void count(Outcome<?> outcome) {
-    if (outcome instanceof Outcome.Cancelled<?> cancelled && cancelled.by() != Outcome.Cause.DEADLINE) {
+    if (outcome instanceof Outcome.Cancelled<?> cancelled
+        && cancelled.by() != Outcome.Cause.DEADLINE) {
       end(JobReporter.End.CANCELLED);
       return;
     }

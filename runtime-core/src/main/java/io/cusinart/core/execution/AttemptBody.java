@@ -172,7 +172,8 @@ final class AttemptBody {
     return switch (failed) {
       case InputMissingException missing ->
           new Reply.Recalled(
-              task.key(), 0,
+              task.key(),
+              0,
               missing.missing().stream()
                   .map(copy -> new AttemptKey(copy.run(), 0, copy.holder()))
                   .toList());

@@ -6,7 +6,10 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** The views of {@link AttemptScoped} services and the other resources that end with one attempt. Thread-safe. */
+/**
+ * The views of {@link AttemptScoped} services and the other resources that end with one attempt.
+ * Thread-safe.
+ */
 final class AttemptScopes {
 
   /** Replaced on each change, since most attempts have none. */

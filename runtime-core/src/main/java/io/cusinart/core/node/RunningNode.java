@@ -182,7 +182,12 @@ public final class RunningNode implements AutoCloseable {
     var node = new RunningNode(rejoinState, Incarnation.startFirst(rejoinState, START_TIMEOUTS));
     UserObjectCodec codec = rejoinState.programs().codec();
     var shared = new SharedValues(node.services, codec, codec.settings().maxBytes());
-    var blocks = new BlockService(node.services, shared, codec, rejoinState.data().map(data -> data.path().resolve("shared")));
+    var blocks =
+        new BlockService(
+            node.services,
+            shared,
+            codec,
+            rejoinState.data().map(data -> data.path().resolve("shared")));
     rejoinState.services().provideBuiltIn(BlockService.class, blocks);
     rejoinState.services().provideBuiltIn(InputLoader.class, blocks);
     node.engine.startServices(

@@ -281,7 +281,9 @@ public sealed interface Reply extends WireMessage {
    *     tasks that have computed them, each with the incarnation of a holder that was tried
    */
   record Recalled(
-      AttemptKey key, int kept, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AttemptKey> missing)
+      AttemptKey key,
+      int kept,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AttemptKey> missing)
       implements Reply {
     public Recalled {
       requireNonNull(key, "key");

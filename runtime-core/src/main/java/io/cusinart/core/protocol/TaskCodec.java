@@ -176,7 +176,9 @@ final class TaskCodec {
 
   /** Returns the origin of a task, or null if it has none. */
   @Nullable Origin origin() {
-    return build == 0 && parent == null && inputs == null && !recomputation ? null : new Origin(program, build, output, parent, inputs, recomputation);
+    return build == 0 && parent == null && inputs == null && !recomputation
+        ? null
+        : new Origin(program, build, output, parent, inputs, recomputation);
   }
 
   private void readKeyField(int field, ProtobufReader in) {

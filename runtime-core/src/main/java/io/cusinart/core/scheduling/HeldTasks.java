@@ -155,7 +155,8 @@ public final class HeldTasks<T> {
 
   private Tag nextTag(FlowKey flow, long costNanos) {
     return new Tag(
-        virtualTime + Math.clamp(costNanos, MIN_COST_NANOS, MAX_COST_NANOS) / weightOf(flow), serial++);
+        virtualTime + Math.clamp(costNanos, MIN_COST_NANOS, MAX_COST_NANOS) / weightOf(flow),
+        serial++);
   }
 
   private static double weightOf(FlowKey flow) {

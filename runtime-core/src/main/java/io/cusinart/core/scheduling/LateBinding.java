@@ -91,10 +91,16 @@ public final class LateBinding {
    * @param delay its wait for busy holders
    */
   public record Demand(
-      TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders, Delay delay) {
+      TaskRequest request,
+      Lane lane,
+      Position position,
+      boolean recalled,
+      Set<NodeId> holders,
+      Delay delay) {
 
     /** Creates the demand of a task that does not wait for its holders. */
-    public Demand(TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders) {
+    public Demand(
+        TaskRequest request, Lane lane, Position position, boolean recalled, Set<NodeId> holders) {
       this(request, lane, position, recalled, holders, Delay.NONE);
     }
 

@@ -44,8 +44,7 @@ final class Prediction {
     Outstanding.Work out = outstanding.on(incarnation);
     int tasksOut = out.tasks();
     long wait = request.cost().blocking() ? 0 : queueWait(node, out.nanos(), tasksOut);
-    long transfer =
-        self ? 0 : transferNanos(request.encodedBytes());
+    long transfer = self ? 0 : transferNanos(request.encodedBytes());
     return new ScoredNode(node.info(), node.load(), self, tasksOut, wait, transfer, runNanos);
   }
 

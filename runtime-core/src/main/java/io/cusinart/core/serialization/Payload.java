@@ -53,7 +53,9 @@ public final class Payload {
     this.captures = captures;
   }
 
-  /** Returns the handles in the value. Like {@link #classes}, they are known only to its encoder. */
+  /**
+   * Returns the handles in the value. Like {@link #classes}, they are known only to its encoder.
+   */
   public Captures captures() {
     return captures;
   }

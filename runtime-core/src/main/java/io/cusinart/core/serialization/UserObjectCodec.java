@@ -216,7 +216,8 @@ public final class UserObjectCodec {
     Payload own = pack(handle);
     long[] classes =
         LongStream.concat(Arrays.stream(own.classes()), Arrays.stream(value.classes())).toArray();
-    return new Payload(own.array(), own.offset(), own.size(), classes).withCaptures(value.captures());
+    return new Payload(own.array(), own.offset(), own.size(), classes)
+        .withCaptures(value.captures());
   }
 
   private KryoSession acquireSession() {

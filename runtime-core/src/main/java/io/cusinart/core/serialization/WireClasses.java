@@ -221,7 +221,8 @@ final class WireClasses implements ClassResolver {
       return known;
     }
     boolean builtIn = type == ResultHandle.class || type == ResultFormat.class;
-    if ((builtIn || serializers.find(type).isPresent()) && registrationOf(type).getId() == -CUSTOM) {
+    if ((builtIn || serializers.find(type).isPresent())
+        && registrationOf(type).getId() == -CUSTOM) {
       return registrationOf(type);
     }
     throw new IncompatibleClassException(

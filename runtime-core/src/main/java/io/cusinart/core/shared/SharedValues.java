@@ -72,7 +72,8 @@ public final class SharedValues implements SharedHandle.Store {
   private final Map<Long, Owned> owned = new ConcurrentHashMap<>();
   private final AtomicLong ownedBytes = new AtomicLong();
   private final RetainedValues retained = new RetainedValues();
-  private final CompletableFuture<BiFunction<ResultRef, UserObjectCodec, @Nullable Object>> results = new CompletableFuture<>();
+  private final CompletableFuture<BiFunction<ResultRef, UserObjectCodec, @Nullable Object>>
+      results = new CompletableFuture<>();
   private final String self;
   private final Membership membership;
   private final UserObjectCodec codec;
@@ -149,7 +150,8 @@ public final class SharedValues implements SharedHandle.Store {
    *
    * @param id a random number that stands for the result on this node
    */
-  public @Nullable Object decodeResult(long id, UserObjectCodec valueCodec, Supplier<Payload> bytes) {
+  public @Nullable Object decodeResult(
+      long id, UserObjectCodec valueCodec, Supplier<Payload> bytes) {
     var key = new ValueCache.Key(id, valueCodec);
     Object value = cache.find(key);
     if (value == null) {
@@ -266,7 +268,8 @@ public final class SharedValues implements SharedHandle.Store {
     return cached != null ? cached : loadIntoCache(owner, key, () -> load(owner, id, valueCodec));
   }
 
-  private Object loadIntoCache(String owner, ValueCache.Key key, Supplier<ValueCache.Loaded> loader) {
+  private Object loadIntoCache(
+      String owner, ValueCache.Key key, Supplier<ValueCache.Loaded> loader) {
     Optional<CallingBody> task = Optional.ofNullable(BodyThreads.caller());
     task.ifPresent(each -> each.setFetching(true));
     try {

@@ -65,6 +65,10 @@ final class AttemptPlacer {
     boolean trusted = !entry.recalled && (entry.group == null || !entry.group.awaitsFirstResult());
     WorkerWindows.Reservation reservation = windows.reserve(chosen, entry.lane(), trusted);
     reservation.coverResults(resultSizes.expectedBytes(entry.task.name()) * entry.task.outcomes());
+    if (entry.group != null) {
+      // Sources that are queued on a worker cannot be passed by the tasks that free their results.
+      reservation.coverResults(entry.group.storedBytes());
+    }
     return reservation;
   }
 

@@ -122,7 +122,9 @@ final class DispatchQueue {
     }
     remove(entry, nowNanos);
     Object job = entry.group == null ? NO_JOB : entry.group;
-    var flow = new HeldTasks.FlowKey(job, entry.task.options().priority(), constraint, entry.inputs != null);
+    var flow =
+        new HeldTasks.FlowKey(
+            job, entry.task.options().priority(), constraint, entry.inputs != null);
     boolean measured =
         costs.isMeasured(request.computation(), request.inputBytes(), request.cost());
     long nanos = measured ? entry.task.predictNanos(costs) : 0;

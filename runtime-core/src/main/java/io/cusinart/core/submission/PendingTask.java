@@ -267,7 +267,8 @@ public final class PendingTask {
   }
 
   /** Creates the request for an attempt. */
-  synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen, @Nullable Origin origin, long nowNanos) {
+  synchronized Request.RunTask createRequest(
+      int attempt, Decision.Chosen chosen, @Nullable Origin origin, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
@@ -424,7 +425,8 @@ public final class PendingTask {
   /** Explains the placements of the task to its caller. */
   public synchronized Explanation explain() {
     String state = outcome == null ? machine.state() : outcome;
-    return TaskTrace.explain(id, state, task.cost(), List.copyOf(decisions), waitingFor, fetchedBytes());
+    return TaskTrace.explain(
+        id, state, task.cost(), List.copyOf(decisions), waitingFor, fetchedBytes());
   }
 
   private long fetchedBytes() {

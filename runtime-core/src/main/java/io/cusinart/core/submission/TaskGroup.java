@@ -30,6 +30,7 @@ public final class TaskGroup {
   private final AtomicLong receivedBytes = new AtomicLong();
   private final AtomicLong largestResultBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
+  private volatile long storedBytes;
   private volatile boolean dispatched;
   private volatile boolean hasResult;
 
@@ -77,6 +78,16 @@ public final class TaskGroup {
   /** Returns the encoded size of the largest result of a {@code mapAll}; batches count by mean. */
   public long largestResultBytes() {
     return largestResultBytes.get();
+  }
+
+  /** Records the size of a result that stays on its worker. */
+  public void recordStored(long bytes) {
+    storedBytes = bytes;
+  }
+
+  /** Returns the size of the latest result that has stayed on its worker, or 0. */
+  long storedBytes() {
+    return storedBytes;
   }
 
   void recordResult(long bytes) {

@@ -73,12 +73,14 @@ record TracedEngine(ExecutionEngine engine, ClusterTrace trace) implements Execu
   }
 
   @Override
-  public <I, O> SharedResult<O> submitShared(DistributedComputation<I, O> computation, I input, Options options) {
+  public <I, O> SharedResult<O> submitShared(
+      DistributedComputation<I, O> computation, I input, Options options) {
     return traced(engine.submitShared(computation, input, options));
   }
 
   @Override
-  public <I, O> List<SharedResult<O>> mapShared(DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options) {
+  public <I, O> List<SharedResult<O>> mapShared(
+      DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options) {
     return engine.<I, O>mapShared(computation, inputs, options).stream().map(this::traced).toList();
   }
 

@@ -18,7 +18,8 @@ final class BlockProtocol {
   static final PeerProtocol<Call, Answer> PROTOCOL =
       new PeerProtocol<>(
           BlockUsage.SERVICE,
-          RecordCodec.of(Read.class, Release.class, Reconcile.class, Measure.class),
+          RecordCodec.of(
+              Read.class, Release.class, Reconcile.class, Measure.class, Recomputing.class),
           RecordCodec.of(Data.class, Runs.class, Usage.class),
           new PeerProtocol.Limits(Duration.ofSeconds(10), 10_000, 4 << 20, 64L << 20));
 
@@ -40,6 +41,9 @@ final class BlockProtocol {
 
   /** Asks for the {@link Usage}. */
   record Measure() implements Call {}
+
+  /** Has a worker record the event of a client. Answered with empty {@link Runs}. */
+  record Recomputing(String text) implements Call {}
 
   sealed interface Answer {}
 

@@ -11,11 +11,13 @@ import io.cusinart.core.internal.blocks.BlockProtocol.Data;
 import io.cusinart.core.internal.blocks.BlockProtocol.Measure;
 import io.cusinart.core.internal.blocks.BlockProtocol.Position;
 import io.cusinart.core.internal.blocks.BlockProtocol.Read;
+import io.cusinart.core.internal.blocks.BlockProtocol.Recomputing;
 import io.cusinart.core.internal.blocks.BlockProtocol.Reconcile;
 import io.cusinart.core.internal.blocks.BlockProtocol.Release;
 import io.cusinart.core.internal.blocks.BlockProtocol.Runs;
 import io.cusinart.core.internal.blocks.BlockProtocol.Slice;
 import io.cusinart.core.internal.blocks.BlockProtocol.Usage;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
@@ -37,7 +39,9 @@ import java.util.stream.Gatherers;
  */
 final class BlockServer {
 
-  static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(30);
+  private static final String EVENT = "recompute";
+  private static final int MAX_EVENT_CHARS = 500;
 
   private final KernelServices kernel;
   private final BlockStore store;
@@ -75,6 +79,10 @@ final class BlockServer {
         yield new Runs(List.of());
       }
       case Reconcile(List<TaskId> runs) -> new Runs(runs.stream().filter(needed.negate()).toList());
+      case Recomputing(String text) -> {
+        kernel.recordEvent(EVENT, HealthIssue.oneLine(from + ": " + text, MAX_EVENT_CHARS));
+        yield new Runs(List.of());
+      }
       case Measure _ -> new Usage(usage.get());
     };
   }
@@ -115,6 +123,16 @@ final class BlockServer {
     }
   }
 
+  /** Records a recomputation as an event. A client tells the workers, since operators ask those. */
+  void recordRecomputation(String text) {
+    kernel.recordEvent(EVENT, HealthIssue.oneLine(text, MAX_EVENT_CHARS));
+    MembershipView view = kernel.membership().now();
+    if (view.nodes().stream()
+        .anyMatch(node -> !node.worker() && PeerId.of(node).equals(view.self()))) {
+      var _ = client.broadcast(new Recomputing(text));
+    }
+  }
+
   private static List<List<TaskId>> pagesOf(List<TaskId> runs) {
     return runs.stream().gather(Gatherers.windowFixed(BlockProtocol.MAX_ENTRIES)).toList();
   }
@@ -125,12 +143,16 @@ final class BlockServer {
             .filter(node -> view.joined() && node.state() != NodeState.DOWN)
             .map(NodeInfo::incarnation)
             .collect(Collectors.toSet());
-    Set<Long> gone = members.stream().filter(each -> !now.contains(each)).collect(Collectors.toSet());
+    Set<Long> gone =
+        members.stream().filter(each -> !now.contains(each)).collect(Collectors.toSet());
     members = now;
     if (!gone.isEmpty()) {
       kernel
           .scheduler()
-          .execute(() -> store.runs().stream().filter(run -> gone.contains(run.submitter())).forEach(store::release));
+          .execute(() ->
+              store.runs().stream()
+                  .filter(run -> gone.contains(run.submitter()))
+                  .forEach(store::release));
     }
   }
 
@@ -169,7 +191,9 @@ final class BlockServer {
             .call(owner, new Reconcile(runs))
             .thenAccept(answer -> {
               if (answer instanceof Runs(List<TaskId> unneeded)) {
-                unneeded.stream().filter(run -> run.submitter() == owner.incarnation()).forEach(store::release);
+                unneeded.stream()
+                    .filter(run -> run.submitter() == owner.incarnation())
+                    .forEach(store::release);
               }
             });
   }

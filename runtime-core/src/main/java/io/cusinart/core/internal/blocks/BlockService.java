@@ -57,7 +57,8 @@ public final class BlockService implements InputLoader {
    * @param codec the codec for the node's own classes
    * @param directory the place for results that do not fit into the heap; empty for a temporary one
    */
-  public BlockService(KernelServices kernel, SharedValues shared, UserObjectCodec codec, Optional<Path> directory) {
+  public BlockService(
+      KernelServices kernel, SharedValues shared, UserObjectCodec codec, Optional<Path> directory) {
     BlockSettings settings = BlockSettings.from(kernel.config());
     this.kernel = kernel;
     this.shared = shared;
@@ -65,7 +66,8 @@ public final class BlockService implements InputLoader {
     this.spilledNanos = kernel.scheduler().nanoTime() - RECENT_NANOS;
     this.files = new SpillFiles(directory, settings.maxDiskBytes(), MIN_FREE_DISK_BYTES);
     LongConsumer onSpill =
-        counter("cusinart_shared_spilled_bytes_total", "Shared results written to disk", spilledBytes);
+        counter(
+            "cusinart_shared_spilled_bytes_total", "Shared results written to disk", spilledBytes);
     this.store =
         new BlockStore(
             settings.effectiveMaxMemoryBytes(kernel.maxHeapBytes()),
@@ -78,14 +80,27 @@ public final class BlockService implements InputLoader {
             kernel,
             store,
             server.client(),
-            counter("cusinart_shared_fetched_bytes_total", "Shared results fetched from other nodes", fetchedBytes));
+            counter(
+                "cusinart_shared_fetched_bytes_total",
+                "Shared results fetched from other nodes",
+                fetchedBytes));
     Metrics metrics = kernel.metrics();
-    var _ = metrics.gauge("cusinart_shared_memory_bytes", "Shared results in the heap", () -> (double) store.memoryBytes());
-    var _ = metrics.gauge("cusinart_shared_disk_bytes", "Shared results on disk", () -> (double) store.diskBytes());
+    var _ =
+        metrics.gauge(
+            "cusinart_shared_memory_bytes",
+            "Shared results in the heap",
+            () -> (double) store.memoryBytes());
+    var _ =
+        metrics.gauge(
+            "cusinart_shared_disk_bytes",
+            "Shared results on disk",
+            () -> (double) store.diskBytes());
     var _ =
         kernel
             .admin()
-            .register(BlockUsage.SERVICE, new BlockUsageCommand(kernel.membership(), server.client(), this::usage));
+            .register(
+                BlockUsage.SERVICE,
+                new BlockUsageCommand(kernel.membership(), server.client(), this::usage));
     shared.readResultsWith((ref, valueCodec) -> decode(inputs.find(ref), valueCodec));
   }
 
@@ -107,7 +122,9 @@ public final class BlockService implements InputLoader {
         fetchedBytes.get());
   }
 
-  /** Stores what a computation has returned. Returns its summary, or an {@link UnstorableResult}. */
+  /**
+   * Stores what a computation has returned. Returns its summary, or an {@link UnstorableResult}.
+   */
   Object store(@Nullable Object result, TaskContext task) {
     CallingBody body = BodyThreads.caller();
     TaskScope.Build build = body == null ? null : body.build();
@@ -133,7 +150,8 @@ public final class BlockService implements InputLoader {
 
   /** Stores a small result on its owner. Returns false if there is no room. May block. */
   public boolean storeSmall(TaskId run, int attempt, byte[] bytes) {
-    var value = new StoredValue(new BlockKey(run, attempt, BlockKey.ALL), 1, StoredValue.Kind.ORIGINAL);
+    var value =
+        new StoredValue(new BlockKey(run, attempt, BlockKey.ALL), 1, StoredValue.Kind.ORIGINAL);
     try {
       store.append(value, 0, new Payload(bytes), true);
       store.publish(value);
@@ -202,7 +220,9 @@ public final class BlockService implements InputLoader {
     }
     try {
       return shared.decodeResult(
-          part.valueId(), valueCodec, () -> requireNonNull(new PartReader(part, valueCodec).nextBlock()));
+          part.valueId(),
+          valueCodec,
+          () -> requireNonNull(new PartReader(part, valueCodec).nextBlock()));
     } catch (IncompatibleClassException foreign) {
       throw PartReader.undecodable(foreign);
     }
@@ -211,6 +231,11 @@ public final class BlockService implements InputLoader {
   /** Has a node delete the results of these tasks, which this node owns. */
   public void release(PeerId holder, List<TaskId> runs) {
     server.release(holder, runs);
+  }
+
+  /** Records as an event that this node computes a lost result again. */
+  public void recordRecomputation(String text) {
+    server.recordRecomputation(text);
   }
 
   /** Sets the test whether this node, as their owner, still needs the results of a task. */

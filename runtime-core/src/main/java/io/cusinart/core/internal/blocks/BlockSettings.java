@@ -24,7 +24,7 @@ public record BlockSettings(long maxMemoryBytes, long maxDiskBytes) {
 
   /** Reads the settings. */
   public static BlockSettings from(Config config) {
-    return new BlockSettings(config.hasPath(MAX_MEMORY) ? config.getBytes(MAX_MEMORY) : 0, config.hasPath(MAX_DISK) ? config.getBytes(MAX_DISK) : 10L << 30);
+    return new BlockSettings(config.getBytes(MAX_MEMORY), config.getBytes(MAX_DISK));
   }
 
   long effectiveMaxMemoryBytes(long heapBytes) {

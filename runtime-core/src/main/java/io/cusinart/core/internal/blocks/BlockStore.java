@@ -123,7 +123,10 @@ final class BlockStore {
     if (value == null || value.damaged) {
       value = values.get(key);
     }
-    if (value == null || value.damaged || key.part() < 0 || value.indexOf(key) >= value.parts.size()) {
+    if (value == null
+        || value.damaged
+        || key.part() < 0
+        || value.indexOf(key) >= value.parts.size()) {
       return null;
     }
     return pinAgain(value) ? value : null;
@@ -218,7 +221,10 @@ final class BlockStore {
           .mapToObj(i -> new Piece(read.get(i), chunks.get(i).endsBlock))
           .toList();
     } catch (IOException failed) {
-      LOG.warn("The file of the shared result [{}] is damaged and dropped: [{}]", value.key.run(), failed.toString());
+      LOG.warn(
+          "The file of the shared result [{}] is damaged and dropped: [{}]",
+          value.key.run(),
+          failed.toString());
       value.damaged = true;
       release(value);
       throw new RuntimeFailure.Corrupt(

@@ -25,7 +25,8 @@ import java.util.function.Supplier;
  * The command that lists the {@link BlockUsage} of this node and of the workers that reply within a
  * second. Thread-safe.
  */
-record BlockUsageCommand(Membership membership, PeerClient<Call, Answer> client, Supplier<BlockUsage> own)
+record BlockUsageCommand(
+    Membership membership, PeerClient<Call, Answer> client, Supplier<BlockUsage> own)
     implements Admin.Handler {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -55,6 +56,7 @@ record BlockUsageCommand(Membership membership, PeerClient<Call, Answer> client,
   private CompletionStage<Optional<BlockUsage>> measure(PeerId worker) {
     return client
         .call(worker, new Measure(), TIMEOUT)
-        .handle((answer, _) -> answer instanceof Usage(BlockUsage usage) ? Optional.of(usage) : Optional.empty());
+        .handle((answer, _) ->
+            answer instanceof Usage(BlockUsage usage) ? Optional.of(usage) : Optional.empty());
   }
 }

@@ -33,7 +33,8 @@ public record PartLocation(
 
   /** Returns this part as one that only this node serves. */
   public PartLocation servedBy(long holder) {
-    return new PartLocation(result, key, partCount, size, checksum, new long[] {holder}, false, null);
+    return new PartLocation(
+        result, key, partCount, size, checksum, new long[] {holder}, false, null);
   }
 
   /** Returns a copy that contains the bytes. */

@@ -57,7 +57,8 @@ final class PartReader implements Iterator<@Nullable Object> {
   }
 
   static RuntimeFailure undecodable(IncompatibleClassException foreign) {
-    return new RuntimeFailure.Invalid("the shared result cannot be decoded: " + foreign.getMessage());
+    return new RuntimeFailure.Invalid(
+        "the shared result cannot be decoded: " + foreign.getMessage());
   }
 
   @Override

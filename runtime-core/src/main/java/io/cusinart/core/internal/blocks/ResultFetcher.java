@@ -112,7 +112,11 @@ final class ResultFetcher {
    *
    * @param onFetch receives the number of bytes of each chunk from another node
    */
-  ResultFetcher(KernelServices kernel, BlockStore store, PeerClient<Call, Answer> client, LongConsumer onFetch) {
+  ResultFetcher(
+      KernelServices kernel,
+      BlockStore store,
+      PeerClient<Call, Answer> client,
+      LongConsumer onFetch) {
     this.kernel = kernel;
     this.store = store;
     this.client = client;
@@ -203,7 +207,8 @@ final class ResultFetcher {
     assignHolders(remote, unreachable, byHolder);
     while (!byHolder.isEmpty()) {
       Map.Entry<Long, Deque<Download>> next = byHolder.pollFirstEntry();
-      assignHolders(readAll(next.getKey(), next.getValue(), unreachable, pins), unreachable, byHolder);
+      assignHolders(
+          readAll(next.getKey(), next.getValue(), unreachable, pins), unreachable, byHolder);
     }
   }
 
@@ -214,11 +219,14 @@ final class ResultFetcher {
     var missing = new LinkedHashSet<InputGate.MissingCopy>();
     for (Download download : downloads) {
       long[] holders = download.location.holders();
-      while (download.nextHolder < holders.length && unreachable.contains(holders[download.nextHolder])) {
+      while (download.nextHolder < holders.length
+          && unreachable.contains(holders[download.nextHolder])) {
         download.nextHolder++;
       }
       if (download.nextHolder < holders.length) {
-        byHolder.computeIfAbsent(holders[download.nextHolder++], _ -> new ArrayDeque<>()).add(download);
+        byHolder
+            .computeIfAbsent(holders[download.nextHolder++], _ -> new ArrayDeque<>())
+            .add(download);
       } else if (missing.size() < BlockProtocol.MAX_ENTRIES) {
         TaskId run = download.location.key().run();
         LongStream.concat(Arrays.stream(holders), LongStream.of(self))
@@ -231,7 +239,8 @@ final class ResultFetcher {
   }
 
   /** Reads parts from one holder, and returns those that it has not delivered. */
-  private List<Download> readAll(long holder, Deque<Download> queue, Set<Long> unreachable, List<PinnedPart> pins) {
+  private List<Download> readAll(
+      long holder, Deque<Download> queue, Set<Long> unreachable, List<PinnedPart> pins) {
     var failed = new ArrayList<Download>();
     while (!queue.isEmpty()) {
       List<Position> wanted = nextPositions(queue);
@@ -283,13 +292,15 @@ final class ResultFetcher {
       MembershipView view = kernel.membership().now();
       Optional<PeerId> member = view.member(holder);
       if (member.isPresent()) {
-        Answer answer = Stages.join(client.call(member.get(), request).exceptionally(_ -> new Data(List.of())));
+        Answer answer =
+            Stages.join(client.call(member.get(), request).exceptionally(_ -> new Data(List.of())));
         if (answer instanceof Data(List<Slice> slices) && !slices.isEmpty()) {
           return slices;
         }
       }
       // A holder that is not in the view at all may have joined only now.
-      boolean gone = member.isEmpty() && view.nodes().stream().anyMatch(node -> node.incarnation() == holder);
+      boolean gone =
+          member.isEmpty() && view.nodes().stream().anyMatch(node -> node.incarnation() == holder);
       if (gone || kernel.scheduler().nanoTime() - startNanos > PATIENCE.toNanos()) {
         return List.of();
       }

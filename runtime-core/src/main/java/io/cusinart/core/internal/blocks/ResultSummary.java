@@ -54,6 +54,7 @@ public record ResultSummary(
     return hasParts == other.hasParts
         && Arrays.equals(sizes, other.sizes)
         && IntStream.range(0, sizes.length)
-            .allMatch(i -> checksums[i] == other.checksums[i] || (unordered[i] && other.unordered[i]));
+            .allMatch(
+                i -> checksums[i] == other.checksums[i] || (unordered[i] && other.unordered[i]));
   }
 }

@@ -73,7 +73,8 @@ final class RunningInputs {
     }
     Input other =
         inputs.getOrDefault(
-            new ResultRef(ref.result(), ResultRef.WHOLE), inputs.get(new ResultRef(ref.result(), 0)));
+            new ResultRef(ref.result(), ResultRef.WHOLE),
+            inputs.get(new ResultRef(ref.result(), 0)));
     throw other == null
         ? new RuntimeFailure.Invalid(
             "the shared result %s is available only while a task that holds its handle runs; do not keep the handle longer"

@@ -68,7 +68,8 @@ final class SpillFiles {
    * @param totalBytes the bytes that all files have so far
    * @throws IOException also if a limit would be exceeded
    */
-  void append(StoredValue value, List<Chunk> chunks, long offset, long totalBytes) throws IOException {
+  void append(StoredValue value, List<Chunk> chunks, long offset, long totalBytes)
+      throws IOException {
     requireRoom(totalBytes, chunks.stream().mapToLong(chunk -> chunk.length).sum());
     try (var file = new RandomAccessFile(fileOf(value), "rw")) {
       file.seek(offset);
@@ -93,7 +94,8 @@ final class SpillFiles {
     long free = DiskSpace.at(place).map(DiskSpace::usable).orElse(Long.MAX_VALUE);
     if (free - moreBytes < minFreeBytes) {
       throw new IOException(
-          "%s has %s MiB free, and %s MiB must stay free".formatted(place, free >> 20, minFreeBytes >> 20));
+          "%s has %s MiB free, and %s MiB must stay free"
+              .formatted(place, free >> 20, minFreeBytes >> 20));
     }
   }
 

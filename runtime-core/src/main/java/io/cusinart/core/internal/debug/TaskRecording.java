@@ -30,7 +30,12 @@ import java.util.zip.CRC32;
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record TaskRecording(
-    TaskSummary summary, byte[] computation, byte[] input, Map<String, byte[]> shared, Code code, boolean dependent) {
+    TaskSummary summary,
+    byte[] computation,
+    byte[] input,
+    Map<String, byte[]> shared,
+    Code code,
+    boolean dependent) {
 
   /** The first bytes of a file. The last one is the version of the format. */
   private static final byte[] SIGNATURE = "cusinart-task\1".getBytes(UTF_8);
@@ -45,7 +50,11 @@ public record TaskRecording(
 
   /** Creates the recording of a task that depends on no shared result. */
   public TaskRecording(
-      TaskSummary summary, byte[] computation, byte[] input, Map<String, byte[]> shared, Code code) {
+      TaskSummary summary,
+      byte[] computation,
+      byte[] input,
+      Map<String, byte[]> shared,
+      Code code) {
     this(summary, computation, input, shared, code, false);
   }
 

@@ -43,11 +43,16 @@ public final class AttemptHistory {
 
   /** Records an attempt that has ended with this reply, unless the sampling leaves it out. */
   public void record(RunningAttempt attempt, Reply reply, long nowNanos) {
-    if (reply instanceof Reply.Refused || reply instanceof Reply.Foreign || reply instanceof Reply.Recalled) {
+    if (reply instanceof Reply.Refused
+        || reply instanceof Reply.Foreign
+        || reply instanceof Reply.Recalled) {
       return; // The computation was never called.
     }
     State state = stateOf(attempt, reply);
-    boolean exceptional = state != State.COMPLETED || attempt.request().key().number() > 1 || attempt.request().originOrNone().recomputation();
+    boolean exceptional =
+        state != State.COMPLETED
+            || attempt.request().key().number() > 1
+            || attempt.request().originOrNone().recomputation();
     if (admit(exceptional, nowNanos - attempt.startedNanos(), nowNanos)) {
       add(AttemptRecord.of(attempt, state, nowNanos));
     }

@@ -28,7 +28,8 @@ final class InputBytes {
     long[] sizes = node.summary().sizes();
     boolean whole = input.part() == ResultRef.WHOLE;
     long bytes = whole ? node.summary().bytes() : sizes[input.part()];
-    locationBytes += (whole ? sizes.length : 1) * (LOCATION_BYTES + (long) Long.BYTES * node.holders.size());
+    locationBytes +=
+        (whole ? sizes.length : 1) * (LOCATION_BYTES + (long) Long.BYTES * node.holders.size());
     if (node.summary().isSmall()) {
       inline += bytes;
       return;

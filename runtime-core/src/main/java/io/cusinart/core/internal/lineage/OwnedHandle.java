@@ -95,7 +95,12 @@ final class OwnedHandle implements ResultHandle.Source {
   private final Cleaner.Cleanable cleanable;
 
   /** Creates an open handle, which closes with the attempt of the calling task, if there is one. */
-  OwnedHandle(GraphAccess graph, BlockService blocks, Membership membership, UserObjectCodec codec, TaskHandle<Long> task) {
+  OwnedHandle(
+      GraphAccess graph,
+      BlockService blocks,
+      Membership membership,
+      UserObjectCodec codec,
+      TaskHandle<Long> task) {
     this.graph = graph;
     this.blocks = blocks;
     this.membership = membership;
@@ -134,7 +139,9 @@ final class OwnedHandle implements ResultHandle.Source {
   public @Nullable Object read(ResultRef ref) {
     try {
       Object value = blocks.decode(resources.find(ref).orElseGet(() -> fetch(ref)), codec);
-      return ref.part() == ResultRef.WHOLE ? value : keepingOpen((Iterable<?>) requireNonNull(value));
+      return ref.part() == ResultRef.WHOLE
+          ? value
+          : keepingOpen((Iterable<?>) requireNonNull(value));
     } finally {
       Reference.reachabilityFence(this);
     }
@@ -191,7 +198,8 @@ final class OwnedHandle implements ResultHandle.Source {
   private void awaitReady(ResultRef ref, ResultUse use) {
     while (true) {
       var changed = new CompletableFuture<Boolean>();
-      switch (graph.call(locked -> locked.check(use, () -> changed.complete(true), new InputBytes()))) {
+      switch (graph.call(
+          locked -> locked.check(use, () -> changed.complete(true), new InputBytes()))) {
         case InputGate.Ready _ -> {
           int partCount = graph.call(locked -> locked.partCountOf(use));
           if (ref.part() == ResultRef.WHOLE && partCount > 0) {
@@ -201,9 +209,11 @@ final class OwnedHandle implements ResultHandle.Source {
         }
         case InputGate.Waiting _ -> await(changed);
         // Thrown as a copy, with the stack trace of this thread.
-        case InputGate.Failed(RuntimeFailure cause) -> Stages.join(CompletableFuture.failedStage(cause));
+        case InputGate.Failed(RuntimeFailure cause) ->
+            Stages.join(CompletableFuture.failedStage(cause));
         case InputGate.Cancelled(Outcome.Cause by) ->
-            throw new CancellationException("task %s was cancelled by %s".formatted(ref.result(), by));
+            throw new CancellationException(
+                "task %s was cancelled by %s".formatted(ref.result(), by));
       }
     }
   }

@@ -42,9 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnedResults {
 
-  private static final String EVENT = "recompute";
   private static final long COLLECTION_INTERVAL_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final long EVENT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long EVENT_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
   private static final int MAX_EVENTS_PER_INTERVAL = 10;
 
   /** The encoded task of a shared result, which its engine can submit again. */
@@ -82,7 +81,11 @@ public final class OwnedResults {
     this.graph = new GraphAccess(blocks);
     this.maxLineageBytes = kernel.maxHeapBytes() / 8;
     this.recomputations =
-        kernel.metrics().counter("cusinart_shared_recomputations_total", "Lost shared results that were computed again");
+        kernel
+            .metrics()
+            .counter(
+                "cusinart_shared_recomputations_total",
+                "Lost shared results that were computed again");
     this.eventsSinceNanos = kernel.scheduler().nanoTime();
     this.collectedNanos = eventsSinceNanos - COLLECTION_INTERVAL_NANOS;
     blocks.answerForOwner(run -> graph.call(locked -> locked.isNeeded(run)));
@@ -136,12 +139,14 @@ public final class OwnedResults {
 
   /** Starts a use of this node's own results. If that fails, closes the pins. */
   private ResultUse use(Captures captures, List<PinnedPart> borrowed) {
-    List<ResultHandle<?>> own = captures.results().stream().filter(handle -> !handle.isBorrowed()).toList();
+    List<ResultHandle<?>> own =
+        captures.results().stream().filter(handle -> !handle.isBorrowed()).toList();
     try {
       for (ResultHandle<?> handle : own) {
         if (!(handle.source() instanceof OwnedHandle owned && owned.belongsTo(graph))) {
           throw new RuntimeFailure.Invalid(
-              "%s belongs to another engine; submit its dependents to the engine that has returned it".formatted(handle));
+              "%s belongs to another engine; submit its dependents to the engine that has returned it"
+                  .formatted(handle));
         }
       }
       List<ResultRef> refs = own.stream().map(ResultHandle::ref).toList();
@@ -174,7 +179,9 @@ public final class OwnedResults {
     boolean dropped = true;
     while (dropped) {
       long room = maxLineageBytes - shared.retainedBytes();
-      dropped = graph.apply(locked -> locked.lineageBytes() > room && locked.dropOldestLineage(), Runnable::run);
+      dropped =
+          graph.apply(
+              locked -> locked.lineageBytes() > room && locked.dropOldestLineage(), Runnable::run);
     }
   }
 
@@ -201,7 +208,8 @@ public final class OwnedResults {
     var holders = new LinkedHashSet<PeerId>();
     var losers = new HashSet<PeerId>();
     for (Receipt.Attempt attempt : outcome.receipt().attempts()) {
-      (attempt.end() == Receipt.End.COMPLETED ? holders : losers).add(new PeerId(attempt.node(), attempt.incarnation()));
+      (attempt.end() == Receipt.End.COMPLETED ? holders : losers)
+          .add(new PeerId(attempt.node(), attempt.incarnation()));
     }
     losers.removeAll(holders);
     losers.forEach(loser -> blocks.release(loser, List.of(run)));
@@ -225,7 +233,8 @@ public final class OwnedResults {
     if (outcome instanceof Outcome.Failed<?> failed) {
       return new InputGate.Failed(failed.cause());
     }
-    if (outcome instanceof Outcome.Cancelled<?> cancelled && cancelled.by() != Outcome.Cause.DEADLINE) {
+    if (outcome instanceof Outcome.Cancelled<?> cancelled
+        && cancelled.by() != Outcome.Cause.DEADLINE) {
       return new InputGate.Cancelled(cancelled.by());
     }
     try {
@@ -233,7 +242,8 @@ public final class OwnedResults {
     } catch (RuntimeFailure failure) {
       return new InputGate.Failed(failure);
     } catch (CancellationException timedOut) {
-      return new InputGate.Failed(new RuntimeFailure.Invalid(String.valueOf(timedOut.getMessage())));
+      return new InputGate.Failed(
+          new RuntimeFailure.Invalid(String.valueOf(timedOut.getMessage())));
     }
     throw new IllegalArgumentException("the task has completed");
   }
@@ -279,16 +289,19 @@ public final class OwnedResults {
 
     @Override
     public boolean isRepeatable() {
-      return producer.task().options().delivery() instanceof Delivery.AtLeastOnce(int attempts) && attempts > 1;
+      return producer.task().options().delivery() instanceof Delivery.AtLeastOnce(int attempts)
+          && attempts > 1;
     }
 
     @Override
     public void recompute(TaskId result, ResultUse inputs, @Nullable PeerId near) {
       recomputations.increment();
       if (mayRecordEvent()) {
-        kernel.recordEvent(EVENT, "the lost result %s of [%s] is computed again".formatted(result, name()));
+        blocks.recordRecomputation(
+            "the lost result %s of [%s] is computed again".formatted(result, name()));
       }
-      producer.recompute(result, gateOf(inputs, borrowed), near == null ? Set.of() : Set.of(near.id()));
+      producer.recompute(
+          result, gateOf(inputs, borrowed), near == null ? Set.of() : Set.of(near.id()));
     }
 
     @Override

@@ -23,7 +23,12 @@ final class ResultGate implements InputGate {
   private final ResultUse use;
   private final List<PinnedPart> borrowed;
 
-  ResultGate(GraphAccess graph, BlockService blocks, Membership membership, ResultUse use, List<PinnedPart> borrowed) {
+  ResultGate(
+      GraphAccess graph,
+      BlockService blocks,
+      Membership membership,
+      ResultUse use,
+      List<PinnedPart> borrowed) {
     this.graph = graph;
     this.blocks = blocks;
     this.membership = membership;
@@ -41,7 +46,8 @@ final class ResultGate implements InputGate {
   @Override
   public Locations locate(PeerId reader) {
     var locations = new ArrayList<>(graph.call(locked -> locked.locate(use, reader)));
-    borrowed.forEach(pin -> locations.add(pin.location().servedBy(membership.now().self().incarnation())));
+    borrowed.forEach(
+        pin -> locations.add(pin.location().servedBy(membership.now().self().incarnation())));
     long fetchedBytes = 0;
     long room = InputBytes.MAX_INLINE_BYTES;
     for (int i = 0; i < locations.size(); i++) {
@@ -50,7 +56,8 @@ final class ResultGate implements InputGate {
         fetchedBytes += location.size();
         if (location.partCount() == 0 && location.size() <= room) {
           room -= location.size();
-          locations.set(i, blocks.findSmall(location.key()).map(location::withValue).orElse(location));
+          locations.set(
+              i, blocks.findSmall(location.key()).map(location::withValue).orElse(location));
         }
       }
     }

@@ -129,7 +129,8 @@ final class ResultGraph {
     if (recipe.isRepeatable()) {
       addWeight(node, NODE_BYTES + recipe.bytes() + (long) ENTRY_BYTES * node.inputs.size());
     } else {
-      node.whyNoRecipe = "its delivery allows only one attempt; use Delivery.atLeastOnce(2) or more";
+      node.whyNoRecipe =
+          "its delivery allows only one attempt; use Delivery.atLeastOnce(2) or more";
     }
   }
 
@@ -157,8 +158,11 @@ final class ResultGraph {
     ResultNode node = endRun(run);
     if (node.version != null && node.reads > 0 && !node.summary().matches(summary)) {
       holders.forEach(holder -> effects.release(holder, run));
-      fail(node, new InputGate.Failed(node.lost(
-          "was lost, and its recomputation differs from what was already read; make the computation deterministic")));
+      fail(
+          node,
+          new InputGate.Failed(
+              node.lost(
+                  "was lost, and its recomputation differs from what was already read; make the computation deterministic")));
     } else {
       if (node.version == null && lineage.containsKey(node)) {
         addWeight(node, (long) ENTRY_BYTES * summary.sizes().length);
@@ -230,7 +234,10 @@ final class ResultGraph {
   private void restore(ResultNode node) {
     ResultRecipe recipe = node.recipe;
     if (recipe == null) {
-      fail(node, new InputGate.Failed(node.lost("was lost and cannot be computed again: " + node.whyNoRecipe)));
+      fail(
+          node,
+          new InputGate.Failed(
+              node.lost("was lost and cannot be computed again: " + node.whyNoRecipe)));
       return;
     }
     ResultUse inputs = useOf(node.inputs);
@@ -275,7 +282,9 @@ final class ResultGraph {
     } else if (node.state == State.FAILED) {
       use.failure = node.failure;
     } else if (input.part() < ResultRef.WHOLE || input.part() >= node.summary().partCount()) {
-      use.failure = new InputGate.Failed(new ResultRef(node.id, input.part()).mismatch(node.summary().partCount()));
+      use.failure =
+          new InputGate.Failed(
+              new ResultRef(node.id, input.part()).mismatch(node.summary().partCount()));
     }
   }
 
@@ -291,7 +300,8 @@ final class ResultGraph {
       ResultNode node = input.node();
       node.reads++;
       // A result that was never read may have been replaced by one with fewer parts.
-      input.indexes()
+      input
+          .indexes()
           .filter(index -> index < node.summary().sizes().length)
           .forEach(index -> locations.add(node.locate(index, reader)));
       if (node.state == State.STORED && node.isCopied()) {
@@ -316,8 +326,9 @@ final class ResultGraph {
    */
   RuntimeFailure returned(ResultUse use, PeerId reader, List<InputGate.MissingCopy> missing) {
     use.inputs.forEach(input -> input.node().reads--);
-    String problem = "could not be fetched by node %s in %s tries; check the network and the disks of the workers"
-        .formatted(reader, InputGate.MAX_RETURNS);
+    String problem =
+        "could not be fetched by node %s in %s tries; check the network and the disks of the workers"
+            .formatted(reader, InputGate.MAX_RETURNS);
     RuntimeFailure failure = null;
     for (InputGate.MissingCopy copy : missing) {
       ResultNode node = runs.get(copy.run());
@@ -333,7 +344,9 @@ final class ResultGraph {
     return failure == null ? new RuntimeFailure.ResultLost("a shared result " + problem) : failure;
   }
 
-  /** Forgets the copies on nodes that have left, and the results of the owner's past incarnations. */
+  /**
+   * Forgets the copies on nodes that have left, and the results of the owner's past incarnations.
+   */
   void retainMembers(long owner, Set<Long> members) {
     for (ResultNode node : nodes.values()) {
       if (node.state == State.STORED) {

@@ -38,7 +38,9 @@ final class ResultNode {
 
     /** Returns the indexes of the stored parts that this input consists of. */
     IntStream indexes() {
-      return part == ResultRef.WHOLE ? IntStream.range(0, node.summary().sizes().length) : IntStream.of(part);
+      return part == ResultRef.WHOLE
+          ? IntStream.range(0, node.summary().sizes().length)
+          : IntStream.of(part);
     }
   }
 
@@ -120,6 +122,7 @@ final class ResultNode {
 
   /** Returns a failure whose message names this result and ends with {@code problem}. */
   RuntimeFailure lost(String problem) {
-    return new RuntimeFailure.ResultLost("the shared result %s of [%s] %s".formatted(id, name, problem));
+    return new RuntimeFailure.ResultLost(
+        "the shared result %s of [%s] %s".formatted(id, name, problem));
   }
 }

@@ -151,8 +151,10 @@ final class ResultGraphSimulationTest {
 
     void submit() {
       List<Result> open = results.stream().filter(each -> each.open).toList();
-      List<Result> inputs = Stream.generate(() -> any(open)).limit(open.isEmpty() ? 0 : random.nextInt(4)).toList();
-      ResultUse use = graph.use(inputs.stream().map(each -> new ResultRef(each.id, ResultRef.WHOLE)).toList());
+      List<Result> inputs =
+          Stream.generate(() -> any(open)).limit(open.isEmpty() ? 0 : random.nextInt(4)).toList();
+      ResultUse use =
+          graph.use(inputs.stream().map(each -> new ResultRef(each.id, ResultRef.WHOLE)).toList());
       TaskId id = nextId();
       Result result = random.nextInt(4) == 0 ? null : new Result(this, id, inputs);
       if (result != null) {
@@ -169,7 +171,10 @@ final class ResultGraphSimulationTest {
         assertThat(result.running).as("a second pending run").isFalse();
         result.running = true;
         recomputations += task.id.equals(result.id) ? 0 : 1;
-        graph.runStarted(result.id, task.id, () -> fail(task, new InputGate.Cancelled(Outcome.Cause.CALLER), false));
+        graph.runStarted(
+            result.id,
+            task.id,
+            () -> fail(task, new InputGate.Cancelled(Outcome.Cause.CALLER), false));
       }
       events.add(() -> dispatch(task));
     }
@@ -197,7 +202,8 @@ final class ResultGraphSimulationTest {
       for (PartLocation location : locations) {
         if (!exists(location, worker)) {
           var missing =
-              LongStream.concat(Arrays.stream(location.holders()), LongStream.of(worker.incarnation()))
+              LongStream.concat(
+                      Arrays.stream(location.holders()), LongStream.of(worker.incarnation()))
                   .mapToObj(holder -> new InputGate.MissingCopy(location.key().run(), holder));
           var _ = graph.returned(task.use, worker, missing.toList());
           events.add(() -> dispatch(task));
@@ -207,7 +213,9 @@ final class ResultGraphSimulationTest {
       for (int i = 0; i < locations.size(); i++) {
         Result input = task.inputs.get(i);
         input.seen = input.seen == null ? locations.get(i).checksum() : input.seen;
-        assertThat(locations.get(i).checksum()).as("version of %s", input.name()).isEqualTo(input.seen);
+        assertThat(locations.get(i).checksum())
+            .as("version of %s", input.name())
+            .isEqualTo(input.seen);
         requireNonNull(stores.get(worker)).put(locations.get(i).key().run(), input.seen);
       }
       execute(task, worker);
@@ -215,7 +223,10 @@ final class ResultGraphSimulationTest {
 
     boolean exists(PartLocation location, PeerId reader) {
       return stores.entrySet().stream()
-          .filter(each -> each.getKey().equals(reader) || Arrays.stream(location.holders()).anyMatch(holder -> holder == each.getKey().incarnation()))
+          .filter(each ->
+              each.getKey().equals(reader)
+                  || Arrays.stream(location.holders())
+                      .anyMatch(holder -> holder == each.getKey().incarnation()))
           .anyMatch(each -> each.getValue().containsKey(location.key().run()));
     }
 
@@ -227,7 +238,9 @@ final class ResultGraphSimulationTest {
         graph.close(task.use);
         return;
       }
-      assertThat(++result.bodies == 1 || result.repeatable).as("a repeated single attempt").isTrue();
+      assertThat(++result.bodies == 1 || result.repeatable)
+          .as("a repeated single attempt")
+          .isTrue();
       if (hostile && random.nextInt(20) == 0) {
         fail(task, new InputGate.Failed(new RuntimeFailure.Invalid("thrown")), false);
       } else if (result.repeatable && random.nextInt(20) == 0) {
@@ -236,7 +249,9 @@ final class ResultGraphSimulationTest {
         int checksum = result.deterministic ? (int) result.id.sequence() : random.nextInt();
         requireNonNull(stores.get(worker)).put(task.id, checksum);
         end(task);
-        var summary = new ResultSummary(1, false, new long[] {50_000}, new int[] {checksum}, new boolean[1], null, false);
+        var summary =
+            new ResultSummary(
+                1, false, new long[] {50_000}, new int[] {checksum}, new boolean[1], null, false);
         graph.runCompleted(task.id, summary, Set.of(worker));
       }
     }
@@ -264,7 +279,10 @@ final class ResultGraphSimulationTest {
     void killWorker() {
       stores.remove(any(List.copyOf(stores.keySet())));
       addWorker();
-      events.add(() -> graph.retainMembers(OWNER, stores.keySet().stream().map(PeerId::incarnation).collect(Collectors.toSet())));
+      events.add(() ->
+          graph.retainMembers(
+              OWNER,
+              stores.keySet().stream().map(PeerId::incarnation).collect(Collectors.toSet())));
     }
 
     void close(Result result) {
@@ -303,7 +321,8 @@ final class ResultGraphSimulationTest {
       assertThat(graph.size()).isZero();
       assertThat(graph.lineageBytes()).isZero();
       assertThat(results).allMatch(result -> result.discards == 1);
-      assertThat(stores.values().stream().flatMap(store -> store.keySet().stream())).noneMatch(graph::isNeeded);
+      assertThat(stores.values().stream().flatMap(store -> store.keySet().stream()))
+          .noneMatch(graph::isNeeded);
     }
   }
 
@@ -316,7 +335,8 @@ final class ResultGraphSimulationTest {
         simulation.finish();
         check.accept(simulation);
       } catch (AssertionError | RuntimeException failed) {
-        throw new AssertionError("run %s with %s".formatted(run, TestSeed.option(TestSeed.get())), failed);
+        throw new AssertionError(
+            "run %s with %s".formatted(run, TestSeed.option(TestSeed.get())), failed);
       }
     }
   }
@@ -344,7 +364,9 @@ final class ResultGraphSimulationTest {
     List<Result> previous = List.of();
     for (int i = 0; i < 100_000; i++) {
       var result = new Result(simulation, simulation.nextId(), previous);
-      ResultUse use = simulation.graph.use(previous.stream().map(each -> new ResultRef(each.id, ResultRef.WHOLE)).toList());
+      ResultUse use =
+          simulation.graph.use(
+              previous.stream().map(each -> new ResultRef(each.id, ResultRef.WHOLE)).toList());
       simulation.results.add(result);
       simulation.graph.add(result.id, result, use);
       simulation.start(new Task(result.id, result, previous, use));
@@ -354,7 +376,8 @@ final class ResultGraphSimulationTest {
     }
     simulation.stores.values().forEach(Map::clear);
 
-    ResultUse use = simulation.graph.use(List.of(new ResultRef(previous.getFirst().id, ResultRef.WHOLE)));
+    ResultUse use =
+        simulation.graph.use(List.of(new ResultRef(previous.getFirst().id, ResultRef.WHOLE)));
     simulation.start(new Task(simulation.nextId(), null, previous, use));
     simulation.finish();
 

@@ -1,0 +1,116 @@
+package io.cusinart.core.internal.blocks;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.TaskId;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BlockStoreTest {
+
+  private static final int KIB = 1_024;
+
+  @TempDir private Path directory;
+
+  private BlockStore store(long maxMemoryBytes, long maxDiskBytes, long minFreeBytes) {
+    return new BlockStore(
+        maxMemoryBytes,
+        new SpillFiles(Optional.of(directory), maxDiskBytes, minFreeBytes),
+        _ -> {},
+        _ -> {});
+  }
+
+  private static BlockKey key(int run) {
+    return new BlockKey(new TaskId(1, run), 1, 0);
+  }
+
+  private static byte[] noise(int seed, int bytes) {
+    byte[] noise = new byte[bytes];
+    new Random(seed).nextBytes(noise);
+    return noise;
+  }
+
+  private static void put(BlockStore store, int run, int bytes, StoredValue.Kind kind) {
+    var value = new StoredValue(key(run), 1, kind);
+    try {
+      store.append(value, 0, new Payload(noise(run, bytes)), true);
+      store.publish(value);
+    } finally {
+      store.unpin(value);
+    }
+  }
+
+  @Test
+  void aPinnedValueOutlivesItsReleaseAndItsFileDoesNot() {
+    BlockStore store = store(KIB, 1 << 20, 0);
+    put(store, 1, 10 * KIB, StoredValue.Kind.ORIGINAL);
+    StoredValue pinned = requireNonNull(store.pin(key(1)));
+
+    store.release(key(1).run());
+
+    assertThat(store.read(pinned, 0, 0, 1).getFirst().bytes().bytes())
+        .isEqualTo(noise(1, 10 * KIB));
+    assertThat(directory).isNotEmptyDirectory();
+    store.unpin(pinned);
+    assertThat(directory).isEmptyDirectory();
+    assertThat(store.memoryBytes() + store.diskBytes()).isZero();
+  }
+
+  @Test
+  void aFullDiskDropsCopiesBeforeAProducerFails() {
+    BlockStore store = store(KIB, 25 * KIB, 0);
+    put(store, 1, 10 * KIB, StoredValue.Kind.COPY);
+    put(store, 2, 10 * KIB, StoredValue.Kind.ORIGINAL);
+
+    put(store, 3, 10 * KIB, StoredValue.Kind.ORIGINAL);
+
+    assertThatThrownBy(() -> put(store, 4, 10 * KIB, StoredValue.Kind.ORIGINAL))
+        .hasMessageContaining(BlockSettings.MAX_DISK);
+    assertThat(store.runs()).containsExactlyInAnyOrder(key(2).run(), key(3).run());
+  }
+
+  @Test
+  void theFreeSpaceOfTheDiskIsKept() {
+    BlockStore store = store(KIB, 1 << 20, Long.MAX_VALUE / 2);
+
+    assertThatThrownBy(() -> put(store, 1, 10 * KIB, StoredValue.Kind.ORIGINAL))
+        .hasMessageContaining("must stay free");
+    assertThat(store.memoryBytes()).isZero();
+  }
+
+  @Test
+  void onlyTheSizesOfPartsWithHashedCollectionsAreCompared() {
+    var codec =
+        UserObjectCodec.create(
+            NodeSettings.defaults().kernel().serialization(), getClass().getClassLoader());
+    Function<Object, ResultSummary> summarize =
+        value -> {
+          Payload bytes = codec.pack(List.of(value));
+          return new ResultSummary(
+              1,
+              true,
+              new long[] {bytes.size()},
+              new int[] {SpillFiles.checksumOf(bytes)},
+              new boolean[] {bytes.captures().unordered()},
+              null,
+              false);
+        };
+
+    assertThat(summarize.apply(Set.of(1, 2, 3)).matches(summarize.apply(Set.of(1, 2, 4)))).isTrue();
+    assertThat(summarize.apply(Set.of(1, 2, 3)).matches(summarize.apply(Set.of(1, 2, 3, 4))))
+        .isFalse();
+    assertThat(summarize.apply(List.of(1, 2, 3)).matches(summarize.apply(List.of(1, 3, 2))))
+        .isFalse();
+  }
+}
