@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
@@ -42,7 +43,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -224,6 +224,11 @@ final class SharedResultsTest {
     mappers.forEach(SharedResult::close);
   }
 
+  @SuppressWarnings("NullAway") // Programs without null checks may return null.
+  private static Object absent(int key) {
+    return Map.of().get(key);
+  }
+
   private static long[] row(long key) {
     long[] row = new Random(key).longs(128).toArray();
     row[0] = key;
@@ -269,7 +274,7 @@ final class SharedResultsTest {
   void mapsAndExecutorsDependOnTheHandlesThatTheyCapture() throws Exception {
     try (SharedResult<Integer> ten = engine.submitShared((x, _) -> x, 10);
         SharedResult<Integer> twenty = engine.submitShared((x, _) -> x, 20);
-        SharedResult<@Nullable Object> nothing = engine.submitShared((_, _) -> null, 0);
+        SharedResult<Object> nothing = engine.submitShared((key, _) -> absent(key), 0);
         ExecutorService executor = engine.asExecutorService()) {
       byte[] padding = new byte[5_000];
       List<SharedResult<Integer>> inputs =
@@ -385,7 +390,7 @@ final class SharedResultsTest {
     for (int reader = 1; reader <= 2; reader++) {
       try (var result = share(reader, 6_000_000, on(1))) {
         result.task().join();
-        try (Stream<Path> files = Files.list(data.resolve("local-1/shared"));
+        try (Stream<Path> files = Files.list(data.resolve("local-1/spilled-results"));
             var file = new RandomAccessFile(files.findFirst().orElseThrow().toFile(), "rw")) {
           file.seek(3_000_000);
           file.writeLong(0);

@@ -187,7 +187,7 @@ public final class RunningNode implements AutoCloseable {
             node.services,
             shared,
             codec,
-            rejoinState.data().map(data -> data.path().resolve("shared")));
+            rejoinState.data().map(data -> data.path().resolve("spilled-results")));
     rejoinState.services().provideBuiltIn(BlockService.class, blocks);
     rejoinState.services().provideBuiltIn(InputLoader.class, blocks);
     node.engine.startServices(

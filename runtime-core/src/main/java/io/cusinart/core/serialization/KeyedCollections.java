@@ -1,12 +1,26 @@
 package io.cusinart.core.serialization;
 
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /** Checks of decoded sets and maps, whose keys may be stored under other hash codes than theirs. */
 final class KeyedCollections {
 
   private KeyedCollections() {}
+
+  /** Tests if this is a set or a map whose order may depend on hash codes. */
+  static boolean isHashed(Class<?> type) {
+    if (Set.class.isAssignableFrom(type)) {
+      return !SequencedSet.class.isAssignableFrom(type) && !EnumSet.class.isAssignableFrom(type);
+    }
+    return Map.class.isAssignableFrom(type)
+        && !SequencedMap.class.isAssignableFrom(type)
+        && !EnumMap.class.isAssignableFrom(type);
+  }
 
   static boolean isKeyed(Object value) {
     return value instanceof Set<?> || value instanceof Map<?, ?>;

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.BaseStream;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,12 +54,6 @@ final class WireClasses implements ClassResolver {
   private static final int CACHE_SIZE = 64;
   private static final int MAX_DIMENSIONS = 16;
 
-  /** The ids of the sets and maps whose order may depend on hash codes, less 64, as bits. */
-  private static final long HASHED_IDS =
-      IntStream.of(70, 72, 73, 78, 80, 83, 84, 87, 103, 104, 123, 124)
-          .mapToLong(id -> 1L << (id - Long.SIZE))
-          .sum();
-
   /** The registration of an application class. */
   private static final class Named extends Registration {
     private final ClassNames.Name name;
@@ -76,7 +69,7 @@ final class WireClasses implements ClassResolver {
   }
 
   /** The registration that was looked up last for a slot of the cache. */
-  private record CacheEntry(Class<?> type, Registration registration) {}
+  private record CacheEntry(Class<?> type, Registration registration, boolean hashed) {}
 
   private final ClassPolicy policy;
   private final ValueSerializers serializers;
@@ -170,10 +163,11 @@ final class WireClasses implements ClassResolver {
       output.writeVarInt(NULL, true);
       return null;
     }
-    Registration registration = registrationOf(type);
+    CacheEntry entry = entryOf(type);
+    wroteHashed |= entry.hashed;
+    Registration registration = entry.registration;
     int id = registration.getId();
     if (id >= 0) {
-      wroteHashed |= id >= Long.SIZE && (HASHED_IDS >>> (id - Long.SIZE) & 1) != 0;
       output.writeVarInt(id + FIRST_ID, true);
       return registration;
     }
@@ -365,19 +359,24 @@ final class WireClasses implements ClassResolver {
   }
 
   private Registration registrationOf(Class<?> type) {
+    return entryOf(type).registration;
+  }
+
+  private CacheEntry entryOf(Class<?> type) {
     // The last lookups are cached, because the map lookup was the largest cost of values that
     // consist only of numbers.
     int place = type.hashCode() & (CACHE_SIZE - 1);
     CacheEntry known = cache[place];
     if (known != null && known.type == type) {
-      return known.registration;
+      return known;
     }
     Registration found = byClass.get(type);
     if (found == null) {
       found = createRegistration(type);
     }
-    cache[place] = new CacheEntry(type, found);
-    return found;
+    var entry = new CacheEntry(type, found, KeyedCollections.isHashed(type));
+    cache[place] = entry;
+    return entry;
   }
 
   private Registration createRegistration(Class<?> type) {

@@ -25,6 +25,7 @@ import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +52,9 @@ final class BlockServer {
 
   /** Used by one call of the listener at a time. */
   private Set<Long> members = Set.of();
+
+  /** The owners that were not members at the last reconciliation. Guarded by this object. */
+  private Set<Long> unknownOwners = Set.of();
 
   BlockServer(KernelServices kernel, BlockStore store, Supplier<BlockUsage> usage) {
     this.kernel = kernel;
@@ -169,14 +173,18 @@ final class BlockServer {
   }
 
   /** Asks the owners of all stored results which of them they no longer need. */
-  void reconcile() {
+  synchronized void reconcile() {
+    Set<Long> unknownBefore = unknownOwners;
+    unknownOwners = new HashSet<>();
     MembershipView view = kernel.membership().now();
     store.runs().stream()
         .collect(Collectors.groupingBy(TaskId::submitter))
         .forEach((owner, runs) -> {
           Optional<PeerId> member = view.member(owner);
           if (member.isEmpty()) {
-            runs.forEach(store::release);
+            // The task of a new member may arrive before the news that it has joined.
+            unknownOwners.add(owner);
+            runs.stream().filter(_ -> unknownBefore.contains(owner)).forEach(store::release);
           } else if (member.get().equals(view.self())) {
             runs.stream().filter(needed.negate()).forEach(store::release);
           } else {

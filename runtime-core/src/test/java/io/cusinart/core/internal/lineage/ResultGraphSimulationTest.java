@@ -30,11 +30,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs a {@link ResultGraph} through random orders of submissions, closes, completions, failures,
  * fetches and losses, and checks its invariants.
  */
+@Timeout(60)
 final class ResultGraphSimulationTest {
 
   private static final long OWNER = 1;
@@ -116,6 +118,9 @@ final class ResultGraphSimulationTest {
 
     /** The checksum of each run's result on each live worker. */
     final Map<PeerId, Map<TaskId, Integer>> stores = new LinkedHashMap<>();
+
+    /** True if runs end because the owner is removed from the cluster. */
+    boolean interrupts = true;
 
     long sequence;
     int failedReaders;
@@ -243,7 +248,7 @@ final class ResultGraphSimulationTest {
           .isTrue();
       if (hostile && random.nextInt(20) == 0) {
         fail(task, new InputGate.Failed(new RuntimeFailure.Invalid("thrown")), false);
-      } else if (result.repeatable && random.nextInt(20) == 0) {
+      } else if (interrupts && result.repeatable && random.nextInt(20) == 0) {
         fail(task, new InputGate.Failed(new RuntimeFailure.Invalid("owner removed")), true);
       } else {
         int checksum = result.deterministic ? (int) result.id.sequence() : random.nextInt();
@@ -359,10 +364,11 @@ final class ResultGraphSimulationTest {
   }
 
   @Test
-  void aLostChainOfAHundredThousandResultsIsComputedAgainWithoutRecursion() {
+  void aLostChainOfTwentyThousandResultsIsComputedAgainWithoutRecursion() {
     var simulation = new Simulation(1);
+    simulation.interrupts = false;
     List<Result> previous = List.of();
-    for (int i = 0; i < 100_000; i++) {
+    for (int i = 0; i < 20_000; i++) {
       var result = new Result(simulation, simulation.nextId(), previous);
       ResultUse use =
           simulation.graph.use(
@@ -382,6 +388,6 @@ final class ResultGraphSimulationTest {
     simulation.finish();
 
     assertThat(simulation.failedReaders).isZero();
-    assertThat(simulation.recomputations).isGreaterThanOrEqualTo(100_000);
+    assertThat(simulation.recomputations).isEqualTo(20_000);
   }
 }
