@@ -20,8 +20,8 @@ import java.util.random.RandomGenerator;
  * queue.
  *
  * <p>A task whose shared results are on busy workers waits for them. Another worker takes it only
- * if both have waited for as long as fetching the results would take (delay scheduling; Zaharia et
- * al., EuroSys 2010).
+ * if both have waited for as long as fetching the results would take, plus a margin (delay
+ * scheduling; Zaharia et al., EuroSys 2010).
  *
  * <p>The technique is the late binding of Ousterhout et al., "Sparrow: Distributed, Low Latency
  * Scheduling" (SOSP 2013), with windows in place of reservations on the workers.
@@ -32,6 +32,14 @@ public final class LateBinding {
 
   /** Ratio to the average run time up to which a worker is not compared with all others. */
   private static final double AVERAGE = 1.25;
+
+  /**
+   * The wait for a busy holder beyond the time of a fetch, as a multiple of that time. Without it,
+   * a garbage collection or a compilation on the holder would move data that is used again.
+   */
+  private static final int MARGIN_FACTOR = 4;
+
+  private static final long MAX_MARGIN_NANOS = 1_000_000_000;
 
   /** The number of tasks or batches that a map may have in flight on any cluster. */
   public static final int MIN_LOOK_AHEAD = 1_024;
@@ -199,7 +207,9 @@ public final class LateBinding {
   private boolean isDelayOver(TaskScheduler scheduler, Delay delay, NodeView node) {
     long taskNanos = delay.nowNanos() - delay.readyNanos();
     long workerNanos = windows.freeNanos(node, delay.nowNanos());
-    return Math.min(taskNanos, workerNanos) >= scheduler.transferNanos(delay.bytes());
+    long fetchNanos = scheduler.transferNanos(delay.bytes());
+    long marginNanos = MARGIN_FACTOR * Math.min(fetchNanos, MAX_MARGIN_NANOS / MARGIN_FACTOR);
+    return Math.min(taskNanos, workerNanos) - marginNanos >= fetchNanos;
   }
 
   /**

@@ -1,9 +1,12 @@
 package io.cusinart.core.internal.blocks;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 
 /** The messages by which nodes read and release shared results. */
@@ -50,11 +53,34 @@ final class BlockProtocol {
   /** The chunks of the first parts that were asked for, as many as fit into a reply. */
   record Data(List<Slice> parts) implements Answer {}
 
-  /** Consecutive chunks of a part; none if the node does not have it. */
-  record Slice(List<Bytes> chunks) {}
-
+  /**
+   * Consecutive chunks of a part; none if the node does not have it. They share one array, because
+   * a record for each of them would cost more than its bytes.
+   */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record Bytes(byte[] bytes, boolean endsBlock) {}
+  record Slice(byte[] bytes, int[] lengths, boolean[] endsBlock) {
+
+    /** Checks that the lengths cover the bytes. */
+    Slice {
+      if (lengths.length != endsBlock.length
+          || Arrays.stream(lengths).anyMatch(length -> length < 1)
+          || Arrays.stream(lengths).asLongStream().sum() != bytes.length) {
+        throw new IllegalArgumentException("the lengths of the chunks do not match their bytes");
+      }
+    }
+
+    static Slice of(List<BlockStore.Piece> pieces) {
+      int[] lengths = pieces.stream().mapToInt(piece -> piece.bytes().size()).toArray();
+      boolean[] endsBlock = new boolean[lengths.length];
+      ByteBuffer all = ByteBuffer.allocate(Arrays.stream(lengths).sum());
+      for (int i = 0; i < lengths.length; i++) {
+        Payload bytes = pieces.get(i).bytes();
+        all.put(bytes.array(), bytes.offset(), bytes.size());
+        endsBlock[i] = pieces.get(i).endsBlock();
+      }
+      return new Slice(all.array(), lengths, endsBlock);
+    }
+  }
 
   record Runs(List<TaskId> runs) implements Answer {}
 

@@ -5,7 +5,6 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.blocks.BlockProtocol.Answer;
-import io.cusinart.core.internal.blocks.BlockProtocol.Bytes;
 import io.cusinart.core.internal.blocks.BlockProtocol.Call;
 import io.cusinart.core.internal.blocks.BlockProtocol.Data;
 import io.cusinart.core.internal.blocks.BlockProtocol.Measure;
@@ -95,22 +94,19 @@ final class BlockServer {
     var slices = new ArrayList<Slice>();
     int room = BlockProtocol.REPLY_BYTES;
     for (int i = 0; i < parts.size() && room > 0; i++) {
-      List<Bytes> chunks = read(parts.get(i), room);
-      slices.add(new Slice(chunks));
-      room -= chunks.stream().mapToInt(chunk -> chunk.bytes().length).sum();
+      slices.add(Slice.of(read(parts.get(i), room)));
+      room -= slices.getLast().bytes().length;
     }
     return new Data(slices);
   }
 
-  private List<Bytes> read(Position position, int bytes) {
+  private List<BlockStore.Piece> read(Position position, int bytes) {
     StoredValue value = store.pin(position.key());
     if (value == null) {
       return List.of();
     }
     try {
-      return store.read(value, value.indexOf(position.key()), position.chunk(), bytes).stream()
-          .map(piece -> new Bytes(piece.bytes().bytes(), piece.endsBlock()))
-          .toList();
+      return store.read(value, value.indexOf(position.key()), position.chunk(), bytes);
     } catch (RuntimeFailure.Corrupt _) {
       return List.of();
     } finally {

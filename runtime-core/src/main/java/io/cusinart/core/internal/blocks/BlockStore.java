@@ -6,6 +6,7 @@ import io.cusinart.core.internal.blocks.StoredValue.Chunk;
 import io.cusinart.core.serialization.Payload;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,6 +90,7 @@ final class BlockStore {
         int length = Math.min(MAX_CHUNK_BYTES, bytes.size() - from);
         var chunk =
             new Chunk(
+                part,
                 new Payload(bytes.array(), bytes.offset() + from, length),
                 endsBlock && from + length == bytes.size());
         value.parts.get(part).add(chunk);
@@ -262,9 +264,11 @@ final class BlockStore {
     List<Chunk> chunks;
     long offset;
     synchronized (this) {
-      chunks = List.copyOf(value.inMemory);
+      chunks = new ArrayList<>(value.inMemory);
       offset = value.diskBytes;
     }
+    // Each reader wants one part, which should therefore be contiguous.
+    chunks.sort(Comparator.comparingInt(chunk -> chunk.part));
     try {
       files.append(value, chunks, offset, diskBytes());
       onSpill.accept(markSpilled(value, chunks));

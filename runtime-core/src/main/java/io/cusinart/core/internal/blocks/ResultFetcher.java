@@ -3,7 +3,6 @@ package io.cusinart.core.internal.blocks;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.blocks.BlockProtocol.Answer;
-import io.cusinart.core.internal.blocks.BlockProtocol.Bytes;
 import io.cusinart.core.internal.blocks.BlockProtocol.Call;
 import io.cusinart.core.internal.blocks.BlockProtocol.Data;
 import io.cusinart.core.internal.blocks.BlockProtocol.Position;
@@ -78,6 +77,15 @@ final class ResultFetcher {
       store.append(value(), 0, new Payload(chunk), endsBlock);
     }
 
+    void add(Slice slice) {
+      int from = 0;
+      for (int i = 0; i < slice.lengths().length; i++) {
+        int to = from + slice.lengths()[i];
+        add(Arrays.copyOfRange(slice.bytes(), from, to), slice.endsBlock()[i]);
+        from = to;
+      }
+    }
+
     boolean isIntact() {
       return received == location.size() && (int) checksum.getValue() == location.checksum();
     }
@@ -110,7 +118,7 @@ final class ResultFetcher {
   /**
    * Creates a fetcher.
    *
-   * @param onFetch receives the number of bytes of each chunk from another node
+   * @param onFetch receives the number of bytes of each slice from another node
    */
   ResultFetcher(
       KernelServices kernel,
@@ -253,13 +261,11 @@ final class ResultFetcher {
       var unfinished = new ArrayList<Download>();
       for (Slice slice : slices) {
         Download download = queue.removeFirst();
-        for (Bytes chunk : slice.chunks()) {
-          onFetch.accept(chunk.bytes().length);
-          download.add(chunk.bytes(), chunk.endsBlock());
-        }
+        onFetch.accept(slice.bytes().length);
+        download.add(slice);
         if (download.isIntact()) {
           pins.add(download.publish());
-        } else if (slice.chunks().isEmpty() || download.received >= download.location.size()) {
+        } else if (slice.bytes().length == 0 || download.received >= download.location.size()) {
           failed.add(download);
         } else {
           unfinished.add(download);

@@ -25,6 +25,7 @@ final class StoredValue {
 
   /** Bytes in the heap or in the value's file. Thread-safe. */
   static final class Chunk {
+    final int part;
     final int length;
     final boolean endsBlock;
 
@@ -34,7 +35,8 @@ final class StoredValue {
     long offset;
     int checksum;
 
-    Chunk(Payload bytes, boolean endsBlock) {
+    Chunk(int part, Payload bytes, boolean endsBlock) {
+      this.part = part;
       this.length = bytes.size();
       this.endsBlock = endsBlock;
       this.bytes = bytes;
