@@ -25,6 +25,9 @@ import io.cusinart.api.TaskHandle;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.blocks.BlockUsage;
+import io.cusinart.core.internal.debug.TaskRecording;
+import io.cusinart.core.internal.debug.TaskSummary;
+import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.Serializable;
@@ -400,6 +403,18 @@ final class SharedResultsTest {
       }
       cluster.awaitEmpty();
     }
+  }
+
+  @Test
+  void replayRefusesATaskWithDependencies(@TempDir Path directory) throws IOException {
+    var summary = new TaskSummary("t-1-2", "local-1", 1, 0, "reader", "", "");
+    var code =
+        new TaskRecording.Code(List.of(), "", NodeSettings.defaults().kernel().serialization());
+    var recording = new TaskRecording(summary, new byte[0], new byte[0], Map.of(), code, true);
+    Path file = Files.write(directory.resolve("task"), recording.toBytes());
+
+    assertThatThrownBy(Replay.of(file)::run)
+        .hasMessageContaining("t-1-2 depends on shared results");
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.cusinart.api.TaskHandle;
 import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.ProcessClusterExtension;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -215,27 +216,28 @@ final class SharedResultFaultsIT {
 
   @Test
   void aTreeReductionOfTwentyThousandLeavesOfOneMebibyteDoesNotSpill() {
-    try (SharedResult<long[]> root = sumOf(0, 20_000)) {
-      assertThat(root.get()[0]).isEqualTo(19_999L * 20_000 / 2);
+    try (SharedResult<byte[]> root = sumOf(0, 20_000)) {
+      assertThat(valueOf(root)).isEqualTo(19_999L * 20_000 / 2);
     }
     assertThat(engine.broadcast((_, task) -> task.service(BlockService.class).usage(), 0).values())
         .allMatch(usage -> Stages.join(usage).spilledBytes() == 0);
   }
 
-  private SharedResult<long[]> sumOf(int from, int to) {
+  private SharedResult<byte[]> sumOf(int from, int to) {
     if (to - from == 1) {
       return engine.submitShared((leaf, _) -> mebibyte(leaf), from);
     }
     try (var left = sumOf(from, (from + to) / 2);
         var right = sumOf((from + to) / 2, to)) {
-      return engine.submitShared((other, _) -> mebibyte(left.get()[0] + other.get()[0]), right);
+      return engine.submitShared((other, _) -> mebibyte(valueOf(left) + valueOf(other)), right);
     }
   }
 
-  private static long[] mebibyte(long value) {
-    long[] values = new long[1 << 17];
-    Arrays.fill(values, Long.MIN_VALUE);
-    values[0] = value;
-    return values;
+  private static byte[] mebibyte(long value) {
+    return ByteBuffer.allocate(1 << 20).putLong(value).array();
+  }
+
+  private static long valueOf(Shared<byte[]> result) {
+    return ByteBuffer.wrap(result.get()).getLong();
   }
 }
