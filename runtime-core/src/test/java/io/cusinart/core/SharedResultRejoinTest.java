@@ -26,10 +26,13 @@ final class SharedResultRejoinTest {
   private static final AtomicInteger RUNS = new AtomicInteger();
   private static final CountDownLatch LATE = new CountDownLatch(1);
 
-  private static void awaitNoBytes(ResultCluster cluster) {
+  private static void awaitEmptyWorkers(ResultCluster cluster) {
     await()
         .atMost(ResultCluster.PATIENCE)
-        .until(() -> cluster.sum(usage -> usage.memoryBytes() + usage.diskBytes()) == 0);
+        .until(() ->
+            cluster.workers.nodes().stream()
+                .map(worker -> ResultCluster.blocksOf(worker).usage())
+                .allMatch(usage -> usage.memoryBytes() + usage.diskBytes() == 0));
   }
 
   @Test
@@ -45,13 +48,13 @@ final class SharedResultRejoinTest {
       gate.awaitStarted(1);
 
       cluster.client.running().down();
-      awaitNoBytes(cluster);
+      awaitEmptyWorkers(cluster);
       assertThat(Stages.join(running.task().outcome())).isNotInstanceOf(Outcome.Completed.class);
       gate.open();
 
       assertThat(waiting.get()).isEqualTo(ResultCluster.LARGE + 5);
       cluster.client.running().terminate();
-      awaitNoBytes(cluster);
+      awaitEmptyWorkers(cluster);
     }
   }
 
