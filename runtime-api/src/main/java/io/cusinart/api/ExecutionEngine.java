@@ -1,6 +1,7 @@
 package io.cusinart.api;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -192,6 +193,49 @@ public interface ExecutionEngine extends AutoCloseable {
    */
   default <T> Shared<T> share(T value) {
     return new InlineShared<>(value);
+  }
+
+  /**
+   * Submits a computation whose result stays on the workers, and returns a handle that other tasks
+   * may capture. Returns at once, but waits while the engine is at its in-flight limit. The
+   * computation may return {@link Parts}.
+   *
+   * <p>Any task depends on every {@link SharedResult} in its computation or input. It waits on this
+   * node until they exist, and that time does not count towards its timeout. If one of them fails,
+   * the task fails without starting.
+   *
+   * <p>The result is deleted when the handle is closed and no unfinished task needs it, or when
+   * this node leaves the cluster. A handle that a task has created is closed when its attempt ends.
+   *
+   * @throws RuntimeFailure.Invalid if the delivery is effectively once, a captured handle was
+   *     closed, or this engine does not support shared results, as in the default implementation
+   */
+  default <I, O> SharedResult<O> submitShared(
+      DistributedComputation<I, O> computation, I input, Options options) {
+    throw new RuntimeFailure.Invalid(
+        "this engine does not support submitShared; use the engine of a node or a client");
+  }
+
+  /** Submits a computation whose result stays on the workers, with {@link Options#DEFAULT}. */
+  default <I, O> SharedResult<O> submitShared(DistributedComputation<I, O> computation, I input) {
+    return submitShared(computation, input, Options.DEFAULT);
+  }
+
+  /**
+   * Calls {@link #submitShared} for each input, and reports the tasks as one job, with a name or a
+   * progress bar. Returns the handles in the order of the inputs, without waiting for the tasks. If
+   * an input cannot be submitted, the handles of the earlier ones are closed.
+   */
+  default <I, O> List<SharedResult<O>> mapShared(
+      DistributedComputation<I, O> computation, List<? extends I> inputs, JobOptions options) {
+    var results = new ArrayList<SharedResult<O>>();
+    try {
+      inputs.forEach(input -> results.add(submitShared(computation, input, options.tasks())));
+    } catch (RuntimeException failed) {
+      results.forEach(SharedResult::close);
+      throw failed;
+    }
+    return List.copyOf(results);
   }
 
   /** Runs a computation on every worker that is up, with {@link Options#DEFAULT}. */

@@ -7,6 +7,8 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Util;
+import io.cusinart.core.internal.handles.ResultFormat;
+import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.serialization.ClassPolicy.Decision;
 import io.cusinart.core.serialization.ClassPolicy.Kind;
 import java.lang.reflect.Modifier;
@@ -67,7 +69,7 @@ final class WireClasses implements ClassResolver {
   }
 
   /** The registration that was looked up last for a slot of the cache. */
-  private record CacheEntry(Class<?> type, Registration registration) {}
+  private record CacheEntry(Class<?> type, Registration registration, boolean hashed) {}
 
   private final ClassPolicy policy;
   private final ValueSerializers serializers;
@@ -87,6 +89,8 @@ final class WireClasses implements ClassResolver {
   private final SmallLongSet fingerprints = new SmallLongSet();
   private final Registration lambdas;
   private final @Nullable CacheEntry[] cache = new @Nullable CacheEntry[CACHE_SIZE];
+
+  private boolean wroteHashed;
 
   WireClasses(ClassPolicy policy, ValueSerializers serializers, ObjectPath path) {
     this.policy = policy;
@@ -150,6 +154,7 @@ final class WireClasses implements ClassResolver {
     names.reset();
     capturingClasses.reset();
     fingerprints.clear();
+    wroteHashed = false;
   }
 
   @Override
@@ -158,7 +163,9 @@ final class WireClasses implements ClassResolver {
       output.writeVarInt(NULL, true);
       return null;
     }
-    Registration registration = registrationOf(type);
+    CacheEntry entry = entryOf(type);
+    wroteHashed |= entry.hashed;
+    Registration registration = entry.registration;
     int id = registration.getId();
     if (id >= 0) {
       output.writeVarInt(id + FIRST_ID, true);
@@ -207,7 +214,9 @@ final class WireClasses implements ClassResolver {
     if (known != null && known.getId() == -CUSTOM) {
       return known;
     }
-    if (serializers.find(type).isPresent() && registrationOf(type).getId() == -CUSTOM) {
+    boolean builtIn = type == ResultHandle.class || type == ResultFormat.class;
+    if ((builtIn || serializers.find(type).isPresent())
+        && registrationOf(type).getId() == -CUSTOM) {
       return registrationOf(type);
     }
     throw new IncompatibleClassException(
@@ -269,6 +278,11 @@ final class WireClasses implements ClassResolver {
    */
   SmallLongSet fingerprints() {
     return fingerprints;
+  }
+
+  /** Returns whether the value that was written last contains a hashed set or map. */
+  boolean wroteHashed() {
+    return wroteHashed;
   }
 
   /**
@@ -345,19 +359,24 @@ final class WireClasses implements ClassResolver {
   }
 
   private Registration registrationOf(Class<?> type) {
+    return entryOf(type).registration;
+  }
+
+  private CacheEntry entryOf(Class<?> type) {
     // The last lookups are cached, because the map lookup was the largest cost of values that
     // consist only of numbers.
     int place = type.hashCode() & (CACHE_SIZE - 1);
     CacheEntry known = cache[place];
     if (known != null && known.type == type) {
-      return known.registration;
+      return known;
     }
     Registration found = byClass.get(type);
     if (found == null) {
       found = createRegistration(type);
     }
-    cache[place] = new CacheEntry(type, found);
-    return found;
+    var entry = new CacheEntry(type, found, KeyedCollections.isHashed(type));
+    cache[place] = entry;
+    return entry;
   }
 
   private Registration createRegistration(Class<?> type) {
@@ -398,6 +417,12 @@ final class WireClasses implements ClassResolver {
   private Registration registrationOfUser(Class<?> type) {
     if (type == SharedHandle.class) {
       return new Named(type, new SharedHandle.HandleSerializer(), names.of(type));
+    }
+    if (type == ResultHandle.class) {
+      return new Named(type, new CaptureCollector.ResultSerializer(), names.of(type), CUSTOM);
+    }
+    if (type == ResultFormat.class) {
+      return new Named(type, new EnumSerializer(type), names.of(type), CUSTOM);
     }
     Class<?> canonical = policy.allowsJdkData(type.getName()) ? type : canonical(type);
     if (canonical != type) {

@@ -3,10 +3,14 @@ package io.cusinart.core.submission;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Explanation;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.Progress;
 import io.cusinart.api.Receipt;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.HeldTasks;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Flow;
 import java.util.concurrent.ThreadLocalRandom;
@@ -50,8 +55,6 @@ public final class PendingTask {
       long sentNanos,
       WorkerWindows.Reservation reservation) {}
 
-  private static final long RETRY_INTERVAL_NANOS = 1_000_000_000;
-  private static final long STATUS_QUERY_INTERVAL_NANOS = 5_000_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long MAX_WAIT_FOR_FIRST_NODE_NANOS = 10_000_000_000L;
 
@@ -68,12 +71,16 @@ public final class PendingTask {
   final @Nullable TaskBatch batch;
   final long submittedNanos;
   final TaskDeadline deadline;
+  final TaskTimers timers = new TaskTimers();
 
   /** The job that the task belongs to, if any. Set before submission. */
   @Nullable TaskGroup group;
 
   /** The nodes that have the data of the input; empty if it has none. Set before submission. */
   Set<NodeId> holders = Set.of();
+
+  /** The shared results that the task depends on, if any. Set before submission. */
+  @Nullable TaskDependencies inputs;
 
   /** True if the task is sent even to a worker without capacity. Set before submission. */
   boolean immediate;
@@ -98,12 +105,7 @@ public final class PendingTask {
   private @Nullable ProgressPublisher progress;
 
   private long endedNanos;
-  private long retryNanos;
-  private long resumeNanos = Long.MAX_VALUE;
-  private long lateNanos = HedgingPolicy.NEVER;
   private long postponedMoveFrom;
-  private long queriedNanos;
-  private long graceEndsNanos = Long.MAX_VALUE;
   private int depth;
 
   PendingTask(TaskId id, EncodedTask task, TaskStateMachine machine, Sink sink, long nowNanos) {
@@ -158,6 +160,24 @@ public final class PendingTask {
     holders = nodes;
   }
 
+  /**
+   * Makes the task wait for shared results. Must be called after {@link #prefer} and before
+   * submission. The caller closes the gate when the task has ended.
+   */
+  public void dependOn(InputGate gate) {
+    inputs = new TaskDependencies(gate, holders);
+  }
+
+  /** Lets the task wait for a worker even if there is none. Must be called before submission. */
+  public void awaitWorkers() {
+    wasHeld = true;
+  }
+
+  /** Returns the size of the task's requests. */
+  int requestBytes() {
+    return task.encodedBytes() + (inputs == null ? 0 : inputs.requestBytes());
+  }
+
   /** Exempts the task from late binding. Must be called before submission. */
   public void bindImmediately() {
     immediate = true;
@@ -165,6 +185,11 @@ public final class PendingTask {
 
   boolean wasNeverSent() {
     return decisions.isEmpty();
+  }
+
+  /** Returns whether a program has just submitted this task on its own, outside a job. */
+  boolean isNewTopLevelSubmission() {
+    return group == null && depth == 0 && !wasHeld && wasNeverSent();
   }
 
   WorkerWindows.Lane lane() {
@@ -219,6 +244,9 @@ public final class PendingTask {
       part.depth = depth;
       part.holders = holders;
       part.recalled = true;
+      if (inputs != null) {
+        part.dependOn(inputs.gate);
+      }
     }
     parts = Stream.concat(parts.stream(), more.stream()).toList();
   }
@@ -227,8 +255,20 @@ public final class PendingTask {
     return parts;
   }
 
+  /**
+   * Returns the origin of an attempt on this node, with the locations of the task's inputs.
+   *
+   * @throws RuntimeFailure.Invalid if they are too large
+   */
+  @Nullable Origin originFor(NodeInfo node) {
+    return inputs == null
+        ? task.origin()
+        : Objects.requireNonNullElse(task.origin(), Origin.NONE).withInputs(inputs.locate(node));
+  }
+
   /** Creates the request for an attempt. */
-  synchronized Request.RunTask createRequest(int attempt, Decision.Chosen chosen, long nowNanos) {
+  synchronized Request.RunTask createRequest(
+      int attempt, Decision.Chosen chosen, @Nullable Origin origin, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
@@ -240,7 +280,7 @@ public final class PendingTask {
         elements == null ? task.input() : TaskBatch.inputsOf(elements, task.input()),
         elements,
         depth,
-        task.origin(),
+        origin,
         task.cost().memoryBytes());
   }
 
@@ -257,7 +297,6 @@ public final class PendingTask {
     }
     decisions.add(decision);
     waitingFor = null;
-    queriedNanos = nowNanos;
     // Blocking tasks do not occupy the cpu pool, so only their number counts and not their run
     // time.
     long nanos = task.cost().blocking() ? 0 : decision.predictedRunNanos();
@@ -292,20 +331,12 @@ public final class PendingTask {
 
   synchronized void waitFor(String what, long nowNanos) {
     waitingFor = what;
-    retryNanos = nowNanos + RETRY_INTERVAL_NANOS;
+    timers.startRetryInterval(nowNanos);
   }
 
-  /**
-   * Returns whether it is time to place a task without a node again. Returns true at most once a
-   * second.
-   */
-  synchronized boolean retryDue(long nowNanos) {
-    boolean due =
-        outcome == null && ticket == null && waitingFor != null && nowNanos - retryNanos >= 0;
-    if (due) {
-      retryNanos = nowNanos + RETRY_INTERVAL_NANOS;
-    }
-    return due;
+  /** Returns whether it is time to place a task without a node again. */
+  boolean retryDue(long nowNanos) {
+    return outcome == null && ticket == null && waitingFor != null && timers.retryDue(nowNanos);
   }
 
   /**
@@ -325,46 +356,7 @@ public final class PendingTask {
             nanos / NANOS_PER_MILLI,
             pause.why()),
         System.nanoTime());
-    resumeNanos = System.nanoTime() + nanos;
-  }
-
-  /** Returns whether the backoff after a failure is over. Returns true only once per backoff. */
-  synchronized boolean resumeDue(long nowNanos) {
-    boolean due = outcome == null && resumeNanos != Long.MAX_VALUE && nowNanos - resumeNanos >= 0;
-    if (due) {
-      resumeNanos = Long.MAX_VALUE;
-    }
-    return due;
-  }
-
-  /** Sets the time after which the latest attempt is late, or {@link HedgingPolicy#NEVER}. */
-  synchronized void setLateAfter(long nanos) {
-    lateNanos = nanos == HedgingPolicy.NEVER ? HedgingPolicy.NEVER : System.nanoTime() + nanos;
-  }
-
-  /** Returns whether a hedge is due, if the budget allows it. */
-  synchronized boolean hedgeDue(long nowNanos) {
-    return lateNanos != HedgingPolicy.NEVER && nowNanos - lateNanos >= 0 && machine.mayHedge();
-  }
-
-  /**
-   * Returns whether it is time to ask the nodes for the status of their attempts. Returns true at
-   * most once in 5 s.
-   */
-  synchronized boolean statusQueryDue(long nowNanos) {
-    boolean due =
-        outcome == null
-            && nowNanos - queriedNanos >= STATUS_QUERY_INTERVAL_NANOS
-            && !machine.outstanding().isEmpty();
-    if (due) {
-      queriedNanos = nowNanos;
-    }
-    return due;
-  }
-
-  /** Returns whether the latest attempt was sent before this time. */
-  synchronized boolean sentBefore(long nanos) {
-    return queriedNanos - nanos < 0;
+    timers.startBackoff(nanos, System.nanoTime());
   }
 
   /**
@@ -382,14 +374,6 @@ public final class PendingTask {
 
   synchronized boolean hasEnded() {
     return machine.hasEnded();
-  }
-
-  synchronized void startCancelGrace(long endsNanos) {
-    graceEndsNanos = endsNanos;
-  }
-
-  synchronized boolean cancelGraceExpired(long nowNanos) {
-    return graceEndsNanos != Long.MAX_VALUE && nowNanos - graceEndsNanos >= 0;
   }
 
   synchronized void recordProgress(AttemptKey key, double fraction, String note, NodeId node) {
@@ -441,7 +425,12 @@ public final class PendingTask {
   /** Explains the placements of the task to its caller. */
   public synchronized Explanation explain() {
     String state = outcome == null ? machine.state() : outcome;
-    return TaskTrace.explain(id, state, task.cost(), List.copyOf(decisions), waitingFor);
+    return TaskTrace.explain(
+        id, state, task.cost(), List.copyOf(decisions), waitingFor, fetchedBytes());
+  }
+
+  private long fetchedBytes() {
+    return inputs == null ? TaskTrace.NO_INPUTS : inputs.fetchedBytes();
   }
 
   /** Returns a summary for operators. */
@@ -483,13 +472,14 @@ public final class PendingTask {
     TaskStateMachine over = machine;
     // The list need not be copied, because it no longer changes.
     List<Decision.Chosen> made = decisions;
+    long fetched = fetchedBytes();
     long elapsedNanos = endedNanos - submittedNanos;
     return new CompletedTaskHistory.CompletedTask(
         first,
         task.outcomes(),
         () ->
             new TaskTrace(
-                TaskTrace.explain(first, state, cost, made, lastWait),
+                TaskTrace.explain(first, state, cost, made, lastWait, fetched),
                 over.receipt(),
                 Duration.ofNanos(elapsedNanos)));
   }

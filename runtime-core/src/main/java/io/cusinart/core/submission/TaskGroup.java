@@ -18,7 +18,9 @@ public final class TaskGroup {
     /** A {@code stream}, which pauses while its caller has not read many results. */
     STREAM,
     /** An executor service, whose tasks are unrelated. */
-    EXECUTOR
+    EXECUTOR,
+    /** The calls of {@code submitShared}, whose tasks are unrelated. */
+    SHARED
   }
 
   /** Number of results that workers have read from the result store. */
@@ -28,6 +30,7 @@ public final class TaskGroup {
   private final AtomicLong receivedBytes = new AtomicLong();
   private final AtomicLong largestResultBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
+  private volatile long storedBytes;
   private volatile boolean dispatched;
   private volatile boolean hasResult;
 
@@ -52,7 +55,7 @@ public final class TaskGroup {
 
   /** Returns whether a map has had a worker, so that it waits if all its workers are gone. */
   boolean isUnderWay() {
-    return dispatched && kind != Kind.EXECUTOR;
+    return dispatched && kind != Kind.EXECUTOR && kind != Kind.SHARED;
   }
 
   /** Returns the number of results that workers have read from the result store. */
@@ -75,6 +78,16 @@ public final class TaskGroup {
   /** Returns the encoded size of the largest result of a {@code mapAll}; batches count by mean. */
   public long largestResultBytes() {
     return largestResultBytes.get();
+  }
+
+  /** Records the size of a result that stays on its worker. */
+  public void recordStored(long bytes) {
+    storedBytes = bytes;
+  }
+
+  /** Returns the size of the latest result that has stayed on its worker, or 0. */
+  long storedBytes() {
+    return storedBytes;
   }
 
   void recordResult(long bytes) {

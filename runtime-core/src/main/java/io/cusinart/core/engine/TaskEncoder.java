@@ -1,0 +1,65 @@
+package io.cusinart.core.engine;
+
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.ComputationCost;
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.NamedComputation;
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.serialization.DelegatingComputation;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.submission.EncodedTask;
+
+/**
+ * Encodes tasks with the codec of the calling program or body, and checks their size. Thread-safe.
+ *
+ * @param maxBytes limit for the computation and the input of a task together
+ */
+record TaskEncoder(Submitters submitters, int maxBytes) {
+
+  /** Returns the user's computation, which may be inside an adapter. */
+  static Object bodyOf(DistributedComputation<?, ?> computation) {
+    return computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
+  }
+
+  /** Returns the name under which run times are recorded. */
+  static String nameOf(DistributedComputation<?, ?> computation) {
+    Object body = bodyOf(computation);
+    return body instanceof NamedComputation named
+        ? requireNonNull(named.computationName(), "computationName")
+        : body.getClass().getName();
+  }
+
+  Payload encodeComputation(DistributedComputation<?, ?> computation) {
+    return submitters.codecsOf(BodyThreads.caller()).computations().encode(computation);
+  }
+
+  <I> EncodedTask encode(DistributedComputation<I, ?> computation, I input, Options options) {
+    return encode(computation, encodeComputation(computation), input, options);
+  }
+
+  /** Encodes a task whose computation is already encoded. */
+  <I> EncodedTask encode(
+      DistributedComputation<I, ?> computation, Payload encoded, I input, Options options) {
+    ComputationCost cost = LocatedInputs.costOf(computation, input);
+    var task =
+        EncodedTask.single(
+            nameOf(computation),
+            encoded,
+            submitters.codecsOf(BodyThreads.caller()).values().packForTask(input),
+            cost,
+            options);
+    requireFits(task);
+    return task;
+  }
+
+  void requireFits(EncodedTask task) {
+    if (task.encodedBytes() > maxBytes) {
+      throw new RuntimeFailure.Invalid(
+          "computation and input are %d bytes encoded, over the limit of %d; split the input or raise cusinart.serialization.max-bytes"
+              .formatted(task.encodedBytes(), maxBytes));
+    }
+  }
+}
