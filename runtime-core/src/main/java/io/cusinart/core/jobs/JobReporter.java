@@ -11,6 +11,7 @@ import io.cusinart.core.services.PeerProtocol;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -145,8 +146,11 @@ public final class JobReporter {
   }
 
   private void tick() {
+    long now = now();
+    var bars = new HashMap<ProgressBar, JobStatus>();
     running.forEach(
-        (job, bar) -> bar.ifPresent(each -> each.show(job.status(JobStatus.RUNNING, now()))));
+        (job, bar) -> bar.ifPresent(each -> bars.put(each, job.status(JobStatus.RUNNING, now))));
+    ProgressBar.showAll(bars);
     synchronized (this) {
       var _ = report();
       scheduled = false;

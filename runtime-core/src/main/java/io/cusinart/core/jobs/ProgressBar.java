@@ -2,7 +2,9 @@ package io.cusinart.core.jobs;
 
 import java.io.Console;
 import java.io.PrintStream;
+import java.util.Comparator;
 import java.util.Locale;
+import java.util.Map;
 
 /** Prints the progress of a job: in place on a terminal, otherwise line by line. Thread-safe. */
 final class ProgressBar {
@@ -25,6 +27,25 @@ final class ProgressBar {
   static ProgressBar onStandardError() {
     Console console = System.console();
     return new ProgressBar(System.err, console != null && console.isTerminal());
+  }
+
+  /**
+   * Shows running jobs. On a terminal, where they would overwrite each other, only the oldest is
+   * shown; the later stages of a dataset wait for it anyway.
+   */
+  static void showAll(Map<ProgressBar, JobStatus> jobs) {
+    jobs.entrySet().stream()
+        .filter(each -> each.getKey().terminal)
+        .max(
+            Map.Entry.comparingByValue(
+                Comparator.comparingLong(JobStatus::elapsedMillis)
+                    .thenComparingLong(job -> job.inputs().done())))
+        .ifPresent(oldest -> oldest.getKey().show(oldest.getValue()));
+    jobs.forEach((bar, job) -> {
+      if (!bar.terminal) {
+        bar.show(job);
+      }
+    });
   }
 
   synchronized void show(JobStatus job) {

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Estimates, the list of jobs, and the progress bar. */
@@ -46,6 +47,23 @@ final class JobProgressTest {
 
     assertThat(out.toString(StandardCharsets.UTF_8).stripTrailing())
         .isEqualTo("\rindex [#####---------------] 250/1000, 1 failed, 5.0/s, 0:02:30 left");
+  }
+
+  @Test
+  void aTerminalShowsOnlyTheOldestRunningJob() {
+    var out = new ByteArrayOutputStream();
+    var stream = new PrintStream(out, true, StandardCharsets.UTF_8);
+    JobStatus later =
+        new JobProgress("id", "later", "app", 1, SECOND).status("running", 20 * SECOND);
+    JobStatus oldest = job.status("running", 20 * SECOND);
+
+    ProgressBar.showAll(
+        Map.of(new ProgressBar(stream, true), later, new ProgressBar(stream, true), oldest));
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("index").doesNotContain("later");
+
+    ProgressBar.showAll(
+        Map.of(new ProgressBar(stream, false), later, new ProgressBar(stream, false), oldest));
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("later");
   }
 
   @Test
