@@ -9,6 +9,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.chat.ChatServer;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.dataflow.Dataset;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.healing.SelfHealingCluster;
 import io.cusinart.kvs.KvsClient;
@@ -48,6 +49,7 @@ final class SourceCompiler {
           KvsClient.class,
           CommitLogs.class,
           ObjectStore.class,
+          Dataset.class,
           ChatServer.class,
           SelfHealingCluster.class,
           Logger.class,

@@ -1,0 +1,137 @@
+package io.cusinart.dataflow;
+
+import io.cusinart.api.RuntimeFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Assigns keys to partitions so that equal keys get the same partition in every JVM. {@code
+ * hashCode} cannot do that: for an enum, and for any record or list that contains one, it differs
+ * between JVMs. Stateless.
+ */
+final class KeyHash {
+
+  private static final String ADVICE =
+      "use a string, number, enum, UUID or java.time value, or a record or list of these";
+
+  /** The accessors of each record class. Attached to the class, so that it can be unloaded. */
+  private static final ClassValue<List<Method>> ACCESSORS =
+      new ClassValue<>() {
+        @Override
+        protected List<Method> computeValue(Class<?> type) {
+          return accessorsOf(type);
+        }
+      };
+
+  private KeyHash() {}
+
+  /**
+   * Returns the partition of a key, from 0 to {@code count}, exclusive.
+   *
+   * @throws RuntimeFailure.Invalid if the key cannot be hashed by its content
+   */
+  static int partitionOf(@Nullable Object key, int count) {
+    if (key == null) {
+      throw new RuntimeFailure.Invalid("a key is null; filter such elements out, or " + ADVICE);
+    }
+    return Integer.remainderUnsigned(mix(hash(key)), count);
+  }
+
+  /** The finalizer of MurmurHash3, which spreads regular keys such as multiples of the count. */
+  private static int mix(int hash) {
+    int mixed = (hash ^ (hash >>> 16)) * 0x85ebca6b;
+    mixed = (mixed ^ (mixed >>> 13)) * 0xc2b2ae35;
+    return mixed ^ (mixed >>> 16);
+  }
+
+  private static int hash(@Nullable Object value) {
+    return switch (value) {
+      case null -> 0;
+      case String _, Long _, Integer _, Short _, Byte _, Double _, Float _ -> value.hashCode();
+      case Character _, Boolean _, BigInteger _, BigDecimal _, UUID _ -> value.hashCode();
+      case Enum<?> constant -> constant.name().hashCode();
+      case Record components -> hashComponents(components);
+      case List<?> elements -> hashElements(elements);
+      case Map.Entry<?, ?> pair -> append(hash(pair.getKey()), pair.getValue());
+      default -> {
+        if (!value.getClass().getPackageName().equals("java.time")) {
+          throw new RuntimeFailure.Invalid(
+              "a key is or contains a %s, which cannot be hashed by its content; %s"
+                  .formatted(value.getClass().getTypeName(), ADVICE));
+        }
+        yield value.hashCode();
+      }
+    };
+  }
+
+  private static int append(int hash, @Nullable Object next) {
+    return 31 * mix(hash) + hash(next);
+  }
+
+  private static int hashElements(List<?> elements) {
+    int hash = 1;
+    for (Object each : elements) {
+      hash = append(hash, each);
+    }
+    return hash;
+  }
+
+  private static int hashComponents(Record key) {
+    int hash = 1;
+    for (Method accessor : ACCESSORS.get(key.getClass())) {
+      try {
+        hash = append(hash, accessor.invoke(key));
+      } catch (ReflectiveOperationException failed) {
+        throw new IllegalStateException("cannot read a key with " + accessor, failed);
+      }
+    }
+    return hash;
+  }
+
+  private static List<Method> accessorsOf(Class<?> type) {
+    if (declaresEquals(type)) {
+      throw new RuntimeFailure.Invalid(
+          "a key is or contains the record %s, whose own equals may ignore its components; remove that method, and normalize the components instead"
+              .formatted(type.getName()));
+    }
+    List<Method> accessors =
+        Arrays.stream(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
+    accessors.forEach(each -> each.setAccessible(true));
+    return accessors;
+  }
+
+  /** The compiler's {@code equals} is final, and calls a bootstrap method of the same name. */
+  private static boolean declaresEquals(Class<?> type) {
+    try (InputStream file =
+        type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+      return !Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers())
+          || (file != null && !hasGeneratedEquals(file.readAllBytes()));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    } catch (NoSuchMethodException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private static boolean hasGeneratedEquals(byte[] classFile) {
+    return ClassFile.of().parse(classFile).methods().stream()
+        .filter(method -> method.methodName().equalsString("equals"))
+        .flatMap(method -> method.code().stream())
+        .flatMap(code -> code.elementStream())
+        .anyMatch(each ->
+            each instanceof InvokeDynamicInstruction call && call.name().equalsString("equals"));
+  }
+}

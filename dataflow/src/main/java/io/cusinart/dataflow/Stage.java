@@ -1,0 +1,74 @@
+package io.cusinart.dataflow;
+
+import io.cusinart.api.ComputationCost;
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.NamedComputation;
+import io.cusinart.api.Parts;
+import io.cusinart.api.TaskContext;
+import io.cusinart.dataflow.Dataset.PartitionFunction;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The computation that runs all steps between two shuffles on one partition, as one stream.
+ * Immutable.
+ *
+ * @param <R> type of a partition's result
+ * @param reader opens the source of a partition
+ * @param steps a flat list, because the depth of an encoded value is limited
+ * @param sink turns the last stream into the result
+ */
+record Stage<R>(
+    String computationName,
+    DistributedComputation<Object, Stream<Object>> reader,
+    List<PartitionFunction<Object, Stream<Object>>> steps,
+    PartitionFunction<Object, R> sink)
+    implements DistributedComputation<Partition, R>, NamedComputation {
+
+  @Override
+  public R execute(Partition partition, TaskContext task) throws Exception {
+    Stream<Object> elements = reader.execute(partition.source(), task).sequential();
+    boolean handedOver = false;
+    try {
+      for (PartitionFunction<Object, Stream<Object>> step : steps) {
+        elements = step.apply(partition.index(), elements, task);
+      }
+      R result = sink.apply(partition.index(), elements, task);
+      // The worker reads the stream of a stored partition later, and then closes it.
+      handedOver = sink instanceof Store;
+      return result;
+    } finally {
+      if (!handedOver) {
+        elements.close();
+      }
+    }
+  }
+
+  @Override
+  public ComputationCost estimateCost(Partition partition) {
+    return reader.estimateCost(partition.source());
+  }
+
+  /** A sink that keeps the elements on the worker. */
+  sealed interface Store extends PartitionFunction<Object, Parts<Object>> {}
+
+  /** Stores a partition as one part. */
+  record Whole() implements Store {
+    @Override
+    public Parts<Object> apply(int index, Stream<Object> elements, TaskContext task) {
+      return new Parts<>(elements, 1, _ -> 0);
+    }
+  }
+
+  /** Stores a partition of entries as one part for each reducer. */
+  record ByKey(int reducers) implements Store {
+    @Override
+    public Parts<Object> apply(int index, Stream<Object> entries, TaskContext task) {
+      return new Parts<>(
+          entries,
+          reducers,
+          entry -> KeyHash.partitionOf(((Map.Entry<?, ?>) entry).getKey(), reducers));
+    }
+  }
+}

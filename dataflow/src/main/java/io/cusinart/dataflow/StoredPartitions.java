@@ -1,0 +1,91 @@
+package io.cusinart.dataflow;
+
+import io.cusinart.api.Outcome;
+import io.cusinart.api.Parts;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Shared;
+import io.cusinart.api.SharedResult;
+import io.cusinart.api.TaskHandle;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The results of a stage, which stay on the workers until this object is closed. Thread-safe. */
+final class StoredPartitions implements AutoCloseable {
+
+  private final List<SharedResult<Parts<Object>>> results;
+
+  StoredPartitions(List<SharedResult<Parts<Object>>> results) {
+    this.results = List.copyOf(results);
+  }
+
+  /** Returns the part with this index of each result. */
+  <E> List<Shared<Iterable<E>>> parts(int index) {
+    return results.stream().map(each -> each.<E>part(index)).toList();
+  }
+
+  /**
+   * Returns the elements for reading them once. Each result is released when it has been read, and
+   * all are released when the stream is closed or a task fails.
+   */
+  <E> Stream<E> drain() {
+    var elements = new Drain<E>();
+    results.forEach(each -> elements.watch(each.task()));
+    return PartIterator.stream(elements).onClose(this::close);
+  }
+
+  @Override
+  public void close() {
+    // The last tasks first, or they would start on the threads that the first ones have freed.
+    results.reversed().forEach(SharedResult::close);
+  }
+
+  private final class Drain<E> implements Iterator<E> {
+    private final Iterator<E> elements =
+        new PartIterator<E>(parts(0), index -> results.get(index).close());
+    private final AtomicReference<@Nullable TaskHandle<Long>> firstFailed = new AtomicReference<>();
+
+    void watch(TaskHandle<Long> task) {
+      var _ =
+          task.outcome()
+              .thenAccept(outcome -> {
+                if (!(outcome instanceof Outcome.Completed)
+                    && firstFailed.compareAndSet(null, task)) {
+                  close();
+                }
+              });
+    }
+
+    @Override
+    public boolean hasNext() {
+      boolean more = read(elements::hasNext);
+      if (!more) {
+        close();
+      }
+      return more;
+    }
+
+    @Override
+    public E next() {
+      return read(elements::next);
+    }
+
+    /** Throws the first failure, rather than the cancellations that it has caused. */
+    private <R> R read(Supplier<R> operation) {
+      try {
+        return operation.get();
+      } catch (RuntimeFailure | CancellationException failure) {
+        TaskHandle<Long> cause = firstFailed.get();
+        close();
+        if (cause != null) {
+          cause.join();
+        }
+        throw failure;
+      }
+    }
+  }
+}
