@@ -158,15 +158,15 @@ final class FilesIT {
       assertThat(
               programs.run(
                   0, "submit", Path.of("../examples/WordCount.java").toAbsolutePath().toString()))
-          .contains("5 different words in 2 splits");
-      assertThat(shell(0, keys + "rclone -q cat store:results/words.txt").lines())
-          .containsExactly("be 3", "not 1", "or 1", "quick 1", "to 2");
+          .contains("wrote 2 parts to results/words/");
+      assertThat(shell(0, keys + "rclone -q cat store:results/words").lines())
+          .containsExactlyInAnyOrder("be 3", "not 1", "or 1", "quick 1", "to 2");
       shell(0, keys + "rclone -q copy sales.csv store:sales");
       assertThat(
               programs.run(
                   0, "submit", Path.of("../examples/CsvTotals.java").toAbsolutePath().toString()))
           .contains("{Oslo=3.5}");
-      up.awaitOutput("files status", "objects: 5", "no copies are missing");
+      up.awaitOutput("files status", "objects: 6", "no copies are missing");
     }
   }
 

@@ -29,6 +29,8 @@ class GuideSnippetsTest {
           "samples/src/main/java/io/cusinart/samples/counter",
           "samples/src/test/java/io/cusinart/samples/greeting",
           "ddata-state/src/test/java/io/cusinart/state/guide",
+          "dataflow/src/test/java/io/cusinart/dataflow/guide",
+          "file-store/src/test/java/io/cusinart/files",
           "examples",
           "kvs-sample/src/test/java/io/cusinart/kvs/guide",
           "commit-log/src/test/java/io/cusinart/log/guide",

@@ -1,0 +1,171 @@
+package io.cusinart.files;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.JobOptions;
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.dataflow.Dataset;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class FileDatasetsTest {
+
+  private FilesCluster cluster;
+  private ExecutionEngine engine;
+  private ObjectStore store;
+
+  private record Sale(String customer, long cents) {
+    static Sale parse(String line) {
+      int comma = line.indexOf(',');
+      return new Sale(line.substring(0, comma), Long.parseLong(line.substring(comma + 1)));
+    }
+  }
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    cluster = new FilesCluster(directory, "").start("one");
+    engine = cluster.node("one").engine();
+    store = cluster.store("one");
+    Stream.of("sales", "tables", "texts").forEach(store::createBucket);
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private List<String> linesOf(String bucket, String prefix) {
+    return FileDatasets.lines(engine, store.splits(bucket, prefix)).toList();
+  }
+
+  private Dataset<String> numbers(int count) {
+    return Dataset.of(engine, IntStream.range(0, count).mapToObj(String::valueOf).toList(), count);
+  }
+
+  @Test
+  void totalsAreReadFromAnyTextAndWrittenAsParts() {
+    store.put("sales", "a", "\uFEFFZoë,1\r\nBo,2\r\n".getBytes(UTF_8));
+    store.put("sales", "b", "\uFEFFZoë,10\rBo,20".getBytes(UTF_16LE));
+    // tag::totals
+    var totals =
+        FileDatasets.lines(engine, store.splits("sales", ""))
+            .map(Sale::parse)
+            .reduceByKey(Sale::customer, Sale::cents, Long::sum);
+    FileDatasets.write(totals.map(e -> e.getKey() + "," + e.getValue()), "results", "totals/");
+    // end::totals
+
+    assertThat(linesOf("results", "totals/")).containsExactlyInAnyOrder("Zoë,11", "Bo,22");
+  }
+
+  @Test
+  void textInAnotherCharsetNeedsItsName() {
+    store.put("texts", "latin", "Zoë\n".getBytes(ISO_8859_1));
+    List<Split> splits = store.splits("texts", "latin");
+
+    assertThat(FileDatasets.lines(engine, splits, ISO_8859_1).toList()).containsExactly("Zoë");
+    assertThatThrownBy(FileDatasets.lines(engine, splits)::count)
+        .hasMessageContainingAll("texts/latin", "UTF-8");
+  }
+
+  @Test
+  void tablesAreReadWithQuotedLineBreaksAndWrittenWithAHeader() {
+    store.put("tables", "in/a", "\uFEFFcity;cents\r\n\"Os\r\nlo\";1\r\nRome;2\r\n".getBytes(UTF_8));
+    store.put("tables", "in/b", "cents,city\n4,Rome".getBytes(UTF_8));
+    // tag::csv
+    Dataset<List<String>> rows =
+        FileDatasets.records(engine, store.splits("tables", "in/"))
+            .reduceByKey(row -> row.get("city"), row -> Long.valueOf(row.get("cents")), Long::sum)
+            .map(total -> List.of(total.getKey(), total.getValue().toString()));
+    FileDatasets.writeRecords(rows, List.of("city", "total"), "tables", "out/");
+    // end::csv
+
+    assertThat(
+            FileDatasets.records(engine, store.splits("tables", "out/"))
+                .map(row -> row.get("city") + "=" + row.get("total"))
+                .toList())
+        .containsExactlyInAnyOrder("Os\r\nlo=1", "Rome=6");
+  }
+
+  @Test
+  void anyFieldsAreReadBackUnchanged() {
+    List<String> pieces =
+        List.of("", " ", "a", "é", ",", ";", "\t", "|", "\"", "\r", "\n", "#", "sep=", "\uFEFF");
+    var random = new Random(1);
+    for (int width = 1; width <= 2; width++) {
+      int fields = width;
+      List<List<String>> rows =
+          Stream.generate(() ->
+                  Stream.generate(() ->
+                          pieces.get(random.nextInt(pieces.size()))
+                              + pieces.get(random.nextInt(pieces.size())))
+                      .limit(fields)
+                      .toList())
+              .limit(1_000)
+              .toList();
+      FileDatasets.writeRecords(Dataset.of(engine, rows, 10), List.of(), "tables", "random/");
+
+      var read =
+          FileDatasets.records(
+              engine, store.splits("tables", "random/"), CsvOptions.DEFAULT.withoutHeader());
+      assertThat(read.map(CsvRecord::fields).toList()).isEqualTo(rows);
+    }
+  }
+
+  @Test
+  void aRepeatedWriteDeletesOnlyTheStaleParts() {
+    store.put("texts", "again/part-00003.txt", new byte[0]);
+    store.put("texts", "again/more/part-00003", new byte[0]);
+    FileDatasets.write(numbers(4), "texts", "again/");
+
+    assertThat(FileDatasets.write(numbers(2), "texts", "again/"))
+        .containsExactly("again/part-00000", "again/part-00001");
+    assertThat(linesOf("texts", "again/")).containsExactly("0", "1");
+    assertThat(store.list("texts", "again/")).hasSize(4);
+    FileDatasets.write(FileDatasets.lines(engine, List.of()), "texts", "again/");
+    assertThat(linesOf("texts", "again/")).isEmpty();
+  }
+
+  @Test
+  void aTaskThatFailsHalfWayAndIsRetriedLeavesOneCopy() {
+    Dataset<String> flaky =
+        numbers(2)
+            .withJobOptions(JobOptions.DEFAULT.withTasks(Options.DEFAULT.withRetryOfFailures()))
+            .mapPartitions((_, part, task) ->
+                Stream.concat(
+                    part, Stream.of(task.attempt() - 1).map(retries -> "end" + 0 / retries)));
+
+    FileDatasets.write(flaky, "texts", "retried/");
+
+    assertThat(linesOf("texts", "retried/")).containsExactly("0", "end0", "1", "end0");
+  }
+
+  @Test
+  void badNamesTextAndRecordsAreRefusedWithTheCause() {
+    assertThatThrownBy(() -> FileDatasets.write(numbers(1), "Texts", ""))
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContaining("a bucket's name");
+    for (String cut : List.of("a\uD83D", "\uD83D" + "a".repeat(20_000))) {
+      assertThatThrownBy(() -> FileDatasets.write(numbers(1).map(_ -> cut), "texts", "bad/"))
+          .hasMessageContaining("[texts/bad/part-00000] has half of a surrogate pair");
+    }
+    assertThatThrownBy(() ->
+            FileDatasets.writeRecords(numbers(1).map(List::of), List.of("a", "b"), "texts", "bad/"))
+        .hasMessageContaining("has 1 fields, but needs 2 like the header");
+    assertThat(store.list("texts", "bad/")).isEmpty();
+  }
+}
