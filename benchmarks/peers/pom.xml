@@ -21,6 +21,7 @@
     <module>pekko</module>
     <module>ratis</module>
     <module>kafka</module>
+    <module>spark</module>
   </modules>
 
   <properties>
@@ -34,6 +35,7 @@
     <ignite.version>2.18.0</ignite.version>
     <ratis.version>3.3.0</ratis.version>
     <kafka.version>4.3.1</kafka.version>
+    <spark.version>4.3.0</spark.version>
     <!-- Raw Pekko is of the version that ours stands on. -->
   </properties>
 

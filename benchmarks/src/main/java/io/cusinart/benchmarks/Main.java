@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
       DashboardBenchCommand.class,
       PeersCommand.class,
       JobsBenchCommand.class,
+      DataflowBenchCommand.class,
       ScaleBenchCommand.class,
       StateBenchCommand.class,
       ReplicaCommand.class,

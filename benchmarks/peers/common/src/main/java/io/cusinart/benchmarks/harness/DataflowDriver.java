@@ -1,0 +1,85 @@
+package io.cusinart.benchmarks.harness;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Runs workloads on a {@link DataflowPeer} in a JVM of its own, and prints their figures. */
+public final class DataflowDriver {
+
+  /** The last line of a driver that has run all workloads. */
+  public static final String DONE = "all workloads have run";
+
+  private static final Pattern TRAFFIC = Pattern.compile("\\bbytes_(?:sent|received):([0-9]+)");
+
+  private DataflowDriver() {}
+
+  /**
+   * Runs the workloads, and ends the JVM.
+   *
+   * @param args the workers' heap in MiB, the size in percent, and a workload for each run
+   * @param starter starts the workers with this heap, and waits until all are ready
+   */
+  public static void run(String[] args, Function<Integer, DataflowPeer> starter) {
+    ProcessHandle.current()
+        .parent()
+        .ifPresent(parent -> {
+          var _ = parent.onExit().thenRun(() -> System.exit(1));
+        });
+    try (DataflowPeer peer = starter.apply(Integer.parseInt(args[0]))) {
+      for (String name : List.of(args).subList(2, args.length)) {
+        System.out.println(
+            measure(peer, DataflowWorkload.valueOf(name), Integer.parseInt(args[1])).toLine());
+      }
+    } catch (RuntimeException failed) {
+      // The threads of the system would keep the JVM alive.
+      failed.printStackTrace(System.out);
+      System.exit(1);
+    }
+    System.out.println(DONE);
+    System.exit(0);
+  }
+
+  private static DataflowFigures measure(
+      DataflowPeer peer, DataflowWorkload workload, int percent) {
+    long trafficBefore = countTraffic();
+    List<Long> pids =
+        Stream.concat(Stream.of(ProcessHandle.current()), ProcessHandle.current().children())
+            .map(ProcessHandle::pid)
+            .toList();
+    CpuReading cpuBefore = CpuReading.of(pids);
+    long start = System.nanoTime();
+    DataflowWorkload.Answer answer = workload.run(peer, percent);
+    double seconds = (System.nanoTime() - start) / 1e9;
+    double cpuSeconds = CpuReading.of(pids).since(cpuBefore).toMillis() / 1e3;
+    long traffic = trafficBefore < 0 ? -1 : countTraffic() - trafficBefore;
+    return new DataflowFigures(
+        workload, seconds, cpuSeconds, traffic, answer.moved(), answer.digest());
+  }
+
+  /** Returns the bytes of this process's open TCP connections, or -1 without the program ss. */
+  private static long countTraffic() {
+    try {
+      Process ss = new ProcessBuilder("ss", "-HOtinp").redirectErrorStream(true).start();
+      String sockets = new String(ss.getInputStream().readAllBytes(), UTF_8);
+      return ss.onExit().join().exitValue() == 0
+          ? sumTraffic(sockets, ProcessHandle.current().pid())
+          : -1;
+    } catch (IOException _) {
+      return -1;
+    }
+  }
+
+  private static long sumTraffic(String sockets, long pid) {
+    return sockets
+        .lines()
+        .filter(line -> line.contains(",pid=" + pid + ","))
+        .flatMap(line -> TRAFFIC.matcher(line).results())
+        .mapToLong(match -> Long.parseLong(match.group(1)))
+        .sum();
+  }
+}

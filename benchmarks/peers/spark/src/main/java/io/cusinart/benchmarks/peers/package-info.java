@@ -1,0 +1,5 @@
+/** Apache Spark, with which datasets are compared. */
+@NullMarked
+package io.cusinart.benchmarks.peers;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** The measurement of datasets, beside Apache Spark and plain loops. */
+@NullMarked
+package io.cusinart.benchmarks.dataflow;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.cusinart.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.benchmarks.dataflow.DataflowReport;
+import io.cusinart.benchmarks.harness.DataflowData.Digest;
+import io.cusinart.benchmarks.harness.DataflowFigures;
+import io.cusinart.benchmarks.harness.DataflowWorkload;
+import java.util.List;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class DataflowReportTest {
+
+  private static List<DataflowFigures> runs(long checksum, double... seconds) {
+    return Stream.of(DataflowWorkload.values())
+        .flatMap(workload ->
+            DoubleStream.of(seconds)
+                .mapToObj(each ->
+                    new DataflowFigures(workload, each, each, 960_000, 0, new Digest(1, checksum))))
+        .toList();
+  }
+
+  @Test
+  void firstAndLaterRunsAreJudgedSeparately() {
+    var report = new DataflowReport(100, runs(7, 2, 2), runs(7, 9, 3, 5), runs(7, 10, 10, 10));
+
+    assertThat(report.lines())
+        .contains(
+            "| k-means, 192 MB, first run | 9.0 s | 10.0 s | 0.90 | at most 0.7: missed |",
+            "| k-means, 192 MB, later runs | 4.0 s | 10.0 s | 0.40 | at most 0.7: met |",
+            "| the client's traffic in % of the input, k-means of 192 MB, worst run | 0.50 | at most 1: met |",
+            "All answers agree with those of the plain loops.");
+  }
+
+  @Test
+  void anAnswerThatDiffersFromThePlainLoopIsReported() {
+    var report = new DataflowReport(100, runs(7, 1, 1), runs(8, 1, 1), List.of());
+
+    assertThat(report.lines()).containsAll(report.wrongAnswers());
+    assertThat(report.wrongAnswers()).hasSize(10).allMatch(line -> line.startsWith("! Cusinart"));
+  }
+}
