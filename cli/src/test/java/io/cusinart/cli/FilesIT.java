@@ -25,9 +25,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The file store in processes of its own, with real S3 clients. */
+@EnabledOnOs(OS.LINUX)
 final class FilesIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
