@@ -191,17 +191,17 @@ final class DatasetTest {
   /** The first partition never ends. The second one fails as soon as the first is running. */
   private Dataset<Integer> endlessAndFailing(String name) {
     return Dataset.read(
-        engine,
-        List.of(true, false),
-        (endless, _) -> {
-          if (endless) {
-            return Stream.iterate(record(name + " started", 0), x -> x)
-                .onClose(() -> record(name + " stopped", 0))
-                .filter(x -> x > 0);
-          }
-          CLUSTER.await("the other task has started", () -> countOf(name + " started") > 0);
-          throw new IOException("bad source");
-        });
+            engine,
+            List.of(true, false),
+            (endless, _) -> {
+              if (endless) {
+                return Stream.iterate(record(name + " started", 0), x -> x)
+                    .onClose(() -> record(name + " stopped", 0));
+              }
+              CLUSTER.await("the other task has started", () -> countOf(name + " started") > 0);
+              throw new IOException("bad source");
+            })
+        .filter(x -> x > 0);
   }
 
   @Test
