@@ -42,7 +42,7 @@ sealed interface PartFormat<T> {
     }
   }
 
-  /** A table that {@link ObjectStore#records} reads back unchanged. */
+  /** A table whose fields are quoted where {@link ObjectStore#records} needs it. */
   record Csv(List<String> header) implements PartFormat<List<String>> {
     @Override
     public void write(Stream<List<String>> rows, Writer text) throws IOException {
