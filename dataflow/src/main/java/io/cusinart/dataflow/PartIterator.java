@@ -57,7 +57,7 @@ final class PartIterator<E> implements Iterator<E> {
 
   @Override
   public E next() {
-    if (!hasNext()) {
+    if (!current.hasNext() && !hasNext()) {
       throw new NoSuchElementException();
     }
     return current.next();

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.KryoBufferUnderflowException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class GuardedInput extends Input {
 
   private static final byte[] EMPTY = new byte[0];
+  private static final VarHandle DOUBLES =
+      MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
   /** The character by which the JDK replaces a byte that is not ASCII. */
   static final char REPLACEMENT_CHAR = '\uFFFD';
@@ -169,7 +174,13 @@ final class GuardedInput extends Input {
   @Override
   public double[] readDoubles(int length) {
     claimElements(length, Double.BYTES);
-    return super.readDoubles(length);
+    // Kryo assembles each number from its eight bytes, which is several times slower.
+    var values = new double[length];
+    for (int i = 0; i < length; i++) {
+      values[i] = (double) DOUBLES.get(buffer, position + i * Double.BYTES);
+    }
+    position += length * Double.BYTES;
+    return values;
   }
 
   @Override
