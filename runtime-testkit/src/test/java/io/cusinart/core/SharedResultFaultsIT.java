@@ -215,6 +215,7 @@ final class SharedResultFaultsIT {
   }
 
   @Test
+  @Timeout(1_200)
   void aTreeReductionOfTwentyThousandLeavesOfOneMebibyteDoesNotSpill() {
     try (SharedResult<byte[]> root = sumOf(0, 20_000)) {
       assertThat(valueOf(root)).isEqualTo(19_999L * 20_000 / 2);
