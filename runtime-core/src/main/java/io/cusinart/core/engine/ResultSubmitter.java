@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class ResultSubmitter {
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration REMOVAL_DELAY = Duration.ofSeconds(3);
 
   private final ClusterExecutionEngine engine;
 
@@ -211,7 +213,7 @@ final class ResultSubmitter {
     }
 
     /**
-     * Creates a run, whose outcome reaches the node's results before it reaches {@code sink}.
+     * Creates a run, whose outcome goes to the node's results and to {@code sink}.
      *
      * @param mayRejoin false if the node has failed to rejoin its cluster
      */
@@ -230,10 +232,27 @@ final class ResultSubmitter {
                   .completions()
                   .execute(() -> {
                     Outcome<ResultSummary> outcome = decoder.of(ended, result, receipt);
-                    boolean mayRepeat = mayRejoin && isInterrupted(outcome, tasks, submittedMillis);
-                    target.services().results().runEnded(outcome, mayRepeat);
+                    reporterOf(outcome, tasks)
+                        .execute(() ->
+                            target
+                                .services()
+                                .results()
+                                .runEnded(
+                                    outcome,
+                                    mayRejoin && isInterrupted(outcome, tasks, submittedMillis)));
                     sink.accept(outcome);
                   }));
+    }
+
+    /**
+     * Delays the report of lost attempts. A node that is being removed sees all workers go before
+     * it learns of its own removal, after which the task may run again.
+     */
+    private Executor reporterOf(Outcome<?> outcome, PendingTasks tasks) {
+      return outcome instanceof Outcome.Unknown && !tasks.hasLeftCluster()
+          ? CompletableFuture.delayedExecutor(
+              REMOVAL_DELAY.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+          : Runnable::run;
     }
 
     private boolean isInterrupted(Outcome<?> outcome, PendingTasks tasks, long submittedMillis) {
