@@ -14,12 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Datasets on workers in separate JVMs, which are killed. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DatasetFaultsIT {
 
   @RegisterExtension
@@ -66,7 +70,9 @@ final class DatasetFaultsIT {
         .allMatch(each -> each.getValue() == 300);
   }
 
+  /** Runs last, because the full heap may stop a worker. */
   @Test
+  @Order(Integer.MAX_VALUE)
   void aKeyWithMostElementsIsReducedButItsGroupExceedsTheHeap() {
     Dataset<long[]> rows = range(12, 50_000).map(i -> longsOf(i % 10 == 0 ? i : -1));
 
@@ -78,7 +84,6 @@ final class DatasetFaultsIT {
     assertThatThrownBy(() -> rows.groupBy(row -> row[0]).count())
         .isInstanceOf(RuntimeFailure.class)
         .hasMessageMatching("(?is).*(memory|heap).*");
-    CLUSTER.restartAll();
   }
 
   private static long[] longsOf(long first) {
