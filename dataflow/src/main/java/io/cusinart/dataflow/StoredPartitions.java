@@ -35,13 +35,19 @@ final class StoredPartitions implements AutoCloseable {
   <E> Stream<E> drain() {
     var elements = new Drain<E>();
     results.forEach(each -> elements.watch(each.task()));
-    return PartIterator.stream(elements).onClose(this::close);
+    return PartIterator.stream(elements).onClose(this::cancel);
   }
 
   @Override
   public void close() {
     // The last tasks first, or they would start on the threads that the first ones have freed.
     results.reversed().forEach(SharedResult::close);
+  }
+
+  /** Closing alone would not stop a task for whose result a reader is waiting. */
+  private void cancel() {
+    close();
+    results.forEach(each -> each.task().cancel());
   }
 
   private final class Drain<E> implements Iterator<E> {
@@ -55,7 +61,7 @@ final class StoredPartitions implements AutoCloseable {
               .thenAccept(outcome -> {
                 if (!(outcome instanceof Outcome.Completed)
                     && firstFailed.compareAndSet(null, task)) {
-                  close();
+                  cancel();
                 }
               });
     }
@@ -64,7 +70,7 @@ final class StoredPartitions implements AutoCloseable {
     public boolean hasNext() {
       boolean more = read(elements::hasNext);
       if (!more) {
-        close();
+        cancel();
       }
       return more;
     }
@@ -80,7 +86,7 @@ final class StoredPartitions implements AutoCloseable {
         return operation.get();
       } catch (RuntimeFailure | CancellationException failure) {
         TaskHandle<Long> cause = firstFailed.get();
-        close();
+        cancel();
         if (cause != null) {
           cause.join();
         }

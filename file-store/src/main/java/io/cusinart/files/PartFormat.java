@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,10 +49,19 @@ sealed interface PartFormat<T> {
     @Override
     public void write(Stream<List<String>> rows, Writer text) throws IOException {
       CsvWriter table = CsvWriter.builder().quoteStrategy(new Unambiguous()).build(text);
+      var first = new AtomicBoolean(true);
+      Consumer<List<String>> writeRow =
+          row -> {
+            // In the first line, such a field would be read as the declaration of a separator.
+            if (first.getAndSet(false) && row.getFirst().startsWith("sep=")) {
+              table.writeRecord(List.of());
+            }
+            table.writeRecord(row);
+          };
       if (!header.isEmpty()) {
-        table.writeRecord(header);
+        writeRow.accept(header);
       }
-      rows.forEachOrdered(row -> table.writeRecord(checked(requirePresent(row, "record"))));
+      rows.forEachOrdered(row -> writeRow.accept(checked(requirePresent(row, "record"))));
       table.flush();
     }
 
