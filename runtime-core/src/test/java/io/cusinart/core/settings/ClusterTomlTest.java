@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.core.internal.blocks.BlockSettings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -29,9 +30,9 @@ final class ClusterTomlTest {
   }
 
   static Collection<String> keys() {
-    // The host of plugins and code shipping read these keys.
+    // The host of plugins, code shipping and the block store read these keys.
     return OtherValues.keys().stream()
-        .filter(key -> !key.matches("node\\.services|code\\..*"))
+        .filter(key -> !key.matches("node\\.services|(code|shared)\\..*"))
         .toList();
   }
 
@@ -46,6 +47,15 @@ final class ClusterTomlTest {
     assertThat(settings(text))
         .isEqualTo(
             NodeSettings.from(ConfigFactory.parseString(hocon).withFallback(ConfigFactory.load())));
+  }
+
+  @Test
+  void limitsOfSharedResultsCanBeSetInAClusterToml() {
+    var file =
+        ClusterToml.parse(
+            "cluster.toml", "[shared]\nmax-memory = \"3 MiB\"\nmax-disk = \"5 GiB\"\n");
+
+    assertThat(file.of(BlockSettings::from)).isEqualTo(new BlockSettings(3L << 20, 5L << 30));
   }
 
   @Test

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.cusinart.api.NodeId;
+import io.cusinart.core.internal.blocks.BlockSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Reading and validation of the keys in {@code reference.conf}. */
 final class SettingsTest {
 
-  private static final Config REFERENCE = ConfigFactory.defaultReference().withOnlyPath("cusinart");
+  // The reference includes the system properties, such as the seed of the tests.
+  private static final Config REFERENCE =
+      ConfigFactory.defaultReference().withOnlyPath("cusinart").withoutPath("cusinart.test");
 
   private static NodeSettings with(String key, String value) {
     return NodeSettings.from(
@@ -96,9 +99,21 @@ final class SettingsTest {
     return REFERENCE.entrySet().stream().map(Map.Entry::getKey).sorted();
   }
 
-  /** Omits the keys that the host of plugins and code shipping read. */
+  /** Omits the keys that the host of plugins, code shipping and the block store read. */
   static Stream<String> keysOfRecords() {
-    return keys().filter(key -> !key.matches("cusinart\\.(node\\.services|code\\..*)"));
+    return keys().filter(key -> !key.matches("cusinart\\.(node\\.services|(code|shared)\\..*)"));
+  }
+
+  static Stream<String> keysOfSharedResults() {
+    return keys().filter(key -> key.startsWith("cusinart.shared."));
+  }
+
+  @ParameterizedTest
+  @MethodSource("keysOfSharedResults")
+  void everyKeyOfSharedResultsIsRead(String key) {
+    assertThatThrownBy(() -> BlockSettings.from(REFERENCE.withoutPath(key)))
+        .isInstanceOf(ConfigException.Missing.class)
+        .hasMessageContaining(ConfigUtil.splitPath(key).getLast());
   }
 
   /** Turns red for a documented key that is never read, since its absence then causes no error. */
