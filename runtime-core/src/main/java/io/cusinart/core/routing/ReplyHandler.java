@@ -108,10 +108,7 @@ final class ReplyHandler {
               threw.key(), computationFailed(threw), threw.timing(), Payload.EMPTY);
       case Reply.Unusable(AttemptKey key, String message) -> {
         NodeId node = views.nameOf(key.incarnation());
-        attemptEnded(
-            key,
-            new AttemptResult.Failed(
-                new RuntimeFailure.Invalid("on node " + node + ": " + message)));
+        attemptEnded(key, UnusableReplies.toResult(node, message, INCOMPATIBLE_RETRY_AFTER));
       }
       case Reply.Foreign(AttemptKey key, long identity, String message) -> {
         if (submissions.addIncompatibleClass(key.incarnation(), identity)) {
