@@ -57,12 +57,12 @@ final class JobProgressTest {
         new JobProgress("id", "later", "app", 1, SECOND).status("running", 20 * SECOND);
     JobStatus oldest = job.status("running", 20 * SECOND);
 
-    ProgressBar.showAll(
-        Map.of(new ProgressBar(stream, true), later, new ProgressBar(stream, true), oldest));
+    var first = new ProgressBar(stream, true);
+    ProgressBar.showAll(Map.of(first, later, new ProgressBar(stream, true), oldest));
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("index").doesNotContain("later");
 
-    ProgressBar.showAll(
-        Map.of(new ProgressBar(stream, false), later, new ProgressBar(stream, false), oldest));
+    var inLog = new ProgressBar(stream, false);
+    ProgressBar.showAll(Map.of(inLog, later, new ProgressBar(stream, false), oldest));
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("later");
   }
 
