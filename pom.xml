@@ -90,6 +90,8 @@
     <!-- -DskipTests skips those of both kinds. -->
     <skipTests>false</skipTests>
     <long.runs/>
+    <!-- Set by the profile fast. -->
+    <test.fast>false</test.fast>
     <!-- The seed of all tests with generated inputs. -->
     <cusinart.test.seed>1</cusinart.test.seed>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
@@ -352,6 +354,7 @@
           <excludedEnvironmentVariables>CUSINART_PROFILE</excludedEnvironmentVariables>
           <systemPropertyVariables>
             <cusinart.test.seed>${cusinart.test.seed}</cusinart.test.seed>
+            <test.fast>${test.fast}</test.fast>
             <test.long-runs>${long.runs}</test.long-runs>
             <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
           </systemPropertyVariables>
@@ -535,6 +538,16 @@
       <properties>
         <compiler.checks>-g</compiler.checks>
         <enforcer.skip>true</enforcer.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- No static analysis, no tests that start nodes or processes, and a tenth of the seeds. -->
+      <id>fast</id>
+      <properties>
+        <compiler.checks>-g</compiler.checks>
+        <enforcer.skip>true</enforcer.skip>
+        <excluded.test.groups>long,cluster</excluded.test.groups>
+        <test.fast>true</test.fast>
       </properties>
     </profile>
     <profile>

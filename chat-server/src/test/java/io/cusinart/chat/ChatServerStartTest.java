@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 final class ChatServerStartTest {
 
   private static ChatServer start(Cusinart node) {

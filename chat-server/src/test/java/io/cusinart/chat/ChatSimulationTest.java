@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 final class ChatSimulationTest {
 
-  private static final int SEEDS = 100;
+  private static final int SEEDS = TestSeed.count(100);
 
   private static void forAllSeeds(LongConsumer test) {
     long first = TestSeed.get();

@@ -9,10 +9,12 @@ import io.cusinart.testkit.process.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The first server of a chat, which has no seeds, and its end and restart. */
+@Tag("cluster")
 @Timeout(120)
 final class RestartedServerTest {
 

@@ -14,12 +14,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The lines that users read on two servers that share a room. CHAT and X numbers refer to the
  * behaviours of the original chat system.
  */
+@Tag("cluster")
 @SuppressWarnings("NullAway.Init") // assigned before the tests
 final class TranscriptsTest {
 

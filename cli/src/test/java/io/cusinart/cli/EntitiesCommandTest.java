@@ -8,6 +8,7 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.entity.Entities;
 import io.cusinart.sharding.entity.Entity;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Runs the commands of the guide to entities against a node. */
+@Tag("cluster")
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 @Timeout(120)
 final class EntitiesCommandTest extends CommandFixture {

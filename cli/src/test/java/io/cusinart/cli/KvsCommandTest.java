@@ -26,12 +26,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** {@code cusinart kvs} against a store of one node in this JVM. */
+@Tag("cluster")
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class KvsCommandTest extends CommandFixture {
 

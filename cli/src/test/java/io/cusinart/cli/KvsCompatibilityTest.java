@@ -24,6 +24,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.parallel.Resources;
  * store. Keys named {@code snapshot:*} are in the snapshots of the two shards, keys named {@code
  * log:*} only in their Raft logs. Never regenerate the archive; add another for a new format.
  */
+@Tag("cluster")
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class KvsCompatibilityTest extends CommandFixture {
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The launcher script {@code cusinart}, in a temporary checkout whose path contains spaces, with a
  * fake JDK and a fake Maven that only record their arguments.
  */
+@Tag("cluster")
 final class LauncherTest {
 
   private static final String JAVA =

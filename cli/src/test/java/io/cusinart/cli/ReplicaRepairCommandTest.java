@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** {@code cusinart shards skip} against a node in this JVM. */
+@Tag("cluster")
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class ReplicaRepairCommandTest extends CommandFixture {
 

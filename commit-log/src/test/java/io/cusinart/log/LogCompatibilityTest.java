@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * snapshots, and phase 1 is only in the Raft logs. Never regenerate the archive; add another for a
  * new format.
  */
+@Tag("cluster")
 @Timeout(120)
 final class LogCompatibilityTest {
 

@@ -24,11 +24,13 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The role that the port of the log requires, also for requests that name no log. */
+@Tag("cluster")
 @Timeout(120)
 final class LogRolesTest {
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("cluster")
 final class DatasetTest {
 
   @RegisterExtension static final LocalClusterExtension CLUSTER = ClusterExtension.local(2);

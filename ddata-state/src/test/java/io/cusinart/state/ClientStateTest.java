@@ -30,6 +30,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests replicated state from a client of two real workers, through the blocking views. */
 @Timeout(120)
 // The fields are initialized before all tests, which NullAway does not recognize.
+@Tag("cluster")
 @SuppressWarnings("NullAway.Init")
 final class ClientStateTest {
 

@@ -9,10 +9,12 @@ import io.cusinart.state.replica.StateSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the end of a node's state, and changes made shortly before it. */
+@Tag("cluster")
 @Timeout(60)
 final class ClosedStateTest {
 

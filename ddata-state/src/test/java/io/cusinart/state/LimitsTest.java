@@ -16,10 +16,12 @@ import java.util.concurrent.CompletionStage;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the limits of names and values, with the errors that name the cure. Uses one node. */
+@Tag("cluster")
 @Timeout(60)
 final class LimitsTest {
 

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens data written by the first version with durable state: one of three nodes, with names of all
  * kinds. The file never changes; later formats get their own files.
  */
+@Tag("cluster")
 @Timeout(60)
 final class StoredFormatTest {
 

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
  * Opens a data directory of version 10ada3e4. The objects below {@code 0/} are in its snapshots,
  * and those below {@code 1/} only in its logs. The archive never changes.
  */
+@Tag("cluster")
 @Timeout(120)
 final class FilesCompatibilityTest {
 

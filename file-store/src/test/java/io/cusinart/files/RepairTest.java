@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Nodes in this JVM that lose, damage and hand over their copies. */
+@Tag("cluster")
 final class RepairTest {
 
   private static final String B = "bucket";

@@ -26,9 +26,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store beside other data, on three simulated nodes of which the last has a small heap. */
+@Tag("cluster")
 final class KvsMemoryTest {
 
   private static final long MIB = 1 << 20;

@@ -11,12 +11,14 @@ import io.cusinart.core.settings.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests workers that have a build of their own, and clients whose build cannot be shipped. */
+@Tag("cluster")
 @Timeout(180)
 final class BuildComparisonTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -31,11 +31,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a client whose classes the workers lack. */
+@Tag("cluster")
 @Timeout(180)
 public final class CodeShippingTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

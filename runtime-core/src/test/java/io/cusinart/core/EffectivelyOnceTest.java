@@ -30,10 +30,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The engine's side of effectively-once delivery, with a store whose failures the test chooses. */
+@Tag("cluster")
 @Timeout(60)
 final class EffectivelyOnceTest {
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
  * Checks an engine on real nodes against the Javadoc of {@link ExecutorService} and {@link Future},
  * sentence by sentence. There is no published compatibility kit.
  */
+@Tag("cluster")
 @Timeout(60)
 final class ExecutorContractTest {
 

@@ -18,10 +18,12 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks the stack traces of failed tasks, as a program that waits for them logs them. */
+@Tag("cluster")
 @Timeout(60)
 final class FailedTaskLogTest {
 

@@ -11,12 +11,14 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import scala.concurrent.ExecutionContext;
 
 /** The probes and the end of a node whose own threads are hit by an error. */
+@Tag("cluster")
 @Timeout(60)
 final class FatalErrorTest {
 

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  */
 public final class Fuzz {
 
-  private static final int QUICK = 20_000;
-  private static final long QUICK_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final int QUICK = TestSeed.count(20_000);
+  private static final long QUICK_NANOS = Duration.ofMillis(TestSeed.count(3_000)).toNanos();
   private static final int MANY = 1_000_000;
   private static final int STACK_BYTES = 512 * 1_024;
   private static final int LONGEST_CUT = 400;

@@ -32,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Injects faults into running nodes. {@code /ready} must report each with its reason within 10 s.
  * Each test turned red (200 for 10 s) when its check found nothing.
  */
+@Tag("cluster")
 @Timeout(120)
 final class HealthFaultsTest {
 

@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the services of real nodes, also while one is removed from the cluster and rejoins. */
+@Tag("cluster")
 @Timeout(120)
 final class KernelServicesTest {
 

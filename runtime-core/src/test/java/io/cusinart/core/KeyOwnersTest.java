@@ -20,10 +20,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests {@code Target.ownerOf} on real nodes with a {@code KeyOwners} extension. */
+@Tag("cluster")
 @Timeout(60)
 final class KeyOwnersTest {
 

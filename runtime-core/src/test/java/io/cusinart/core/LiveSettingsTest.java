@@ -24,10 +24,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes settings of running nodes at their consoles. */
+@Tag("cluster")
 final class LiveSettingsTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -13,10 +13,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tasks that each declare most of the free heap, from the submitter to the worker. */
+@Tag("cluster")
 @Timeout(60)
 final class MemoryReservationTest {
 

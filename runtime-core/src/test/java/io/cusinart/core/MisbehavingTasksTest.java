@@ -17,10 +17,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the outcomes of tasks that wait for each other, ignore interrupts or exhaust the heap. */
+@Tag("cluster")
 @Timeout(60)
 final class MisbehavingTasksTest {
 

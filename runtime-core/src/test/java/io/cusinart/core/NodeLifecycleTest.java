@@ -33,10 +33,12 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests how nodes start, fail to start, leave and close. */
+@Tag("cluster")
 @Timeout(90)
 final class NodeLifecycleTest {
 

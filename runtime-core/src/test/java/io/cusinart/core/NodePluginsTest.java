@@ -27,11 +27,13 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plugins on real nodes, found by a class loader as those of {@code --lib} are. */
+@Tag("cluster")
 @Timeout(120)
 final class NodePluginsTest {
 

@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests nodes that are removed from the cluster while their processes continue. All tests fail if
  * the meaning of the setting {@code come-back} is inverted.
  */
+@Tag("cluster")
 @Timeout(120)
 final class NodeRejoinTest {
 

@@ -23,11 +23,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a program leaves on a worker, while it runs and after it has ended. */
+@Tag("cluster")
 @Timeout(180)
 public final class ProgramLifecycleTest {
 

@@ -39,6 +39,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
  * Tests the permissions of each role: everything else is denied with the reason and written to the
  * audit log. Fails if OperatorService.dispatch does not check roles.
  */
+@Tag("cluster")
 @Timeout(60)
 final class RolePermissionsTest {
 

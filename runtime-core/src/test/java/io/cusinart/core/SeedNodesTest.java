@@ -10,12 +10,14 @@ import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
  * Tests that nodes find each other through their seeds, also if the first seed is dead or restarts.
  */
+@Tag("cluster")
 @Timeout(90)
 final class SeedNodesTest {
 

@@ -8,11 +8,13 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.settings.NodeSettings;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which nodes accept the ordinary classes of a program. */
+@Tag("cluster")
 @Timeout(180)
 final class ShippedTypesTest {
   private static final DistributedComputation<Box, Box> WRAP = (box, _) -> new Box("outer", box);

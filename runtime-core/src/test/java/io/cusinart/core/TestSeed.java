@@ -31,6 +31,11 @@ public final class TestSeed implements TestWatcher {
     }
   }
 
+  /** Returns the number of seeds to try: all of them, or a tenth in the profile {@code fast}. */
+  public static int count(int all) {
+    return Boolean.getBoolean("test.fast") ? Math.ceilDiv(all, 10) : all;
+  }
+
   /** Returns the option that repeats a run with the given seed. */
   public static String option(long seed) {
     return "-D" + PROPERTY + "=" + seed;

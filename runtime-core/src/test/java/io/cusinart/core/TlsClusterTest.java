@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests real nodes with certificates, which encrypt both of their ports. */
+@Tag("cluster")
 @Timeout(120)
 final class TlsClusterTest {
 

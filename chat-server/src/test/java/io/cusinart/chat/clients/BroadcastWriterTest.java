@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class BroadcastWriterTest {
 
-  private static final int SEEDS = 2_000;
+  private static final int SEEDS = TestSeed.count(2_000);
   private static final int OUTPUTS = 100;
 
   /** A user, with the text that it should receive according to the enqueued outputs. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RoomSimulationTest {
 
-  private static final int SEEDS = 5_000;
+  private static final int SEEDS = TestSeed.count(5_000);
 
   /** The events on their way from one server to another. */
   private static final class Link {

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the script of a step in a local {@code bash}, as {@code sshd} would. */
+@Tag("cluster")
 final class HostShellTest {
 
   private static final SshHost ADA = SshHost.parse("ada");

@@ -34,11 +34,13 @@ import javax.net.SocketFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard over real sockets, and as a service of a real node. */
+@Tag("cluster")
 @Timeout(180)
 final class DashboardTest {
   private static final List<String> ROUTES =

@@ -19,9 +19,11 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The programs of docs/guide/dataflow.md that need no file store. */
+@Tag("cluster")
 final class DataflowGuideTest {
 
   private static final LocalCluster CLUSTER = Cusinart.local(2);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The provisioner for Kubernetes against {@link MockApiServer}. */
+@Tag("cluster")
 final class KubernetesProvisionerTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

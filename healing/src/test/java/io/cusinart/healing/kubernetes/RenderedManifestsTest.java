@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.testkit.process.FreePorts;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The output of {@code kubectl kustomize deploy/kubernetes}. Skipped without kubectl. */
+@Tag("cluster")
 final class RenderedManifestsTest {
 
   @Test

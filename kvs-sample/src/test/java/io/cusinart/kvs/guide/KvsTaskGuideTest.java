@@ -12,10 +12,12 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.kvs.KvsClient;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the guide's task that uses the store, on real nodes. */
+@Tag("cluster")
 @Timeout(120)
 final class KvsTaskGuideTest {
 

@@ -11,6 +11,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Orders;
 import io.cusinart.core.protocol.Reply.Results;
@@ -55,7 +56,7 @@ import org.junit.jupiter.api.Test;
  */
 final class BatchSimulationTest {
 
-  private static final int SEEDS = 10_000;
+  private static final int SEEDS = TestSeed.count(10_000);
   private static final KernelSettings KERNEL = NodeSettings.defaults().kernel();
   private static final Timing TIMING = new Timing(1, 1_000);
 

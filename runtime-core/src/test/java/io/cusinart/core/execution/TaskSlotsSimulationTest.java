@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 final class TaskSlotsSimulationTest {
 
-  private static final int SEEDS = 150;
+  private static final int SEEDS = TestSeed.count(150);
   private static final int MOST_ROOTS = 400;
   private static final int MOST_DEPTH = 12;
 

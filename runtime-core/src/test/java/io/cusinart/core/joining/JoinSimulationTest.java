@@ -33,7 +33,7 @@ final class JoinSimulationTest {
    * Number of simulated networks. Each run draws others; {@code -Plong} draws ten times as many.
    */
   private static final int SEEDS =
-      System.getProperty("test.long-runs", "").isEmpty() ? 1_000 : 20_000;
+      System.getProperty("test.long-runs", "").isEmpty() ? TestSeed.count(1_000) : 20_000;
 
   private static final int ROUNDS = 30;
   private static final Duration ROUND = Duration.ofSeconds(2);

@@ -34,7 +34,7 @@ final class SeedStartSimulationTest {
    * Number of simulated networks. Each run draws others; {@code -Plong} draws ten times as many.
    */
   private static final int SEEDS =
-      System.getProperty("test.long-runs", "").isEmpty() ? 1_000 : 20_000;
+      System.getProperty("test.long-runs", "").isEmpty() ? TestSeed.count(1_000) : 20_000;
 
   private static final int FORM_AFTER_MILLIS = 5_000;
   private static final int END_MILLIS = 25_000;

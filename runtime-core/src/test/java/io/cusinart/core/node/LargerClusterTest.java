@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import scala.Option;
 
 /** Seven workers, which is two more than the largest cluster in which all monitor each other. */
+@Tag("cluster")
 @Timeout(180)
 final class LargerClusterTest {
   private static final int WORKERS = 7;

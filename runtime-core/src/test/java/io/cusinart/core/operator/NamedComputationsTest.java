@@ -17,10 +17,12 @@ import java.time.ZonedDateTime;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Replies to the operator when a computation is run by its class name, above all when it fails. */
+@Tag("cluster")
 @Timeout(60)
 final class NamedComputationsTest {
 

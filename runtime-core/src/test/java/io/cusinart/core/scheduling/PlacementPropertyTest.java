@@ -10,6 +10,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Placement;
 import io.cusinart.api.Target;
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.balancing.BalancingStrategy;
 import io.cusinart.core.balancing.CostAware;
 import io.cusinart.core.balancing.LeastLoaded;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Properties that hold for generated clusters and tasks. Failures name the seed. */
 class PlacementPropertyTest {
 
-  private static final int SEEDS = 5_000;
+  private static final int SEEDS = TestSeed.count(5_000);
   private static final List<BalancingStrategy> STRATEGIES =
       List.of(
           new CostAware(),

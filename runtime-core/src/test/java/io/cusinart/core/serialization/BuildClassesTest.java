@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.None$;
 import scala.Tuple2;
@@ -36,6 +37,7 @@ import scala.runtime.BoxedUnit;
 
 /** Tests the codec of a shipped build, which needs no allow-list. */
 // The tests know the classes of the values that they have put into boxes.
+@Tag("cluster")
 @SuppressWarnings("unchecked")
 final class BuildClassesTest {
   private final UserObjectCodec guarded = Codecs.create(Codecs.MAX_DEPTH, 4 << 20);

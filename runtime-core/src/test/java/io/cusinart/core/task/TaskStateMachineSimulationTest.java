@@ -9,6 +9,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.TestSeed;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 final class TaskStateMachineSimulationTest {
 
-  private static final int SEEDS = 10_000;
+  private static final int SEEDS = TestSeed.count(10_000);
 
   @Test
   void everyOrderOfEventsGivesATaskExactlyOneOutcome() {

@@ -2,6 +2,7 @@ package io.cusinart.core.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.transport.Peers.RecordingListener;
 import io.netty.buffer.ByteBuf;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NoLeaks.class)
 final class ProtocolFuzzTest {
 
-  private static final int CASES = 100_000;
+  private static final int CASES = TestSeed.count(100_000);
 
   private static byte[] bytes(Random random, int most) {
     byte[] bytes = new byte[random.nextInt(most + 1)];

@@ -3,6 +3,7 @@ package io.cusinart.core.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.ProtocolFailure;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(NoLeaks.class)
 final class WireTest {
 
-  private static final int CASES = 100_000;
+  private static final int CASES = TestSeed.count(100_000);
 
   /** A field to write; the type of the value selects the encoding. */
   private record Field(int number, Object value) {}

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.state.ConflictResolver;
 import io.cusinart.samples.CommandResult;
 import io.cusinart.testkit.state.ResolverCheck;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("cluster")
 class CartsTest {
 
   @Test

@@ -3,10 +3,12 @@ package io.cusinart.samples.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.samples.CommandResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
+@Tag("cluster")
 class VisitsTest {
 
   @Test

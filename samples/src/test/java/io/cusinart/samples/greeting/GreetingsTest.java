@@ -9,9 +9,11 @@ import io.cusinart.samples.CommandResult;
 import io.cusinart.testkit.services.SimulatedCluster;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the sample service on simulated nodes and on real ones. */
+@Tag("cluster")
 final class GreetingsTest {
 
   // tag::simulated

@@ -17,10 +17,12 @@ import io.cusinart.testkit.computation.TaskHarness;
 import io.cusinart.testkit.computation.TaskRun;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the code of the guides to plugins and to tasks that use services. */
+@Tag("cluster")
 @Timeout(120)
 final class PluginGuideTest {
 

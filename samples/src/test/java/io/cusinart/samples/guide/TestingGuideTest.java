@@ -16,11 +16,13 @@ import io.cusinart.testkit.junit.ProcessClusterExtension;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The code of the guide to testing; its regions stand there word for word. */
+@Tag("cluster")
 class TestingGuideTest {
 
   // tag::computation

@@ -8,10 +8,12 @@ import io.cusinart.core.program.ValueSerializer;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the code of {@code docs/guide/types.md}. A test resource registers the serializer. */
+@Tag("cluster")
 @Timeout(60)
 final class TypesGuideTest {
 

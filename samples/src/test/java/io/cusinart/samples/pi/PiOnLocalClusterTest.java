@@ -7,10 +7,12 @@ import io.cusinart.testkit.computation.TaskHarness;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("cluster")
 @Timeout(60)
 class PiOnLocalClusterTest {
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens a data directory that version ea3c4411 left after a crash: the orders 1 to 30, partly in
  * snapshots and partly in logs. The archive never changes; later formats get their own.
  */
+@Tag("cluster")
 @Timeout(120)
 final class EntityCompatibilityTest {
 

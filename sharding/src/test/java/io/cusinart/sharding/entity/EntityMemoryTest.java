@@ -8,8 +8,10 @@ import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 final class EntityMemoryTest {
 
   private static final long MIB = 1 << 20;

@@ -27,11 +27,13 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Props;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests in-memory entities on two real nodes. */
+@Tag("cluster")
 @Timeout(120)
 final class InMemoryEntitiesTest {
 

@@ -19,9 +19,11 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The code of the guide to entities; its regions stand there word for word. */
+@Tag("cluster")
 final class EntityGuideTest {
 
   // tag::entity

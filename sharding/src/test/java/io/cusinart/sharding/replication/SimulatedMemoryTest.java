@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the placement of replicas on nodes whose memory budget is short. */
+@Tag("cluster")
 final class SimulatedMemoryTest {
 
   private static final int MIB = 1 << 20;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the founding of shards, and a drain, on real nodes in this JVM. */
+@Tag("cluster")
 final class StoreFoundingTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
