@@ -4,8 +4,8 @@ import io.cusinart.log.CommitLogs;
 import io.cusinart.log.LogProcessor;
 
 /**
- * Turns a log of orders into a log of invoices, on the cluster of {@code cusinart up --service
- * log}. Run it with {@code cusinart submit examples/Billing.java}.
+ * Turns a log of orders into a log of invoices, on the cluster of {@code cusinart up --nodes 3
+ * --service log}. Run it with {@code cusinart submit examples/Billing.java}.
  */
 public class Billing {
 

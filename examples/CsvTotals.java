@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /**
  * Adds up the column "amount" for each "city" in the CSV files of the bucket "sales", on the
- * cluster of {@code cusinart up --service files}. Run it with {@code cusinart submit
+ * cluster of {@code cusinart up --nodes 3 --service files}. Run it with {@code cusinart submit
  * examples/CsvTotals.java}.
  */
 public class CsvTotals {

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * Counts the words of all files in the bucket "books", on the cluster of {@code cusinart up
- * --service files}. Run it with {@code cusinart submit examples/WordCount.java}.
+ * --nodes 3 --service files}. Run it with {@code cusinart submit examples/WordCount.java}.
  */
 public class WordCount {
 
