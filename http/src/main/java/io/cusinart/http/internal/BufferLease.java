@@ -44,11 +44,7 @@ public final class BufferLease {
 
   /** Reserves memory if the lease is open and the budget has room now. */
   public boolean tryAdd(long more) {
-    if (add(more)) {
-      return true;
-    }
-    change(-more);
-    return false;
+    return more <= 0 ? add(more) : port.registry().tryGrow(this, more);
   }
 
   /**

@@ -140,12 +140,27 @@ final class ClientRegistry {
 
   /** Returns whether a lease may have the size that it has just reached, after making room. */
   boolean allows(ClientPort port, long leaseBytes) {
+    return hasRoom(port, leaseBytes, 0);
+  }
+
+  /**
+   * Implements {@link BufferLease#tryAdd}. The memory is counted only once it is granted. Otherwise
+   * many attempts that are about to be refused would together leave no room for short requests.
+   */
+  synchronized boolean tryGrow(BufferLease lease, long more) {
+    return !lease.isClosed()
+        && hasRoom(lease.port(), lease.activity().bytes() + more, more)
+        && lease.change(more) > 0;
+  }
+
+  private boolean hasRoom(ClientPort port, long leaseBytes, long uncountedBytes) {
     MemoryLimits limits = port.limits();
-    long ceiling = limits.forLease(leaseBytes);
+    long ceiling = limits.forLease(leaseBytes) - uncountedBytes;
     if (usedBytes() > ceiling) {
       reclaim(usedBytes() - ceiling, limits);
     }
-    return usedBytes() <= ceiling || limits.isAlone(leaseBytes, port.account().usedBytes());
+    return usedBytes() <= ceiling
+        || limits.isAlone(leaseBytes, port.account().usedBytes() + uncountedBytes);
   }
 
   /** Revokes the leases of stalled and slow clients until this much memory is released. */

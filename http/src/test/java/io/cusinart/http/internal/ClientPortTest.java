@@ -43,11 +43,17 @@ final class ClientPortTest {
     }
   }
 
+  private Runnable onLimitLookup = () -> {};
   private final ClientRegistry registry =
-      new ClientRegistry(MemoryBudget.ofHeap(128 * MIB), DESCRIPTORS);
+      new ClientRegistry(MemoryBudget.ofHeap(128 * MIB, this::spareBytes), DESCRIPTORS);
   private final ClientPort log = port("log");
   private final ClientPort kvs = port("kvs");
   private final List<Client> clients = new ArrayList<>();
+
+  private long spareBytes() {
+    onLimitLookup.run();
+    return Long.MAX_VALUE;
+  }
 
   private ClientPort port(String service) {
     return new ClientPort(registry, registry.accountOf(service), ConnectionSettings.defaults());
@@ -106,6 +112,18 @@ final class ClientPortTest {
 
     assertThat(log.hasAmpleMemory()).isFalse();
     assertThat(kvs.hasAmpleMemory()).isTrue();
+  }
+
+  @Test
+  void memoryThatIsRefusedIsNeverCounted() {
+    holding(log, BUSY, 30 * MIB);
+    var seenBytes = new ArrayList<Long>();
+    MemoryBudget.Buffers account = registry.accountOf("log");
+    onLimitLookup = () -> seenBytes.add(account.usedBytes());
+
+    assertThat(holding(log, BUSY, 0).lease().tryAdd(12 * MIB)).isFalse();
+
+    assertThat(seenBytes).containsOnly(30L * MIB);
   }
 
   @Test
