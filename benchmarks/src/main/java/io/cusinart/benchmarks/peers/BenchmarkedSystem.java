@@ -113,7 +113,7 @@ public enum BenchmarkedSystem {
     return switch (suite) {
       case TASKS -> List.of(values());
       case STATE -> List.of(CUSINART, HAZELCAST, INFINISPAN, IGNITE, PEKKO);
-      case JOBS -> List.of(CUSINART, HAZELCAST, IGNITE);
+      case JOBS, GRANULARITY -> List.of(CUSINART, HAZELCAST, IGNITE);
     };
   }
 

@@ -17,6 +17,7 @@ import io.cusinart.benchmarks.load.Burn;
 import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -82,8 +83,14 @@ public final class CusinartPeer implements Peer {
           switch (body) {
             case NO_OP -> client.engine().submit(new NoOp(), number, Options.DEFAULT);
             case BURN -> client.engine().submit(new Burn(), number, Options.DEFAULT);
+            case SPIN -> client.engine().submit(new Spin(), number, Options.DEFAULT);
           },
           callback);
+    }
+
+    @Override
+    public List<Long> spinAll(int micros, int count) {
+      return client.engine().mapAll(new Spin(), Collections.nCopies(count, micros));
     }
 
     @Override
@@ -110,6 +117,19 @@ public final class CusinartPeer implements Peer {
 
     @Override
     public ComputationCost estimateCost(Integer number) {
+      return ComputationCost.LIGHT;
+    }
+  }
+
+  record Spin() implements DistributedComputation<Integer, Long> {
+
+    @Override
+    public Long execute(Integer micros, TaskContext context) {
+      return TaskKind.SPIN.run(micros);
+    }
+
+    @Override
+    public ComputationCost estimateCost(Integer micros) {
       return ComputationCost.LIGHT;
     }
   }

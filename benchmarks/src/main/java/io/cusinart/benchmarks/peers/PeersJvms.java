@@ -50,7 +50,8 @@ final class PeersJvms implements AutoCloseable {
   void run(int victim, Consumer<DriverMessage> listener) {
     JavaProcess measuring =
         switch (plan.suite()) {
-          case TASKS -> startDriver(pickPorts(), victim);
+          case TASKS -> startDriver("driver", pickPorts(), victim);
+          case GRANULARITY -> startDriver("granularity", pickPorts(), victim);
           case STATE -> startCounters(pickPorts());
           case JOBS -> startJobs();
         };
@@ -108,7 +109,7 @@ final class PeersJvms implements AutoCloseable {
   }
 
   /** Starts the members and then the driver, which measures. */
-  private JavaProcess startDriver(String ports, int victim) {
+  private JavaProcess startDriver(String role, String ports, int victim) {
     long forkedMillis = System.currentTimeMillis();
     for (int i = 1; i <= PeersPlan.MEMBERS; i++) {
       String number = Integer.toString(i);
@@ -120,7 +121,7 @@ final class PeersJvms implements AutoCloseable {
         true,
         own ->
             List.of(
-                "driver",
+                role,
                 ports,
                 own,
                 Long.toString(plan.length().toNanos()),

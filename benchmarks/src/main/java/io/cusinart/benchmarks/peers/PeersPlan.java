@@ -79,7 +79,7 @@ public record PeersPlan(
 
   private String describeProcesses() {
     return switch (suite) {
-      case TASKS -> String.format(Locale.ROOT, "%d members and a driver", MEMBERS);
+      case TASKS, GRANULARITY -> String.format(Locale.ROOT, "%d members and a driver", MEMBERS);
       case STATE ->
           String.format(
               Locale.ROOT, "%d members, of which one runs the program that counts", MEMBERS);
@@ -121,6 +121,13 @@ public record PeersPlan(
               "a job has %d tasks and new submitters; the event time is %.1f s after its start",
               JobScenario.EQUAL.taskMillis(length).size(),
               seconds / 5);
+      case GRANULARITY ->
+          String.format(
+              Locale.ROOT,
+              "a warm-up of %.1f s for each way to submit; a measurement is %.1f s, after %.1f s of the same load",
+              5 * seconds,
+              seconds,
+              seconds / 3);
     };
   }
 }

@@ -10,7 +10,9 @@ public enum BenchmarkSuite {
   /** Replicated counters. */
   STATE(Metric.HERE_1, Metric.MAJORITY_64),
   /** Whole jobs of many tasks. */
-  JOBS(Metric.JOB_EQUAL, Metric.JOB_KILL);
+  JOBS(Metric.JOB_EQUAL, Metric.JOB_KILL),
+  /** The overhead for tasks of several lengths. */
+  GRANULARITY(Metric.SINGLE_10US, Metric.ALL_METG);
 
   private final Metric first;
   private final Metric last;

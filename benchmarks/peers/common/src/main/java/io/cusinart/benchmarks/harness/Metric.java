@@ -118,7 +118,43 @@ public enum Metric {
       "one worker is killed",
       Metric.RATIO,
       "the last worker gets SIGKILL at the event time; the ideal queue requeues its running tasks"
-          + " immediately");
+          + " immediately"),
+  SINGLE_10US(
+      "10 µs, singly: task code",
+      "%",
+      "the share of the CPU time of driver and members that is spent in task code; each task is submitted by itself, with 64 in flight"),
+  SINGLE_10US_SWITCHES(
+      "  context switches",
+      "1/task",
+      "voluntary context switches of all their threads, for each task"),
+  SINGLE_100US("100 µs, singly: task code", "%", "the same"),
+  SINGLE_100US_SWITCHES("  context switches", "1/task", "the same"),
+  SINGLE_1MS("1 ms, singly: task code", "%", "the same"),
+  SINGLE_1MS_SWITCHES("  context switches", "1/task", "the same"),
+  SINGLE_10MS("10 ms, singly: task code", "%", "the same"),
+  SINGLE_10MS_SWITCHES("  context switches", "1/task", "the same"),
+  SINGLE_METG(
+      "shortest task with 50 %, singly",
+      "µs",
+      "METG(50%) of Task Bench, interpolated between the measured lengths; the shortest of them if all keep 50 %"),
+  ALL_10US(
+      "10 µs, in one call: task code",
+      "%",
+      "the share of the CPU time of driver and members that is spent in task code; one call at a time submits 1 s of work, but at most 10,000 tasks: mapAll, Hazelcast's invokeAll, Ignite's call with a collection"),
+  ALL_10US_SWITCHES(
+      "  context switches",
+      "1/task",
+      "voluntary context switches of all their threads, for each task"),
+  ALL_100US("100 µs, in one call: task code", "%", "the same"),
+  ALL_100US_SWITCHES("  context switches", "1/task", "the same"),
+  ALL_1MS("1 ms, in one call: task code", "%", "the same"),
+  ALL_1MS_SWITCHES("  context switches", "1/task", "the same"),
+  ALL_10MS("10 ms, in one call: task code", "%", "the same"),
+  ALL_10MS_SWITCHES("  context switches", "1/task", "the same"),
+  ALL_METG(
+      "shortest task with 50 %, in one call",
+      "µs",
+      "METG(50%) of Task Bench, interpolated between the measured lengths; the shortest of them if all keep 50 %");
 
   /** The unit of a job's duration relative to the ideal queue. */
   public static final String RATIO = "x ideal";

@@ -1,5 +1,7 @@
 package io.cusinart.benchmarks.harness;
 
+import java.util.List;
+
 /**
  * The client of a measured system. Called by one thread at a time, and while a member is killed,
  * also by the threads that report failures.
@@ -24,5 +26,10 @@ public interface PeerDriver {
   /** Returns false if the system cannot submit many tasks at once. */
   default boolean hasBulk() {
     return true;
+  }
+
+  /** Runs {@link TaskKind#SPIN} this many times in one call, and returns the results. Blocks. */
+  default List<Long> spinAll(int micros, int count) throws Exception {
+    throw new MeasurementFailure("the system is not part of this benchmark");
   }
 }

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  * counter program, {@code counter INDEX PORTS DIRECTORY LENGTH-NANOS}. Jobs have workers, {@code
  * worker INDEX PORTS DIRECTORY}, and a driver of their own, {@code jobs PORTS DIRECTORY SCENARIOS
  * LENGTH-NANOS SUBMITTER-PORTS VICTIM-PID}. A member that only reports its view of the cluster is
- * {@code scale INDEX PORTS DIRECTORY}. Lists are comma-separated.
+ * {@code scale INDEX PORTS DIRECTORY}. The driver {@code granularity} has the arguments of {@code
+ * driver}. Lists are comma-separated.
  */
 public final class PeerMain {
 
@@ -36,7 +37,7 @@ public final class PeerMain {
           // Waits until it is killed, because some systems have no thread that keeps the JVM alive.
           new CountDownLatch(1).await();
         }
-        case "driver" -> runDriver(loadService(Peer.class), args);
+        case "driver", "granularity" -> runDriver(loadService(Peer.class), args);
         case "counter" -> runCounter(loadService(CounterPeer.class), args);
         case "worker" ->
             new JobWorkers(parseAddress(Integer.parseInt(args[1]), args[2], args[3]))
@@ -75,7 +76,11 @@ public final class PeerMain {
             Long.parseLong(args[4]),
             Integer.parseInt(args[5]),
             splitList(args[6]).map(Long::valueOf).toList());
-    new DriverRun(peer, address, plan, PeerMain::send).run();
+    if (args[0].equals("granularity")) {
+      new GranularityRun(peer, address, plan, PeerMain::send).run();
+    } else {
+      new DriverRun(peer, address, plan, PeerMain::send).run();
+    }
     finish();
   }
 

@@ -33,7 +33,7 @@ public record ProcessSize(long residentBytes, int threads) {
         KIBI * number(status, "VmRSS:"), Math.toIntExact(number(status, "Threads:")));
   }
 
-  private static long number(String status, String key) {
+  static long number(String status, String key) {
     return status
         .lines()
         .filter(line -> line.startsWith(key))

@@ -5,7 +5,9 @@ public enum TaskKind {
   /** Returns the number of the task, so that only the cost of the system is measured. */
   NO_OP(0),
   /** Uses a millisecond of CPU time, and returns the nanoseconds actually used. */
-  BURN(1);
+  BURN(1),
+  /** Uses as many microseconds of CPU time as its number, and returns the nanoseconds used. */
+  SPIN(2);
 
   private static final long BURN_NANOS = 1_000_000;
 
@@ -30,6 +32,7 @@ public enum TaskKind {
     return switch (code) {
       case 0 -> NO_OP;
       case 1 -> BURN;
+      case 2 -> SPIN;
       default -> throw new IllegalArgumentException("unknown task code " + code);
     };
   }
@@ -46,6 +49,7 @@ public enum TaskKind {
     return switch (this) {
       case NO_OP -> number;
       case BURN -> CpuBurn.burn(BURN_NANOS, number);
+      case SPIN -> CpuBurn.burnPrecisely(1_000L * number);
     };
   }
 }

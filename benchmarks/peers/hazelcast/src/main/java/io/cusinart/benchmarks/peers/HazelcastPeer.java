@@ -18,10 +18,13 @@ import io.cusinart.benchmarks.harness.Peer;
 import io.cusinart.benchmarks.harness.PeerDriver;
 import io.cusinart.benchmarks.harness.SequenceChecker;
 import io.cusinart.benchmarks.harness.TaskKind;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -141,6 +144,16 @@ public final class HazelcastPeer implements Peer {
     @Override
     public void submit(TaskKind body, int number, CompletionCallback<Long> callback) {
       executor.submit(new HazelcastTasks.BodyTask(body, number), new Callback<>(callback));
+    }
+
+    @Override
+    public List<Long> spinAll(int micros, int count) throws Exception {
+      var task = new HazelcastTasks.BodyTask(TaskKind.SPIN, micros);
+      var results = new ArrayList<Long>(count);
+      for (Future<Long> each : executor.invokeAll(Collections.nCopies(count, task))) {
+        results.add(each.get());
+      }
+      return results;
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.cache.processor.EntryProcessorResult;
 import javax.cache.processor.MutableEntry;
 import org.apache.ignite.Ignite;
@@ -117,6 +118,12 @@ public final class IgnitePeer implements Peer {
     @Override
     public void submit(TaskKind body, int number, CompletionCallback<Long> callback) {
       tell(compute.callAsync(new BodyTask(body, number)), callback);
+    }
+
+    @Override
+    public List<Long> spinAll(int micros, int count) {
+      var tasks = Stream.generate(() -> new BodyTask(TaskKind.SPIN, micros)).limit(count).toList();
+      return List.copyOf(compute.call(tasks));
     }
 
     @Override
