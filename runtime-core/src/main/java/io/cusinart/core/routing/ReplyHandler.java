@@ -63,7 +63,7 @@ final class ReplyHandler {
     }
   }
 
-  /** Handles the replies of one frame of a channel, on its event loop. */
+  /** Handles the replies of one frame of a channel, and sends held tasks, on its event loop. */
   void handleFrame(List<Reply> replies, ActorRef<SubmitterActor.Command> submitter) {
     submissions.completeInBatch(() -> {
       for (Reply reply : replies) {

@@ -112,6 +112,11 @@ public final class HeldTasks<T> {
     return flow == null ? List.of() : flow.tickets.stream().limit(limit).toList();
   }
 
+  /** Returns whether a task of this flow is held. */
+  public boolean hasFlow(FlowKey flow) {
+    return flows.containsKey(flow);
+  }
+
   /** Adds a task. */
   public void add(Ticket<T> ticket, long nowNanos) {
     TaskFlow flow = flows.get(ticket.flow());

@@ -46,6 +46,7 @@ public final class TaskScheduler {
   private final BalancingStrategy strategy;
   private final String name;
   private final boolean wantsAll;
+  private final boolean builtIn;
   private final Consumer<String> warnings;
   private final Prediction prediction;
   private final KeyOwnerResolver owners;
@@ -67,6 +68,7 @@ public final class TaskScheduler {
     // strategy.
     this.name = strategy.name();
     this.wantsAll = strategy.wantsAll();
+    this.builtIn = BUILT_IN.stream().anyMatch(each -> each.getClass() == strategy.getClass());
     this.warnings = warnings;
     this.prediction = prediction;
     this.owners = owners;
@@ -162,6 +164,11 @@ public final class TaskScheduler {
   /** Adds the owner of the key to a request whose target names a key. */
   public TaskRequest resolve(TaskRequest request) {
     return owners.resolve(request);
+  }
+
+  /** Returns whether the strategy is a built-in one, which never blocks. */
+  public boolean hasBuiltInStrategy() {
+    return builtIn;
   }
 
   boolean wantsAll() {

@@ -16,15 +16,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
  * Holds the tasks for which no worker has capacity, in the order that {@link HeldTasks} decides.
  * Thread-safe. Methods that take a task need its lock, which is always taken before the queue's.
  *
- * <p>The queue is bounded by the engine's limits for tasks in flight. It is drained by the
- * submitter actor, because a placement may run a user's strategy, which event loops must not.
+ * <p>The queue is bounded by the engine's limits for tasks in flight. One thread at a time drains
+ * it: the event loop that has received results, or the submitter actor. Placements that may run a
+ * user's code are left to the actor.
  */
 final class DispatchQueue {
   /** Limits one drain, so that the actor also gets to its other messages. */
@@ -43,8 +43,7 @@ final class DispatchQueue {
 
   private final HeldTasks<PendingTask> held = new HeldTasks<>();
   private final CostModel costs;
-  private final AtomicBoolean drainRequested = new AtomicBoolean();
-  private volatile Runnable drainer = () -> {};
+  private final DrainLock drainLock = new DrainLock();
   private volatile boolean empty = true;
 
   DispatchQueue(CostModel costs) {
@@ -53,13 +52,13 @@ final class DispatchQueue {
 
   /** Sets the action that has {@link #drain} called soon. */
   void setDrainer(Runnable newDrainer) {
-    drainer = newDrainer;
+    drainLock.setDrainer(newDrainer);
   }
 
   /** Requests a drain if tasks are held, because a worker may have capacity. */
   void requestDrain() {
-    if (!empty && !drainRequested.get() && drainRequested.compareAndSet(false, true)) {
-      drainer.run();
+    if (!empty) {
+      drainLock.request();
     }
   }
 
@@ -77,6 +76,13 @@ final class DispatchQueue {
   private static boolean waitsForHolders(PendingTask entry) {
     TaskDependencies inputs = entry.inputs;
     return inputs != null && inputs.waitsForHolders();
+  }
+
+  /** Returns whether placing a task needs neither the owner of a key nor the location of data. */
+  private static boolean isPlain(PendingTask entry) {
+    return entry.inputs == null
+        && entry.holders.isEmpty()
+        && !(entry.task.options().target() instanceof Target.OwnerOf);
   }
 
   private static boolean isLongestFirst(PendingTask entry) {
@@ -132,6 +138,8 @@ final class DispatchQueue {
     boolean deferred = awaitsLookAhead(entry);
     entry.startHold(ticket, nowNanos);
     synchronized (held) {
+      // A task behind others is offered by the drain that sends them.
+      deferred |= entry.group == null && isPlain(entry) && held.hasFlow(flow);
       held.add(ticket, nowNanos);
       empty = false;
     }
@@ -176,7 +184,23 @@ final class DispatchQueue {
    * @param offer places a task and returns whether it has left its place in the queue
    */
   void drain(Predicate<HeldTasks.Head<PendingTask>> offer) {
-    drainRequested.set(false);
+    drainLock.drain(() -> offerWhile(_ -> true, offer));
+  }
+
+  /**
+   * Runs an action that frees capacity, and then drains on this thread, which saves waking the
+   * actor. The actor takes over at the first task that is not plain.
+   */
+  void drainAfter(Runnable action, Predicate<HeldTasks.Head<PendingTask>> offer) {
+    if (empty) {
+      action.run();
+    } else {
+      drainLock.drainAfter(action, () -> offerWhile(DispatchQueue::isPlain, offer));
+    }
+  }
+
+  private void offerWhile(
+      Predicate<PendingTask> allowed, Predicate<HeldTasks.Head<PendingTask>> offer) {
     HeldTasks<PendingTask>.Round round = held.startRound();
     int offers = 0;
     while (offers < MAX_OFFERS_PER_DRAIN) {
@@ -188,7 +212,9 @@ final class DispatchQueue {
         return;
       }
       HeldTasks.Ticket<PendingTask> ticket = next.get().ticket();
-      if (isPaused(ticket.task())) {
+      if (!allowed.test(ticket.task())) {
+        break;
+      } else if (isPaused(ticket.task())) {
         round.skip(ticket);
       } else if (offerToHolders(next.get(), offer) || offer.test(next.get())) {
         offers++;

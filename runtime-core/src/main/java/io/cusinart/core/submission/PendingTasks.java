@@ -109,9 +109,13 @@ public final class PendingTasks {
     return completions;
   }
 
-  /** Runs a non-blocking action that ends many tasks, whose completions then start together. */
+  /**
+   * Runs a non-blocking action that ends many tasks, whose completions then start together. Held
+   * tasks take their places on this thread, as far as that runs no code of a user.
+   */
   public void completeInBatch(Runnable action) {
-    completions.runBatch(action);
+    boolean builtIn = dependencies.scheduler().get().hasBuiltInStrategy();
+    completions.runBatch(builtIn ? () -> queue.drainAfter(action, driver::offer) : action);
   }
 
   /**

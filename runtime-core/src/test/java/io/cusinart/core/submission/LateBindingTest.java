@@ -12,6 +12,8 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.balancing.BalancingStrategy;
+import io.cusinart.core.balancing.ScoredNode;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
@@ -28,7 +30,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +52,7 @@ final class LateBindingTest {
   private final ClusterViewBuilder views =
       new ClusterViewBuilder(new NodeId("client"), outstanding);
   private final CostModel costs = CostModel.create(kernel.scheduling());
-  private final TaskScheduler scheduler = TaskScheduler.create(kernel.scheduling());
+  private TaskScheduler scheduler = TaskScheduler.create(kernel.scheduling());
   private final PendingTasks tasks =
       new PendingTasks(
           new PendingTasks.Dependencies(
@@ -348,5 +353,70 @@ final class LateBindingTest {
     assertThat(sent())
         .extracting(each -> each.task().sequence() - first)
         .containsExactly(0L, 3L, 4L, 1L, 2L);
+  }
+
+  private AtomicInteger countWakeUps() {
+    var wakeUps = new AtomicInteger();
+    tasks.onDispatchNeeded(wakeUps::incrementAndGet);
+    return wakeUps;
+  }
+
+  private void completeLastOnEventLoop() {
+    var timing = new Reply.Timing(0, 2_000_000_000);
+    tasks.completeInBatch(() ->
+        tasks.attemptEnded(sent().getLast(), new AttemptResult.Returned(), timing, Payload.EMPTY));
+  }
+
+  @Test
+  void theThreadThatReceivesAResultSendsTheNextTask() {
+    workers(A);
+    submit(3, Options.DEFAULT);
+    AtomicInteger wakeUps = countWakeUps();
+
+    submit(ComputationCost.UNKNOWN, Options.DEFAULT);
+    completeLastOnEventLoop();
+
+    assertThat(sent()).hasSize(2);
+    assertThat(wakeUps).hasValue(0);
+  }
+
+  @Test
+  void theStrategyOfAUserIsLeftToTheActor() {
+    scheduler = TaskScheduler.create(kernel.scheduling(), new FirstCandidate(), _ -> {});
+    workers(A);
+    submit(3, Options.DEFAULT);
+
+    assertNextTaskIsLeftToTheActor();
+  }
+
+  @Test
+  void theKeyOwnersOfAUserAreLeftToTheActor() {
+    scheduler = scheduler.withOwners(_ -> Optional.of(new NodeId("w1")), _ -> {});
+    workers(A);
+    submit(3, Options.DEFAULT.withTarget(new Target.OwnerOf("key")));
+
+    assertNextTaskIsLeftToTheActor();
+  }
+
+  private void assertNextTaskIsLeftToTheActor() {
+    AtomicInteger wakeUps = countWakeUps();
+    completeLastOnEventLoop();
+    assertThat(sent()).hasSize(1);
+    assertThat(wakeUps).hasValue(1);
+
+    tasks.dispatchHeld();
+    assertThat(sent()).hasSize(2);
+  }
+
+  private record FirstCandidate() implements BalancingStrategy {
+    @Override
+    public String name() {
+      return "first";
+    }
+
+    @Override
+    public int choose(List<ScoredNode> candidates, long turn, RandomGenerator random) {
+      return 0;
+    }
   }
 }
