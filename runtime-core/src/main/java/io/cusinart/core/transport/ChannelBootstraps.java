@@ -30,6 +30,24 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(2 * FrameEncoder.TARGET_BODY, 8 * FrameEncoder.TARGET_BODY);
 
+  /**
+   * Each arena that a thread has used keeps 4 MiB. Task threads write too, so they would use all of
+   * Netty's default arenas, which are two of each kind for each processor.
+   */
+  private static final int ARENAS =
+      Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
+
+  private static final PooledByteBufAllocator ALLOCATOR =
+      new PooledByteBufAllocator(
+          /* preferDirect= */ true,
+          Math.min(ARENAS, PooledByteBufAllocator.defaultNumHeapArena()),
+          Math.min(ARENAS, PooledByteBufAllocator.defaultNumDirectArena()),
+          PooledByteBufAllocator.defaultPageSize(),
+          PooledByteBufAllocator.defaultMaxOrder(),
+          PooledByteBufAllocator.defaultSmallCacheSize(),
+          PooledByteBufAllocator.defaultNormalCacheSize(),
+          PooledByteBufAllocator.defaultUseCacheForAllThreads());
+
   private static final int MAX_REASON_LENGTH = 500;
 
   /** Maximum time for which a peer that does not read can delay the closing of a connection. */
@@ -50,7 +68,7 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
         .channelFactory(DirectWriteSocketChannel.Server::new)
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
-        .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+        .childOption(ChannelOption.ALLOCATOR, ALLOCATOR)
         .childOption(ChannelOption.RECVBUF_ALLOCATOR, receiveBuffers())
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
   }
@@ -61,7 +79,7 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
         .group(group)
         .channelFactory(DirectWriteSocketChannel::new)
         .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+        .option(ChannelOption.ALLOCATOR, ALLOCATOR)
         .option(ChannelOption.RECVBUF_ALLOCATOR, receiveBuffers())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis());
