@@ -162,7 +162,7 @@ public final class ChannelServer implements StreamHandler {
   public void revokeAll() {
     directGrants = null;
     grants.clear();
-    openChannels.forEach(each -> each.stream.close());
+    openChannels.forEach(ChannelRequests::close);
   }
 
   /**
@@ -252,6 +252,7 @@ public final class ChannelServer implements StreamHandler {
     private final Grant grant;
     private volatile ReplySender replies;
     private volatile Predicate<Reply> channel = _ -> false;
+    private volatile Runnable flush = () -> {};
 
     ChannelRequests(TransportStream stream, Grant grant) {
       this.stream = stream;
@@ -262,6 +263,12 @@ public final class ChannelServer implements StreamHandler {
     void useChannel(ChannelReplies opened) {
       replies = opened;
       channel = opened::offer;
+      flush = opened.channel()::flush;
+    }
+
+    void close() {
+      flush.run();
+      stream.close();
     }
 
     /** Sends the replies that were held back until this submitter's channel opened. */

@@ -7,12 +7,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which results carry a load report: at most one every 20 ms, because reading the load and
+ * Decides which results carry a load report: at most one every 100 ms, because reading the load and
  * rebuilding the cluster view cost more than a tiny task. Thread-safe.
  */
 final class LoadSampler {
 
-  private static final long INTERVAL_NANOS = 20_000_000;
+  private static final long INTERVAL_NANOS = 100_000_000;
 
   private final Supplier<LoadReport> load;
   private final LongSupplier nanoClock;
@@ -25,7 +25,7 @@ final class LoadSampler {
     this.lastNanos = new AtomicLong(nanoClock.getAsLong() - INTERVAL_NANOS);
   }
 
-  /** Returns a load report, or null if one was sent less than 20 ms ago. */
+  /** Returns a load report, or null if one was sent less than 100 ms ago. */
   @Nullable LoadReport sample() {
     long last = lastNanos.get();
     long now = nanoClock.getAsLong();

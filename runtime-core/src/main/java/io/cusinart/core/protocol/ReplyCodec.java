@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   INSTANCE;
 
+  /** The resolution of an event loop's timers. */
+  private static final long MIN_LINGER_NANOS = 1_000_000;
+
+  private static final long MAX_LINGER_NANOS = 5_000_000;
+  private static final int MAX_LINGERING_BYTES = 4_096;
+
   private static final int COMPLETED = 1;
   private static final int THREW = 2;
   private static final int UNUSABLE = 3;
@@ -67,6 +73,19 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   @Override
   public boolean keepsOrder(Reply reply) {
     return reply instanceof Reply.Missing || reply instanceof Reply.Finished;
+  }
+
+  /**
+   * Lets a small result linger for half of the time that its task has waited in the queue. A worker
+   * with a backlog then wakes its submitter once for several results.
+   */
+  @Override
+  public long lingerNanos(Reply reply) {
+    if (!(reply instanceof Reply.Completed done) || done.result().size() > MAX_LINGERING_BYTES) {
+      return 0;
+    }
+    long nanos = Math.min(done.timing().queuedNanos() / 2, MAX_LINGER_NANOS);
+    return nanos < MIN_LINGER_NANOS ? 0 : nanos;
   }
 
   @Override

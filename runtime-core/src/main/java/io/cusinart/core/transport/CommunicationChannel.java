@@ -106,7 +106,7 @@ public final class CommunicationChannel<S, R> implements StreamListener {
    *     mostSent}; the channel stays open
    */
   public boolean send(S message) {
-    return outbox.offer(message, NO_CORRELATION);
+    return outbox.offer(message, NO_CORRELATION, format.writer().lingerNanos(message));
   }
 
   /**
@@ -128,7 +128,7 @@ public final class CommunicationChannel<S, R> implements StreamListener {
     long deadline = System.nanoTime() + timeout.toNanos();
     long correlation = pendingRequests.add(reply, timeout, deadline);
     try {
-      if (!outbox.offer(message, correlation)) {
+      if (!outbox.offer(message, correlation, 0)) {
         pendingRequests.fail(correlation, notSent());
       }
     } catch (RuntimeException unsendable) { // too large, or thrown by the writer's code
@@ -152,7 +152,7 @@ public final class CommunicationChannel<S, R> implements StreamListener {
    */
   private void reply(S reply, long request) {
     try {
-      if (!outbox.offer(reply, PendingRequests.replyTo(request)) && !closed) {
+      if (!outbox.offer(reply, PendingRequests.replyTo(request), 0) && !closed) {
         failReply(request, "more than cusinart.transport.max-queued-bytes wait for the requester");
       }
     } catch (RuntimeException unsendable) { // too large, or thrown by the writer's code
@@ -223,6 +223,11 @@ public final class CommunicationChannel<S, R> implements StreamListener {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Has the messages written that {@linkplain MessageWriter#lingerNanos linger}. */
+  public void flush() {
+    outbox.scheduleWrite();
   }
 
   /** Returns the estimated size of the waiting messages in bytes. */

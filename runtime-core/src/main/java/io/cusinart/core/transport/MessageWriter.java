@@ -23,4 +23,12 @@ public interface MessageWriter<S> {
    * small messages may.
    */
   boolean keepsOrder(S message);
+
+  /**
+   * Returns how long a message may wait for others, so that they share a frame; 0 if it must be
+   * written as soon as possible.
+   */
+  default long lingerNanos(S message) {
+    return 0;
+  }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.core.transport;
 
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,6 +34,9 @@ final class Outbox<S> {
    */
   private final AtomicBoolean writing = new AtomicBoolean();
 
+  /** Set while a timer is pending that writes the lingering messages. */
+  private final AtomicBoolean lingering = new AtomicBoolean();
+
   // The following fields are used only by the thread that has set `writing`.
   private final MessageFramer<S> framer;
   private long writtenNanos = System.nanoTime() - GATHER_NANOS;
@@ -53,17 +57,22 @@ final class Outbox<S> {
   /**
    * Queues a message and returns true, or returns false if the outbox is closed or full.
    *
+   * @param lingerNanos how long the message may wait for others, if any are expected
    * @throws io.cusinart.api.RuntimeFailure.Invalid if the message exceeds the maximum size
    */
-  boolean offer(S message, long correlation) {
+  boolean offer(S message, long correlation, long lingerNanos) {
     if (closed || !queue.offer(message, correlation)) {
       return false;
     }
-    writeQueued();
+    if (lingerNanos > 0 && !quiet.getAsBoolean()) {
+      writeAfter(lingerNanos);
+    } else {
+      writeQueued();
+    }
     return true;
   }
 
-  /** Queues a message like {@link #offer(Object, long)}, also if the outbox is full. */
+  /** Queues a message like {@link #offer(Object, long, long)}, also if the outbox is full. */
   boolean offer(QueuedMessage.ReplyFailure<S> failure) {
     if (closed || !queue.offer(failure)) {
       return false;
@@ -79,6 +88,20 @@ final class Outbox<S> {
       } else {
         writeOnEventLoop();
       }
+    }
+  }
+
+  private void writeAfter(long nanos) {
+    if (lingering.compareAndSet(false, true)
+        && stream.schedule(Duration.ofNanos(nanos), this::writeLingering) == null) {
+      scheduleWrite();
+    }
+  }
+
+  private void writeLingering() {
+    lingering.set(false);
+    if (!queue.isEmpty() && writing.compareAndSet(false, true)) {
+      drain();
     }
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class LoadSamplerTest {
 
-  private static final long INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
+  private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private final AtomicInteger readings = new AtomicInteger();
   private final AtomicLong clock = new AtomicLong(-5);
