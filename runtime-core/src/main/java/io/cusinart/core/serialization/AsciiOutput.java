@@ -56,22 +56,22 @@ final class AsciiOutput extends Output {
    */
   @Override
   public void writeBytes(byte[] bytes, int offset, int count) {
-    long wanted = (long) position + count + SPARE_BYTES;
-    if (count < LARGE_BYTES
-        || getOutputStream() != null
-        || wanted <= capacity
-        || wanted > maxCapacity) {
-      super.writeBytes(bytes, offset, count);
-      return;
+    if (count >= LARGE_BYTES && getOutputStream() == null) {
+      ensureCapacity(count);
     }
-    // The JIT compiler does not clear the part of a new array that the next statement fills.
-    int start = position;
-    var grown = new byte[(int) wanted];
-    System.arraycopy(bytes, offset, grown, start, count);
-    System.arraycopy(buffer, 0, grown, 0, start);
-    buffer = grown;
-    capacity = grown.length;
-    position = start + count;
+    super.writeBytes(bytes, offset, count);
+  }
+
+  /**
+   * Grows the buffer for {@code bytes} more bytes and some spare room. Beyond the limit nothing
+   * happens, and Kryo then throws an exception.
+   */
+  private void ensureCapacity(int bytes) {
+    long wanted = (long) position + bytes + SPARE_BYTES;
+    if (wanted > capacity && wanted <= maxCapacity) {
+      buffer = Arrays.copyOf(buffer, (int) wanted);
+      capacity = buffer.length;
+    }
   }
 
   /** Also restores the capacity, which Kryo raises before an allocation that may fail. */
