@@ -1,4 +1,5 @@
 package io.cusinart.http.internal;
+import io.netty.buffer.PooledByteBufAllocator;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -62,6 +63,9 @@ final class HttpSession implements ClientConnection.Requests {
   void start() {
     channel.attr(KEY).set(this);
     connection.setRequests(this);
+    // Netty's adaptive allocator pools no large buffers on heaps of up to 512 MiB. Freeing each of
+    // them stops all threads of the JVM, unless Unsafe is allowed.
+    channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
     // Vert.x stops reading a pipeline only between reads of the event loop.
     channel
         .config()
