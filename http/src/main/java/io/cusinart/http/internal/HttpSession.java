@@ -1,7 +1,7 @@
 package io.cusinart.http.internal;
-import io.netty.buffer.PooledByteBufAllocator;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
