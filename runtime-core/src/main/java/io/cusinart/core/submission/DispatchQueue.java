@@ -79,7 +79,7 @@ final class DispatchQueue {
   }
 
   /** Returns whether placing a task needs neither the owner of a key nor the location of data. */
-  private static boolean isPlain(PendingTask entry) {
+  private static boolean mayBePlacedOnEventLoop(PendingTask entry) {
     return entry.inputs == null
         && entry.holders.isEmpty()
         && !(entry.task.options().target() instanceof Target.OwnerOf);
@@ -139,7 +139,7 @@ final class DispatchQueue {
     entry.startHold(ticket, nowNanos);
     synchronized (held) {
       // A task behind others is offered by the drain that sends them.
-      deferred |= entry.group == null && isPlain(entry) && held.hasFlow(flow);
+      deferred |= entry.group == null && mayBePlacedOnEventLoop(entry) && held.hasFlow(flow);
       held.add(ticket, nowNanos);
       empty = false;
     }
@@ -189,13 +189,13 @@ final class DispatchQueue {
 
   /**
    * Runs an action that frees capacity, and then drains on this thread, which saves waking the
-   * actor. The actor takes over at the first task that is not plain.
+   * actor. The actor takes over at the first task that an event loop must not place.
    */
   void drainAfter(Runnable action, Predicate<HeldTasks.Head<PendingTask>> offer) {
     if (empty) {
       action.run();
     } else {
-      drainLock.drainAfter(action, () -> offerWhile(DispatchQueue::isPlain, offer));
+      drainLock.drainAfter(action, () -> offerWhile(DispatchQueue::mayBePlacedOnEventLoop, offer));
     }
   }
 

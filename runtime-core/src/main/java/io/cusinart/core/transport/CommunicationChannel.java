@@ -22,10 +22,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Senders queue their messages, and the event loop writes all waiting ones as one frame ("smart
  * batching"). A message is sent immediately if the connection is idle, and together with others if
- * it is busy. If the {@link ChannelListener#quiet listener} reports that no other messages are
- * expected, the sender writes the message itself, which saves waking a thread. A message that is
- * too large for a frame is sent in parts, and small messages overtake it. If a peer does not read,
- * only its own queue becomes full; {@link #send} then returns false.
+ * it is busy, unless it may {@linkplain MessageWriter#lingerNanos linger}. If the {@link
+ * ChannelListener#quiet listener} reports that no other messages are expected, the sender writes
+ * the message itself, which saves waking a thread. A message that is too large for a frame is sent
+ * in parts, and small messages overtake it. If a peer does not read, only its own queue becomes
+ * full; {@link #send} then returns false.
  *
  * @param <S> the type of sent messages
  * @param <R> the type of received messages
