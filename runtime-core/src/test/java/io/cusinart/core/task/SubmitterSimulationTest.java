@@ -13,7 +13,6 @@ import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
-import io.cusinart.core.TestSeed;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.Decision;
@@ -50,7 +49,7 @@ final class SubmitterSimulationTest {
   private static final int MANY_SEEDS = 10_000;
 
   private static final int MIDDLE = 4_500;
-  private static final int SEEDS = TestSeed.count(1_000);
+  private static final int SEEDS = 1_000;
   private static final long MILLI = 1_000_000;
   private static final SchedulingSettings SCHEDULING =
       NodeSettings.defaults().kernel().scheduling();
