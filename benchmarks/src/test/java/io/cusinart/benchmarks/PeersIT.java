@@ -71,4 +71,19 @@ final class PeersIT {
     }
     assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive)).isEmpty();
   }
+
+  @Test
+  void granularityBenchmarkMeasuresTheShareOfTaskCode() throws IOException {
+    String[] args =
+        "granularity --seconds 1 --rounds 1 --only cusinart --json --results none".split(" ", -1);
+    int status = Main.run(args, new PrintWriter(out, true), new PrintWriter(err, true));
+
+    assertThat(status).as("status; %s%n%s", err, out).isZero();
+    JsonNode rows = JsonMapper.builder().build().readTree(out.toString()).get("rows");
+    assertThat(BenchmarkSuite.GRANULARITY.metrics())
+        .allSatisfy(metric ->
+            assertThat(rows.at("/%s/CUSINART".formatted(metric)).isMissingNode()).isFalse());
+    assertThat(rows.at("/SINGLE_10US/CUSINART/median").asDouble()).isPositive().isLessThan(100);
+    assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive)).isEmpty();
+  }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.testkit.services.SimulatedCluster;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -56,6 +57,29 @@ final class HttpEndpointTest {
       }
 
       assertThat(replies).containsExactly("10", "413", "413", "0");
+    }
+  }
+
+  @Test
+  void connectionUsesTheAllocatorThatPoolsLargeBuffers() throws IOException, InterruptedException {
+    try (var endpoint =
+            HttpEndpoint.start(
+                node,
+                "cusinart.test",
+                "127.0.0.1",
+                0,
+                HttpEndpoint.Clients.CERTIFICATE,
+                _ ->
+                    request -> {
+                      var allocator = ((ConnectionBase) request.connection()).channel().alloc();
+                      request.response().end(allocator.getClass().getSimpleName());
+                    });
+        var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      var request =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + endpoint.address().getPort()));
+
+      assertThat(client.send(request.build(), HttpResponse.BodyHandlers.ofString()).body())
+          .isEqualTo("PooledByteBufAllocator");
     }
   }
 

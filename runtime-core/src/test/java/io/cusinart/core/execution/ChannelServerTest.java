@@ -3,9 +3,22 @@ package io.cusinart.core.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.api.TaskId;
+import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.ReplyCodec;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.protocol.RequestCodec;
+import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.transport.ChannelListener;
+import io.cusinart.core.transport.CloseReason;
+import io.cusinart.core.transport.CommunicationChannel;
 import io.cusinart.core.transport.NegotiationFailure;
 import io.cusinart.core.transport.StreamManager;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -70,5 +83,54 @@ final class ChannelServerTest {
     }
 
     assertRejected(ChannelServer.greeting(oldest, INCARNATION, MAX_BYTES), "has restarted");
+  }
+
+  // Turns red when a channel is closed without a flush.
+  @Test
+  void lingeringResultIsSentBeforeItsChannelIsClosed() throws Exception {
+    var key = new AttemptKey(new TaskId(1, 1), 1, 1);
+    var waitedLong = new Reply.Timing(TimeUnit.SECONDS.toNanos(1), 1);
+    var result = new Reply.Completed(key, Payload.EMPTY, waitedLong, null);
+    RequestHandler stopsAfterItsResult =
+        (_, replies) -> {
+          replies.tell(result);
+          server.revokeAll();
+        };
+    var submitter = new ReplyCollector();
+
+    open(server.grant(stopsAfterItsResult, _ -> {}), submitter).send(new Request.Cancel(key));
+
+    assertThat(submitter.atClose.get(60, TimeUnit.SECONDS)).containsExactly(result);
+  }
+
+  private CommunicationChannel<Request, Reply> open(long token, ReplyCollector listener)
+      throws Exception {
+    var format =
+        new CommunicationChannel.Format<>(
+            RequestCodec.INSTANCE, ReplyCodec.INSTANCE, MAX_BYTES, MAX_BYTES);
+    return streams
+        .negotiate(
+            streams.address(),
+            ChannelServer.MAGIC,
+            ChannelServer.greeting(token, INCARNATION, MAX_BYTES),
+            stream ->
+                new CommunicationChannel<>(stream, format, streams.settings().channel(), listener))
+        .toCompletableFuture()
+        .get(60, TimeUnit.SECONDS);
+  }
+
+  private static final class ReplyCollector implements ChannelListener<Request, Reply> {
+    final CompletableFuture<List<Reply>> atClose = new CompletableFuture<>();
+    private final List<Reply> received = new ArrayList<>();
+
+    @Override
+    public void onMessages(List<Reply> messages) {
+      received.addAll(messages);
+    }
+
+    @Override
+    public void onClosed(CloseReason reason) {
+      atClose.complete(received);
+    }
   }
 }
