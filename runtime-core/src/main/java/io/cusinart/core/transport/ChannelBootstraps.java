@@ -37,7 +37,7 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
   private static final int ARENAS =
       Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 8);
 
-  private static final PooledByteBufAllocator ALLOCATOR =
+  static final PooledByteBufAllocator ALLOCATOR =
       new PooledByteBufAllocator(
           /* preferDirect= */ true,
           Math.min(ARENAS, PooledByteBufAllocator.defaultNumHeapArena()),

@@ -10,6 +10,9 @@ import java.util.List;
 /**
  * Decodes bytes into {@link TransportFrame}s. A length is checked as soon as it arrives, before
  * anything is allocated for the frame.
+ *
+ * <p>An uncompressed {@code MORE} frame that arrives in several reads becomes several shorter ones.
+ * Their receiver concatenates them anyway, so collecting the frame first would copy it needlessly.
  */
 final class FrameDecoder extends ByteToMessageDecoder {
 
@@ -24,6 +27,9 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
   /** Number of bytes that an incomplete frame still needs; 0 if no such length is known. */
   private int missingBytes;
+
+  /** Number of bytes of the current {@code MORE} frame that have not been passed on yet. */
+  private int partBytes;
 
   /** Creates a decoder. Only inbound connections begin with the preface. */
   FrameDecoder(boolean prefaceExpected) {
@@ -84,7 +90,11 @@ final class FrameDecoder extends ByteToMessageDecoder {
       }
       prefaceExpected = false;
     }
-    if (in.readableBytes() >= FrameEncoder.HEADER_BYTES) {
+    if (partBytes > 0) {
+      int arrived = Math.min(partBytes, in.readableBytes());
+      partBytes -= arrived;
+      out.add(new TransportFrame(FrameKind.MORE, in.readRetainedSlice(arrived)));
+    } else if (in.readableBytes() >= FrameEncoder.HEADER_BYTES) {
       decodeFrame(context, in, out);
     }
   }
@@ -100,6 +110,11 @@ final class FrameDecoder extends ByteToMessageDecoder {
     FrameKind kind = FrameKind.of(first & FrameEncoder.KIND_MASK);
     missingBytes = Math.max(0, FrameEncoder.LENGTH_BYTES + (int) length - in.readableBytes());
     if (missingBytes > 0) {
+      if (kind == FrameKind.MORE && compression == 0) {
+        in.skipBytes(FrameEncoder.HEADER_BYTES);
+        partBytes = (int) length - 1;
+        missingBytes = 0;
+      }
       return;
     }
     in.skipBytes(FrameEncoder.HEADER_BYTES);

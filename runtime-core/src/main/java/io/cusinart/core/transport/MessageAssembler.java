@@ -12,8 +12,11 @@ import java.util.Arrays;
  */
 final class MessageAssembler {
 
-  /** Initial capacity, in multiples of the first part's size. */
-  private static final int INITIAL_PARTS = 32;
+  /**
+   * The whole message is allocated once this fraction of it has arrived. Growing the buffer then
+   * copies at most a sixteenth of the message.
+   */
+  private static final int TRUSTED_FRACTION = 32;
 
   private final int length;
   private byte[] bytes;
@@ -37,12 +40,16 @@ final class MessageAssembler {
           "a part of %d bytes where %d are missing".formatted(added, length - filled));
     }
     if (filled + added > bytes.length) {
-      long room = filled == 0 ? (long) INITIAL_PARTS * added : 2L * bytes.length;
-      bytes = Arrays.copyOf(bytes, (int) Math.min(length, Math.max(room, filled + added)));
+      bytes = Arrays.copyOf(bytes, capacityFor(filled + added));
     }
     part.readBytes(bytes, filled, added);
     filled += added;
     return filled == length;
+  }
+
+  private int capacityFor(int received) {
+    boolean trusted = (long) received * TRUSTED_FRACTION >= length;
+    return trusted ? length : Math.max(received, 2 * bytes.length);
   }
 
   /** Returns the size of the buffer in bytes. */

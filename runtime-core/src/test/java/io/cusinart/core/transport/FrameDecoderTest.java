@@ -47,7 +47,7 @@ final class FrameDecoderTest {
 
   @Test
   void framesAfterAnIncompleteOneAreNotCopied() {
-    byte[] frame = Peers.frame(FrameKind.MORE, new byte[100]);
+    byte[] frame = Peers.frame(FrameKind.MESSAGES, new byte[100]);
     byte[] stream = concat(List.of(frame, frame));
     channel.writeInbound(received(stream, 0, 50));
     ByteBuf rest = received(stream, 50, stream.length).retain();
@@ -58,6 +58,50 @@ final class FrameDecoderTest {
 
     assertThat(takeBody(channel.readInbound())).containsOnly(0);
     assertThat(takeBody(channel.readInbound())).hasSize(100).endsWith(7);
+  }
+
+  @Test
+  void partOfALargeMessageIsPassedOnWithoutACopy() {
+    byte[] stream = Peers.frame(FrameKind.MORE, new byte[100]);
+    ByteBuf first = received(stream, 0, FrameEncoder.HEADER_BYTES + 40).retain();
+    ByteBuf rest = received(stream, FrameEncoder.HEADER_BYTES + 40, stream.length).retain();
+
+    channel.writeInbound(first, rest);
+    first.setByte(FrameEncoder.HEADER_BYTES, 6).release();
+    rest.setByte(0, 7).release();
+
+    assertThat(takeBody(channel.readInbound())).hasSize(40).startsWith(6);
+    assertThat(takeBody(channel.readInbound())).hasSize(60).startsWith(7);
+  }
+
+  @Test
+  void partsAndTheFramesBetweenThemAreDecodedFromReadsOfAnySize() {
+    Random random = Peers.random("FrameDecoderTest parts");
+    var sent = new ByteArrayOutputStream();
+    var frames = new ArrayList<byte[]>();
+    for (int i = 0; i < 300; i++) {
+      byte[] part = new byte[1 + random.nextInt(200)];
+      random.nextBytes(part);
+      frames.add(Peers.frame(FrameKind.MORE, part));
+      frames.add(Peers.frame(FrameKind.MESSAGES, (byte) 1, (byte) 2));
+      sent.writeBytes(part);
+    }
+    byte[] stream = concat(frames);
+
+    for (int from = 0; from < stream.length; ) {
+      int to = Math.min(stream.length, from + 1 + random.nextInt(1 << random.nextInt(10)));
+      channel.writeInbound(received(stream, from, to));
+      from = to;
+    }
+
+    var parts = new ArrayList<byte[]>();
+    var others = new ArrayList<byte[]>();
+    for (TransportFrame frame; (frame = channel.readInbound()) != null; ) {
+      (frame.kind() == FrameKind.MORE ? parts : others).add(takeBody(frame));
+    }
+    assertThat(parts).allSatisfy(part -> assertThat(part).isNotEmpty());
+    assertThat(concat(parts)).isEqualTo(sent.toByteArray());
+    assertThat(others).hasSize(300).containsOnly(new byte[] {1, 2});
   }
 
   @Test
@@ -84,7 +128,8 @@ final class FrameDecoderTest {
       random.nextBytes(body);
       bodies.add(body);
     }
-    byte[] stream = concat(bodies.stream().map(body -> Peers.frame(FrameKind.MORE, body)).toList());
+    byte[] stream =
+        concat(bodies.stream().map(body -> Peers.frame(FrameKind.MESSAGES, body)).toList());
 
     var decoded = new ArrayList<byte[]>();
     for (int from = 0; from < stream.length; ) {

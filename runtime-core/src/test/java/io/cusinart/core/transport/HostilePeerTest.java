@@ -10,8 +10,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.cusinart.core.transport.Peers.RawPeer;
 import io.cusinart.core.transport.Peers.RecordingListener;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.Socket;
@@ -190,6 +188,17 @@ final class HostilePeerTest {
     assertNodeWorks();
   }
 
+  @Test
+  void largeMessageIsAllocatedOnceAThirtySecondOfItHasArrived() {
+    var message = new MessageAssembler(32 * MIB);
+    message.add(Unpooled.wrappedBuffer(new byte[MIB - 1]));
+    assertThat(message.capacity()).isLessThanOrEqualTo(2 * MIB);
+
+    message.add(Unpooled.wrappedBuffer(new byte[1]));
+    message.add(Unpooled.wrappedBuffer(new byte[MIB]));
+    assertThat(message.capacity()).isEqualTo(32 * MIB);
+  }
+
   /** Turns red (timeout) when Connection answers every ping even if the peer does not read. */
   @Test
   void pingsOfAPeerThatDoesNotReadUseNoMemory() throws Exception {
@@ -211,7 +220,7 @@ final class HostilePeerTest {
   }
 
   private static long usedDirectMemory() {
-    return ((ByteBufAllocatorMetricProvider) ByteBufAllocator.DEFAULT).metric().usedDirectMemory();
+    return ChannelBootstraps.ALLOCATOR.metric().usedDirectMemory();
   }
 
   /** Turns red when Connection.onOpen answers even if the peer does not read. */

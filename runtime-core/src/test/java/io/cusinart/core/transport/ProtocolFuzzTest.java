@@ -100,9 +100,22 @@ final class ProtocolFuzzTest {
 
       assertThat(whole).hasSize(2);
       for (int split = 0; split <= both.length; split++) {
-        assertThat(decode(both, List.of(split, both.length))).isEqualTo(whole);
+        assertThat(joinParts(decode(both, List.of(split, both.length))))
+            .isEqualTo(joinParts(whole));
       }
     }
+  }
+
+  /** Concatenates successive parts of a large message, as their receiver does. */
+  private static List<String> joinParts(List<String> frames) {
+    String more = FrameKind.MORE.name();
+    var joined = new ArrayList<String>();
+    for (String frame : frames) {
+      boolean continues =
+          frame.startsWith(more) && !joined.isEmpty() && joined.getLast().startsWith(more);
+      joined.add(continues ? joined.removeLast() + frame.substring(more.length()) : frame);
+    }
+    return joined;
   }
 
   @Test
