@@ -93,18 +93,18 @@ public record PeersPlan(
   }
 
   private String describeDurations(double seconds) {
+    double warmup = BenchmarkSuite.warmup(length).toNanos() / 1e9;
     return switch (suite) {
       case TASKS ->
           String.format(
                   Locale.ROOT,
-                  "idle: %.1f s of waiting, then %.1f s; then a warm-up of %.1f s of no-ops, %.1f s at 64 in",
+                  "idle: %.1f s of waiting, then %.1f s; then a warm-up of %.1f s with the loads in turn;",
                   4 * seconds,
                   4 * seconds,
-                  2 * seconds,
-                  seconds / 3)
+                  warmup)
               + String.format(
                   Locale.ROOT,
-                  " flight and as long of 1 ms tasks; a measurement is %.1f s, bulk %.1f s, each after",
+                  " a measurement is %.1f s, bulk %.1f s, each after",
                   seconds,
                   2 * seconds)
               + String.format(Locale.ROOT, " %.1f s of the same load", seconds / 3);
@@ -125,7 +125,7 @@ public record PeersPlan(
           String.format(
               Locale.ROOT,
               "a warm-up of %.1f s for each way to submit; a measurement is %.1f s, after %.1f s of the same load",
-              5 * seconds,
+              warmup,
               seconds,
               seconds / 3);
     };

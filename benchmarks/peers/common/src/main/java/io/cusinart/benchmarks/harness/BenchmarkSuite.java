@@ -1,5 +1,6 @@
 package io.cusinart.benchmarks.harness;
 
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -14,12 +15,23 @@ public enum BenchmarkSuite {
   /** The overhead for tasks of several lengths. */
   GRANULARITY(Metric.SINGLE_10US, Metric.ALL_METG);
 
+  /** On two cores, the JIT compilers of four JVMs are busy for more than a minute of load. */
+  private static final Duration MAX_WARMUP = Duration.ofSeconds(90);
+
+  private static final int WARMUP_LENGTHS = 20;
+
   private final Metric first;
   private final Metric last;
 
   BenchmarkSuite(Metric first, Metric last) {
     this.first = first;
     this.last = last;
+  }
+
+  /** Returns the warm-up of the tasks and granularity suites for measurements of this length. */
+  public static Duration warmup(Duration length) {
+    Duration scaled = length.multipliedBy(WARMUP_LENGTHS);
+    return scaled.compareTo(MAX_WARMUP) < 0 ? scaled : MAX_WARMUP;
   }
 
   /** Returns the metrics of the suite, in order. */

@@ -27,7 +27,7 @@ record DriverPlan(Duration length, long forkedMillis, int victim, List<Long> pid
   }
 
   Duration warmup() {
-    return length.multipliedBy(2);
+    return BenchmarkSuite.warmup(length);
   }
 
   /** Returns the duration of the load before each measurement. */

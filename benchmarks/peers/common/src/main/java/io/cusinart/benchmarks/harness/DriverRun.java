@@ -20,6 +20,8 @@ final class DriverRun {
   private static final int LARGE_IN_FLIGHT = 4;
   private static final int BODIES_IN_FLIGHT = 64;
   private static final int BULK_TIMEOUT_SECONDS = 30;
+  private static final int WARM_UP_ROUNDS = 6;
+  private static final int WARM_UP_LOADS = 5;
 
   private final Peer peer;
   private final MemberAddress address;
@@ -95,10 +97,16 @@ final class DriverRun {
     TimeUnit.NANOSECONDS.sleep(length.toNanos());
   }
 
+  /** Alternates the loads, because a new kind of load invalidates code compiled for the others. */
   private void warmUp(PeerDriver driver) throws Exception {
-    noOps(driver, 1_024).run(plan.warmup());
-    noOps(driver, 64).run(plan.settle());
-    burns(driver).run(plan.settle());
+    Duration each = plan.warmup().dividedBy((long) WARM_UP_ROUNDS * WARM_UP_LOADS);
+    for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+      noOps(driver, 1_024).run(each);
+      noOps(driver, 64).run(each);
+      new LatencyLoop(driver).run(each);
+      burns(driver).run(each);
+      echoes(driver, largeValue()).run(each);
+    }
   }
 
   private static ClosedLoop<Long> noOps(PeerDriver driver, int inFlight) {
@@ -134,9 +142,14 @@ final class DriverRun {
     return pids;
   }
 
-  private void measureLargeValues(PeerDriver driver) throws Exception {
+  private static byte[] largeValue() {
     var content = new byte[LARGE_BYTES];
     new Random(LARGE_BYTES).nextBytes(content);
+    return content;
+  }
+
+  private void measureLargeValues(PeerDriver driver) throws Exception {
+    byte[] content = largeValue();
     echoes(driver, content).run(plan.settle());
     double perSecond = echoes(driver, content).run(plan.length());
     results.put(Metric.BIG_RATE, perSecond * 2 * LARGE_BYTES / 1e6);

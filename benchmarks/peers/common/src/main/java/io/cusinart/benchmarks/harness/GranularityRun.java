@@ -73,7 +73,8 @@ final class GranularityRun {
   }
 
   private void measureCurve(String name, Load load, List<Row> rows, Metric metg) {
-    results.runStep(name + ", warm-up", () -> load.run(WARM_UP_MICROS, length.multipliedBy(5)));
+    results.runStep(
+        name + ", warm-up", () -> load.run(WARM_UP_MICROS, BenchmarkSuite.warmup(length)));
     var curve = new EfficiencyCurve();
     for (Row row : rows) {
       results.runStep(
