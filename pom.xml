@@ -95,7 +95,9 @@
     <!-- The seed of all tests with generated inputs. -->
     <cusinart.test.seed>1</cusinart.test.seed>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
-    <excluded.test.groups>long</excluded.test.groups>
+    <excluded.test.groups>long,slow</excluded.test.groups>
+    <!-- True if the tests with the tag slow run. -->
+    <slow.tests>false</slow.tests>
     <!-- True in modules that have tests of this kind: a JVM that dies early must not pass for none. -->
     <integration.tests.required>false</integration.tests.required>
   </properties>
@@ -546,7 +548,7 @@
       <properties>
         <compiler.checks>-g</compiler.checks>
         <enforcer.skip>true</enforcer.skip>
-        <excluded.test.groups>long,cluster</excluded.test.groups>
+        <excluded.test.groups>long,slow,cluster</excluded.test.groups>
         <test.fast>true</test.fast>
       </properties>
     </profile>
@@ -593,10 +595,19 @@
       </properties>
     </profile>
     <profile>
-      <!-- Also the long fault runs. -->
+      <!-- Also the test classes that take ten seconds or more. .ci/run uses it. -->
+      <id>slow</id>
+      <properties>
+        <excluded.test.groups>long</excluded.test.groups>
+        <slow.tests>true</slow.tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Also the slow tests and the long fault runs. -->
       <id>long</id>
       <properties>
         <excluded.test.groups/>
+        <slow.tests>true</slow.tests>
         <cusinart.test.seed>${maven.build.timestamp}</cusinart.test.seed>
         <errorprone.excluded>.*/generated-sources/.*</errorprone.excluded>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>

@@ -96,16 +96,16 @@ test_patterns() { # CLASS[#METHOD]...
   (IFS=, && echo "${patterns[*]}")
 }
 
-# Runs mvn verify without the given unit tests, on classes that are already compiled.
+# Runs mvn verify with the slow tests but without the given unit tests, on compiled classes.
 verify_without() { # CLASS...
   # The first pattern is Surefire's default, which the property replaces.
-  maven -Pno-compile "-Dsurefire.excludes=**/*\$*$(printf ',**/%s.java' "$@")" verify
+  maven -Pslow,no-compile "-Dsurefire.excludes=**/*\$*$(printf ',**/%s.java' "$@")" verify
 }
 
 # Runs the given unit tests on classes that are already compiled. They have no timeouts, because
 # they may wait for a processor for minutes.
 run_unit_tests() { # CLASS...
-  maven -T2 -Pno-compile "-Dtest=$(test_patterns "$@")" -Dsurefire.failIfNoSpecifiedTests=false \
+  maven -T2 -Pslow,no-compile "-Dtest=$(test_patterns "$@")" -Dsurefire.failIfNoSpecifiedTests=false \
     -Dtest.forks=1 -Djunit.jupiter.execution.timeout.mode=disabled -pl '!dist' package
 }
 

@@ -12,7 +12,7 @@
   <description>One chat room over many equal servers, for plain TCP clients.</description>
 
   <properties>
-    <integration.tests.required>true</integration.tests.required>
+    <integration.tests.required>${slow.tests}</integration.tests.required>
     <module.name>io.cusinart.chat</module.name>
     <test.forks>3</test.forks>
   </properties>

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 /** The first server of a chat, which has no seeds, and its end and restart. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class RestartedServerTest {
 
   private static Cusinart startNode(String name, int port, List<String> seeds) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Text as terminals, telnet clients and pasted files send it to a real server. */
 @Tag("cluster")
 @SuppressWarnings("NullAway.Init") // assigned before the tests
+@Tag("slow")
 final class TypedTextTest {
 
   private static final String PROMPT = "What is your name ?";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands, run against real node processes. */
+@Tag("slow")
 final class CommandsIT extends CommandFixture {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

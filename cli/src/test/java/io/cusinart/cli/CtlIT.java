@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ctl}, run against real node processes. */
+@Tag("slow")
 final class CtlIT extends CommandFixture {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -8,10 +8,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.h2.Driver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Edits of a program with a JDBC driver and a model that fits into the worker's heap only once. */
+@Tag("slow")
 final class EditedProgramsIT {
 
   private static final String APP =

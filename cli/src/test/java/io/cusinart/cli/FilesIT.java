@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The file store in processes of its own, with real S3 clients. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class FilesIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.parallel.Resources;
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
+@Tag("slow")
 final class JobsIT extends CommandFixture {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(100);

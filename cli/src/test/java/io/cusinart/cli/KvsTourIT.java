@@ -13,12 +13,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of the tour of the key-value store, on free ports, and expects its output. */
 @Timeout(400)
+@Tag("slow")
 final class KvsTourIT {
   private static final Pattern STEP = Pattern.compile("(?m)^\\$ (.*)\\n((?:[^$`].*\\n)*)");
 

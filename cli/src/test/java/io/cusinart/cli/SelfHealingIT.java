@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Self-healing and scaling of real node processes under {@code up}. */
+@Tag("slow")
 final class SelfHealingIT {
 
   private static final String ACT =

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster under {@code up} that runs tasks and all built-in services. */
+@Tag("slow")
 final class ServicesIT {
 
   private static final Consistency MAJORITY = Consistency.majority(Duration.ofSeconds(10));

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code cusinart state}, run against real node processes. */
+@Tag("slow")
 final class StateIT extends CommandFixture {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pipelining producers and a reader under seeded power cuts and partitions. */
+@Tag("slow")
 final class RandomFaultsTest {
 
   private static final int WINDOW = 4;

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 // The fields are initialized before all tests, which NullAway does not recognize.
 @Tag("cluster")
 @SuppressWarnings("NullAway.Init")
+@Tag("slow")
 final class ClientStateTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

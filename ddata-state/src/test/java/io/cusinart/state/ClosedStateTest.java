@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the end of a node's state, and changes made shortly before it. */
 @Tag("cluster")
 @Timeout(60)
+@Tag("slow")
 final class ClosedStateTest {
 
   private static void assertRejected(CompletionStage<?> call) {

@@ -21,6 +21,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
 
 /** Nodes in this JVM that lose, damage and hand over their copies. */
 @Tag("cluster")
+@Tag("slow")
 final class RepairTest {
 
   private static final String B = "bucket";

@@ -54,6 +54,7 @@ import software.amazon.awssdk.services.s3.presigner.S3Presigner;
 /** The AWS SDK for Java, and requests written by hand, against one node. */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class S3ClientTest {
 
   private static final String B = "shared";

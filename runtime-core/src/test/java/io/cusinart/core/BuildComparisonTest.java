@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests workers that have a build of their own, and clients whose build cannot be shipped. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("slow")
 final class BuildComparisonTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Extensions SHIPPING = TestBuild.withCode("shipping = on");

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a client whose classes the workers lack. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("slow")
 public final class CodeShippingTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Extensions SHIPPING =

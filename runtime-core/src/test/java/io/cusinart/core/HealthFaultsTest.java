@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class HealthFaultsTest {
 
   private static final Duration SOON = Duration.ofSeconds(10);

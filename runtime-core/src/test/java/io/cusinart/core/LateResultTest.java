@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests results that are too large for actor messages when their channel has broken. */
 @Tag("cluster")
 @Timeout(60)
+@Tag("slow")
 final class LateResultTest {
 
   private static final int TOO_LARGE_FOR_AN_ACTOR = 300_000;

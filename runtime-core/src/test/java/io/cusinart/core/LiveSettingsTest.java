@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes settings of running nodes at their consoles. */
 @Tag("cluster")
+@Tag("slow")
 final class LiveSettingsTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);

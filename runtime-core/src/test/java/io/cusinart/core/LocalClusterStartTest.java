@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the concurrent start of the nodes of a local cluster. */
 @Tag("cluster")
 @Timeout(90)
+@Tag("slow")
 final class LocalClusterStartTest {
 
   private static final class OwnLoader extends ClassLoader {

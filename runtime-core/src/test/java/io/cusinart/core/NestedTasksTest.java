@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests tasks that wait for nested tasks, on two nodes with two threads per worker pool. */
 @Tag("cluster")
 @Timeout(60)
+@Tag("slow")
 final class NestedTasksTest {
 
   private static final int MAX_IN_FLIGHT = 64;

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("cluster")
 @Timeout(90)
+@Tag("slow")
 final class NodeCloseTest {
 
   private static final String CLOSING = "closing";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class NodeRejoinTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(40);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Restarts nodes that have data directories, each with its original settings. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class NodeRestartTest {
 
   private static final Duration LONG = Duration.ofSeconds(40);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests what a program leaves on a worker, while it runs and after it has ended. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("slow")
 public final class ProgramLifecycleTest {
 
   /** Objects that tasks have reported, by name. Public, because shipped code uses it. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("cluster")
 @Timeout(90)
+@Tag("slow")
 final class SeedNodesTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -57,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests results that stay on the workers. After each test, all stores must be empty. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class SharedResultsTest {
 
   private static final AtomicInteger RUNS = new AtomicInteger();

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how tasks and results are sent between real nodes, with channels and without. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class TaskTransportTest {
 
   private static final int MIB = 1 << 20;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * -Dcusinart.test.trace=true} also prints the trace of successful runs.
  */
 @Timeout(150)
+@Tag("slow")
 final class KillsUnderLoadIT {
 
   private static final int KILLS = 3;

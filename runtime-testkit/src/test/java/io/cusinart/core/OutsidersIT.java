@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(240)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class OutsidersIT {
 
   private static final String HOST = "127.0.0.1";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @Timeout(180)
+@Tag("slow")
 final class TwoBuildsTest {
 
   private static final int TASKS = 200;

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Chat while a server crashes and the network splits, with real processes. {@code
  * ChatSimulationTest} has more faults and orders. Each test leaves three running servers.
  */
+@Tag("slow")
 final class ChatFaultsIT {
 
   private static final int LINES = 100;

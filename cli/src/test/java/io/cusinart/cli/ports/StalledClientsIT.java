@@ -62,6 +62,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class StalledClientsIT {
 
   private static final int MIB = 1 << 20;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The programs of docs/guide/dataflow.md that need no file store. */
 @Tag("cluster")
+@Tag("slow")
 final class DataflowGuideTest {
 
   private static final LocalCluster CLUSTER = Cusinart.local(2);

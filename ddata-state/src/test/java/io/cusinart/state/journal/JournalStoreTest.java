@@ -24,12 +24,14 @@ import org.apache.pekko.cluster.ddata.PNCounterKey;
 import org.apache.pekko.cluster.ddata.ReplicatedData;
 import org.apache.pekko.cluster.ddata.Replicator;
 import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the journal as the store of Pekko's replicator, on a real disk. */
 @Timeout(60)
+@Tag("slow")
 final class JournalStoreTest {
 
   private static final Key<PNCounter> COUNTER = PNCounterKey.create("counter");

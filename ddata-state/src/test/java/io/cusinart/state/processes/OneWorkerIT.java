@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a {@link DurableWorkerProcess} across restarts, on a full disk, after a power cut and with
  * a full heap.
  */
+@Tag("slow")
 final class OneWorkerIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

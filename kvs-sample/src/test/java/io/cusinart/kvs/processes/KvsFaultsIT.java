@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A store of three nodes while they are killed. */
+@Tag("slow")
 final class KvsFaultsIT {
 
   private static final int COUNTERS = 40;

@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store on replicated shards, in a simulated cluster of three nodes that are killed. */
+@Tag("slow")
 final class StoreFaultsTest {
 
   private static final Bytes KEY = Bytes.of("key");

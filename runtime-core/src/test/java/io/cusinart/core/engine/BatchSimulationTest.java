@@ -48,12 +48,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates one batch on three nodes with random sequences of partial replies, losses, duplicates,
  * suspicions, node failures, rejections and cancellations.
  */
+@Tag("slow")
 final class BatchSimulationTest {
 
   private static final int SEEDS = TestSeed.count(10_000);

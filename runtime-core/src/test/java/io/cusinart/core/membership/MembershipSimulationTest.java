@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failure detection and removal in simulated clusters of up to 200 members, with fixed seeds. */
+@Tag("slow")
 final class MembershipSimulationTest {
   private static final int WORKERS = 190;
   private static final int CLIENTS = 10;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class HealthProtocolTest {
 
   private static final Duration SOON = Duration.ofSeconds(30);

@@ -33,6 +33,7 @@ import scala.Option;
 /** Seven workers, which is two more than the largest cluster in which all monitor each other. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("slow")
 final class LargerClusterTest {
   private static final int WORKERS = 7;
   private static final Duration SOON = Duration.ofSeconds(60);

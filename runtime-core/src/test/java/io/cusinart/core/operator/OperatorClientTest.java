@@ -10,11 +10,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Errors that a tool reports when no node, or another one, is at an address. */
 @Timeout(30)
+@Tag("slow")
 final class OperatorClientTest {
 
   private static OperatorClient client(String hostPort) {

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests calls and messages while peers hang, restart, are cut off or are removed. */
 @Timeout(60)
+@Tag("slow")
 final class PeerFaultsTest {
 
   record Counted(long value, String padding) {

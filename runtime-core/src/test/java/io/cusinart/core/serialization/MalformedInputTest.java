@@ -12,6 +12,7 @@ import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import io.cusinart.api.RuntimeFailure;
 import java.util.Base64;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that malformed and malicious messages are rejected without allocating much memory. Tests
  * run with 512 MiB of heap.
  */
+@Tag("slow")
 class MalformedInputTest {
 
   private static final int NAMED = 1;

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.core.submission.UnmeasuredSizesSimulation.Harm;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Predictions for unmeasured sizes may be wrong by any factor and must do no harm. */
+@Tag("slow")
 class UnmeasuredSizesTest {
 
   private static final List<Harm> HARMS =

@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node closes the connection of a peer that violates the protocol, and keeps working. */
 @ExtendWith(NoLeaks.class)
+@Tag("slow")
 final class HostilePeerTest {
 
   private final List<RecordingListener> accepted = new CopyOnWriteArrayList<>();

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * thrown.
  */
 @ExtendWith(NoLeaks.class)
+@Tag("slow")
 final class ProtocolFuzzTest {
 
   private static final int CASES = TestSeed.count(100_000);

@@ -20,12 +20,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Streams between nodes in this JVM: registration, negotiation, pooling, rejection and restart. */
 @ExtendWith(NoLeaks.class)
+@Tag("slow")
 final class StreamManagerTest {
 
   @RegisterExtension private final TestResources resources = new TestResources();

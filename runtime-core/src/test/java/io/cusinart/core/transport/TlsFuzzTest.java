@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * certificate.
  */
 @ExtendWith(NoLeaks.class)
+@Tag("slow")
 final class TlsFuzzTest {
 
   @TempDir private Path directory;

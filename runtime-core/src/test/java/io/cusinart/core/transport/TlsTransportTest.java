@@ -40,6 +40,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Streams over TLS: which peers are accepted or rejected, and that the node stays usable. */
 @Timeout(60)
 @ExtendWith(NoLeaks.class)
+@Tag("slow")
 final class TlsTransportTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(9);

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The faults that can be injected. Each test ends with all three workers up. */
 @Timeout(180)
+@Tag("slow")
 class ProcessClusterExtensionIT {
 
   @RegisterExtension static final ProcessClusterExtension CLUSTER = ClusterExtension.processes(3);

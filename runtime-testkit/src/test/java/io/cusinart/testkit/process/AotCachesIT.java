@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The AOT caches with which the nodes of tests start, and the behavior without one. */
+@Tag("slow")
 final class AotCachesIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

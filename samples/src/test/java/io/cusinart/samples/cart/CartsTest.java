@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 @Tag("cluster")
+@Tag("slow")
 class CartsTest {
 
   @Test

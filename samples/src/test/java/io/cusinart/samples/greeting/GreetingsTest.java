@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the sample service on simulated nodes and on real ones. */
 @Tag("cluster")
+@Tag("slow")
 final class GreetingsTest {
 
   // tag::simulated

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The code of the guide to testing; its regions stand there word for word. */
 @Tag("cluster")
+@Tag("slow")
 class TestingGuideTest {
 
   // tag::computation

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("cluster")
 @Timeout(60)
+@Tag("slow")
 class PiOnLocalClusterTest {
 
   @RegisterExtension static final LocalClusterExtension CLUSTER = ClusterExtension.local(3);

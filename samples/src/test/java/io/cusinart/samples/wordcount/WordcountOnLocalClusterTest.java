@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @Timeout(60)
+@Tag("slow")
 class WordcountOnLocalClusterTest {
 
   @RegisterExtension static final LocalClusterExtension CLUSTER = ClusterExtension.local(3);

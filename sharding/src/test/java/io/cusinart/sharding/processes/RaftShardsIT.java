@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that the histories of clients are linearizable while processes, networks and disks fail.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class RaftShardsIT {
 
   private static final Duration AT_ONCE = Duration.ZERO;

@@ -10,9 +10,11 @@ import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how shards follow the nodes of a simulated cluster. */
+@Tag("slow")
 final class SimulatedMovesTest {
 
   private static final ShardSettings SETTINGS =
