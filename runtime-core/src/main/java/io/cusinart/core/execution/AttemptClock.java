@@ -56,7 +56,9 @@ final class AttemptClock {
 
   synchronized Instant deadline() {
     if (deadline == null) {
-      deadline = Instant.now().plusNanos(task.remainingNanos() - ageNanos(System.nanoTime()));
+      // The clocks are read in this order so that a pause between them cannot shorten the deadline.
+      long leftNanos = task.remainingNanos() - ageNanos(System.nanoTime());
+      deadline = Instant.now().plusNanos(leftNanos);
     }
     return deadline;
   }
