@@ -116,6 +116,7 @@ final class RedisClientsTest {
 
   @Test
   void redisPyRunsBothKindsOfPipeline() throws Exception {
+    requirePackage("python3", "/usr/bin/python3");
     requirePackage("python3-redis", "/usr/lib/python3/dist-packages/redis");
     String program =
         """

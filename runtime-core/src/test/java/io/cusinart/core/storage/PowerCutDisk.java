@@ -26,11 +26,14 @@ public final class PowerCutDisk implements AutoCloseable {
 
   /**
    * Mounts an empty file system at this directory, accessible only to the current user. Skips the
-   * test if the user may not mount. Blocks.
+   * test if mkfs.ext4 is missing or the user may not mount. Blocks.
    *
    * @param disk the file to create as the disk
    */
   public static PowerCutDisk mount(Path disk, Path folder) {
+    assumeTrue(
+        RootCommands.run("sh", "-c", "command -v mkfs.ext4") == 0,
+        "needs mkfs.ext4 of Debian's package e2fsprogs on the PATH");
     try (var file = new RandomAccessFile(disk.toFile(), "rw")) {
       file.setLength(BYTES);
     } catch (IOException failed) {
