@@ -1,5 +1,6 @@
 package io.cusinart.core.transport;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.TestSeed;
@@ -109,10 +110,10 @@ final class ProtocolFuzzTest {
   }
 
   /** Concatenates successive parts of a large message, as their receiver does. */
-  private static List<String> joinParts(List<String> frames) {
+  private static List<String> joinParts(@Nullable List<String> frames) {
     String more = FrameKind.MORE.name();
     var joined = new ArrayList<String>();
-    for (String frame : frames) {
+    for (String frame : requireNonNull(frames, "the frames were refused")) {
       boolean continues =
           frame.startsWith(more) && !joined.isEmpty() && joined.getLast().startsWith(more);
       joined.add(continues ? joined.removeLast() + frame.substring(more.length()) : frame);
