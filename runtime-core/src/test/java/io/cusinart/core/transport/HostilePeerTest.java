@@ -208,8 +208,9 @@ final class HostilePeerTest {
     for (int i = 0; i < pings.length; i += 5) {
       System.arraycopy(frame(FrameKind.PING), 0, pings, i, 5);
     }
-    long before = usedDirectMemory();
     try (var raw = RawPeer.opened(node.address())) {
+      // Measured after the opening, for which the allocator may reserve its first chunk.
+      long before = usedDirectMemory();
       for (int i = 0; i < 5; i++) {
         raw.write(pings);
       }
