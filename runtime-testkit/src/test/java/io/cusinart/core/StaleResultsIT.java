@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A worker is paused with SIGSTOP for three times as long as its removal takes, and then resumed.
- * Its tasks complete, but their results belong to an incarnation that is no longer a member.
+ * A worker is paused with SIGSTOP until well after its removal, and then resumed. Its tasks
+ * complete, but their results belong to an incarnation that is no longer a member.
  *
  * <p>{@code -Dcusinart.test.pauses=30} sets the number of pauses. Late completions are counted by
  * the lines that workers print, since a run without any would prove nothing.
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class StaleResultsIT {
 
   private static final int PAUSES = Integer.getInteger("cusinart.test.pauses", 2);
-  private static final Duration REMOVAL_TIME = Duration.ofMillis(6_500);
+  private static final Duration PAUSE_AFTER_REMOVAL = Duration.ofSeconds(13);
   private static final Duration JOB_TIME = Duration.ofSeconds(3);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int JOBS = 30;
@@ -75,8 +75,8 @@ final class StaleResultsIT {
         stale += pause(workers, client, workers.names().get(pause % 3));
       }
       System.out.printf(
-          "%d pauses of %d s: %d bodies ended on a stale incarnation, no outcome is theirs%n",
-          PAUSES, REMOVAL_TIME.multipliedBy(3).toSeconds(), stale);
+          "%d pauses: %d tasks ended on a stale incarnation, no outcome is theirs%n",
+          PAUSES, stale);
       assertThat(stale).as("bodies that ended too late").isPositive();
     }
   }
@@ -100,14 +100,17 @@ final class StaleResultsIT {
     int ups = workers.printedWith(WorkerMain.upLine(name));
 
     workers.pause(name);
-    long endsNanos = System.nanoTime() + REMOVAL_TIME.multipliedBy(3).toNanos();
+    await(
+        "its removal",
+        () -> client.nodes().nodes().stream().noneMatch(n -> n.incarnation() == victim));
+    long endsNanos = System.nanoTime() + PAUSE_AFTER_REMOVAL.toNanos();
     var all =
         CompletableFuture.allOf(
             outcomes.stream()
                 .map(CompletionStage::toCompletableFuture)
                 .toArray(CompletableFuture[]::new));
     await("outcomes while it is paused", all::isDone);
-    await("three times its removal", () -> System.nanoTime() - endsNanos >= 0);
+    await("the end of the pause", () -> System.nanoTime() - endsNanos >= 0);
     assertThat(client.nodes().nodes()).as("members").noneMatch(n -> n.incarnation() == victim);
     workers.resume(name);
     await(name + " is back", () -> workers.printedWith(WorkerMain.upLine(name)) > ups);
