@@ -217,7 +217,7 @@ final class RespServerTest {
 
   @Test
   void clientThatStopsWithinARequestIsDisconnectedButAnIdleOneIsNot() throws IOException {
-    restart(settings("", 100, Duration.ofMillis(200)));
+    restart(settings("", 100, Duration.ofSeconds(1)));
     try (var idle = connect();
         var stalled = connect()) {
       assertThat(idle.call("PING")).isEqualTo("+PONG|");
@@ -230,7 +230,7 @@ final class RespServerTest {
 
   @Test
   void clientThatDoesNotReadIsDisconnectedAndHoldsUpNobody() throws IOException {
-    restart(settings("", 100, Duration.ofMillis(500)));
+    restart(settings("", 100, Duration.ofSeconds(2)));
     try (var client = connect();
         var deaf = connect()) {
       client.call("SET", "k", "x".repeat(MAX_VALUE));

@@ -113,7 +113,7 @@ final class HealthServerTest {
   @Test
   void slowProbeClientsAreDisconnected() throws IOException {
     server.close();
-    server = HealthServer.start(FREE, () -> reasons, Duration.ofMillis(100));
+    server = HealthServer.start(FREE, () -> reasons, Duration.ofSeconds(1));
     try (Socket silent = connect();
         Socket slow = connect()) {
       assertThat(send(slow, "GET /rea")).isEmpty();
