@@ -73,7 +73,9 @@
     <errorprone.version>2.50.0</errorprone.version>
     <!-- Tests are analysed only with -Plong, as in .ci/run, because that takes four times as long as compiling them. -->
     <errorprone.excluded>.*/(generated-sources|src/test)/.*</errorprone.excluded>
-    <compiler.checks>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec -XepExcludedPaths:${errorprone.excluded}</compiler.checks>
+    <!-- The checks other than NullAway also run only with -Plong, because they triple the time of compilation. -->
+    <errorprone.selection>-XepDisableAllChecks</errorprone.selection>
+    <compiler.checks>-Xplugin:ErrorProne ${errorprone.selection} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec -XepExcludedPaths:${errorprone.excluded}</compiler.checks>
     <nullaway.version>0.13.8</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
@@ -549,6 +551,8 @@
         <compiler.checks>-g</compiler.checks>
         <enforcer.skip>true</enforcer.skip>
         <excluded.test.groups>long,slow,cluster</excluded.test.groups>
+        <!-- The first pattern is Surefire's default. The architecture tests are static analysis. -->
+        <surefire.excludes>**/*$*,**/*ArchitectureTest.java</surefire.excludes>
         <test.fast>true</test.fast>
       </properties>
     </profile>
@@ -603,13 +607,14 @@
       </properties>
     </profile>
     <profile>
-      <!-- Also the slow tests and the long fault runs. -->
+      <!-- Also the slow tests, the long fault runs, and all checks of Error Prone. -->
       <id>long</id>
       <properties>
         <excluded.test.groups/>
         <slow.tests>true</slow.tests>
         <cusinart.test.seed>${maven.build.timestamp}</cusinart.test.seed>
         <errorprone.excluded>.*/generated-sources/.*</errorprone.excluded>
+        <errorprone.selection/>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>
       </properties>
     </profile>

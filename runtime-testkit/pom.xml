@@ -13,7 +13,7 @@
 
   <properties>
     <module.name>io.cusinart.testkit</module.name>
-    <integration.tests.required>true</integration.tests.required>
+    <integration.tests.required>${slow.tests}</integration.tests.required>
     <test.forks>2</test.forks>
   </properties>
 

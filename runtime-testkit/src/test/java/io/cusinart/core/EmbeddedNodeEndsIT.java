@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
  * Stopping a program that embeds nodes, as Kubernetes, systemd and users do. All tests fail,
  * because the nodes are suspected and removed, if a JVM does not close its nodes when it ends.
  */
+@Tag("slow")
 @Timeout(240)
 final class EmbeddedNodeEndsIT {
 

@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A run with a system in this JVM and without a victim: everything but the kill is measured. */
+@Tag("slow")
 @Timeout(60)
 final class DriverRunTest {
 
