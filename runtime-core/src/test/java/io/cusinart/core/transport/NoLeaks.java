@@ -7,6 +7,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -58,11 +60,27 @@ final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
    */
   static List<String> takeLeaks() {
     for (int i = 0; i < 5; i++) {
-      System.gc();
+      collectGarbage();
       ByteBufAllocator.DEFAULT.directBuffer(1).release();
     }
     var leaks = List.copyOf(LEAKS);
     LEAKS.clear();
     return leaks;
+  }
+
+  /**
+   * Collects garbage and waits until the JVM enqueues the cleared references, which another thread
+   * does. After a second call, all references that the first call cleared are enqueued.
+   */
+  private static void collectGarbage() {
+    var queue = new ReferenceQueue<Object>();
+    var marker = new WeakReference<>(new Object(), queue);
+    System.gc();
+    try {
+      assertThat(queue.remove(60_000)).isSameAs(marker);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("Interrupted while waiting for the garbage collector", e);
+    }
   }
 }
