@@ -69,15 +69,19 @@ final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
   }
 
   /**
-   * Collects garbage and waits until the JVM enqueues the cleared references, which another thread
-   * does. After a second call, all references that the first call cleared are enqueued.
+   * Collects garbage and waits until the JVM's reference handler thread enqueues a marker. That
+   * thread enqueues the references of one collection in no fixed order, so only the next call
+   * guarantees that all of them are enqueued.
    */
   private static void collectGarbage() {
     var queue = new ReferenceQueue<Object>();
     var marker = new WeakReference<>(new Object(), queue);
     System.gc();
     try {
-      assertThat(queue.remove(60_000)).isSameAs(marker);
+      assertThat(queue.remove(60_000))
+          .withFailMessage(
+              "No garbage was collected within 60 s; remove -XX:+DisableExplicitGC if it is set")
+          .isSameAs(marker);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError("Interrupted while waiting for the garbage collector", e);
