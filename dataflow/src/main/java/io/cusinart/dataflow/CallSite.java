@@ -16,7 +16,8 @@ record CallSite(String operation, String place) {
 
   /** The classes whose methods are operations: those of this module, and adapters of services. */
   private static final Pattern LIBRARY =
-      Pattern.compile("io\\.cusinart\\.(dataflow\\.(CallSite|Dataset)|\\w+\\.\\w+Datasets)");
+      Pattern.compile(
+          "io\\.cusinart\\.(dataflow\\.(CallSite|Dataset)|\\w+\\.(\\w+Datasets|DatasetWrite))");
 
   /** Returns the site of the operation that the current thread is in. */
   static CallSite current() {

@@ -133,7 +133,7 @@ public final class Dataset<T> implements AutoCloseable {
       int to = (int) ((i + 1) * all.size() / partitions);
       slices.add(new ArrayList<>(all.subList(from, to)));
     }
-    return ofSources(engine, slices, new PartitionReaders.OfList<>());
+    return ofSources(engine, slices, new PartitionReaders.OfList<>(), false);
   }
 
   /**
@@ -147,13 +147,21 @@ public final class Dataset<T> implements AutoCloseable {
   public static <S, T> Dataset<T> read(
       ExecutionEngine engine, List<S> sources, DistributedComputation<S, Stream<T>> reader) {
     var checked = new PartitionReaders.OfSource<>(requireNonNull(reader, "reader"));
-    return sources.isEmpty() ? of(engine, List.of(), 1) : ofSources(engine, sources, checked);
+    return sources.isEmpty()
+        ? ofSources(engine, List.of(new ArrayList<T>()), new PartitionReaders.OfList<>(), true)
+        : ofSources(engine, sources, checked, false);
   }
 
   private static <S, T> Dataset<T> ofSources(
-      ExecutionEngine engine, List<S> sources, DistributedComputation<S, Stream<T>> reader) {
-    Plan plan = Plan.of(new Plan.Listed(List.copyOf(sources)), reader, CallSite.current());
-    return new Dataset<>(engine, plan, OptionalInt.empty(), Optional.empty());
+      ExecutionEngine engine,
+      List<S> sources,
+      DistributedComputation<S, Stream<T>> reader,
+      boolean missing) {
+    CallSite site = CallSite.current();
+    var input =
+        new Plan.Listed(List.copyOf(sources), missing ? Optional.of(site) : Optional.empty());
+    return new Dataset<>(
+        engine, Plan.of(input, reader, site), OptionalInt.empty(), Optional.empty());
   }
 
   /** Returns the results of a function of each element. */
@@ -285,7 +293,10 @@ public final class Dataset<T> implements AutoCloseable {
   public Dataset<T> cache() {
     CallSite site = CallSite.current();
     var input =
-        new Plan.Cached(Evaluation.store(engine, jobOptions(), plan, site), plan.partitions());
+        new Plan.Cached(
+            Evaluation.store(engine, jobOptions(), plan, site),
+            plan.partitions(),
+            plan.input().missingInput());
     return derive(Plan.of(input, new PartitionReaders.OfCache<T>(), site));
   }
 
@@ -355,7 +366,22 @@ public final class Dataset<T> implements AutoCloseable {
         : Optional.empty();
   }
 
-  private JobOptions jobOptions() {
+  /** Returns the engine that computes this dataset. */
+  public ExecutionEngine engine() {
+    return engine;
+  }
+
+  /** Returns the options of {@link #withJobOptions}, or the default ones. */
+  public JobOptions jobOptions() {
     return options.orElse(JobOptions.DEFAULT);
+  }
+
+  /**
+   * Returns the place where this dataset, or one that it is derived from, was {@linkplain #read
+   * read} from an empty list of sources, such as {@code lines at Report.java:12}. The usual cause
+   * is a mistyped name, so code that stores a dataset should then not replace an earlier result.
+   */
+  public Optional<String> missingInput() {
+    return plan.input().missingInput().map(site -> site.nameStage(List.of()));
   }
 }

@@ -3,6 +3,7 @@ package io.cusinart.dataflow;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -21,10 +22,13 @@ record Plan(
   /** The origin of the partitions. */
   sealed interface Input permits Listed, Cached, Shuffle {
     int partitions();
+
+    /** Returns the first call on which the partitions depend and that was given no source. */
+    Optional<CallSite> missingInput();
   }
 
   /** One partition for each source. */
-  record Listed(List<?> sources) implements Input {
+  record Listed(List<?> sources, Optional<CallSite> missingInput) implements Input {
     @Override
     public int partitions() {
       return sources.size();
@@ -32,7 +36,8 @@ record Plan(
   }
 
   /** Partitions that the workers store. */
-  record Cached(StoredPartitions stored, int partitions) implements Input {}
+  record Cached(StoredPartitions stored, int partitions, Optional<CallSite> missingInput)
+      implements Input {}
 
   @SuppressWarnings("unchecked") // The caller has matched the reader with the input.
   static Plan of(

@@ -2,6 +2,7 @@ package io.cusinart.dataflow;
 
 import io.cusinart.api.RuntimeFailure;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
@@ -21,6 +22,7 @@ final class Shuffle implements Plan.Input {
   private final int reducers;
   private final CallSite site;
   private final int depth;
+  private final Optional<CallSite> missingInput;
 
   /**
    * Creates a shuffle of one dataset of entries, or of the two of a join.
@@ -39,6 +41,8 @@ final class Shuffle implements Plan.Input {
                 .mapToInt(side -> side.input() instanceof Shuffle earlier ? earlier.depth : 0)
                 .max()
                 .orElseThrow();
+    this.missingInput =
+        sides.stream().flatMap(side -> side.input().missingInput().stream()).findFirst();
     if (mappers * reducers > MAX_PARTS) {
       String remedy =
           mappers > MAX_PARTS
@@ -62,6 +66,11 @@ final class Shuffle implements Plan.Input {
   /** Returns a number that is greater than that of every shuffle that this one depends on. */
   int depth() {
     return depth;
+  }
+
+  @Override
+  public Optional<CallSite> missingInput() {
+    return missingInput;
   }
 
   @Override

@@ -17,10 +17,9 @@ import java.util.stream.Stream;
  *
  * <p>Each split is one partition, which is read where it is stored if possible. Each partition is
  * written as one object, with the key {@code PREFIXpart-00000}, {@code PREFIXpart-00001} and so on.
- * An object is replaced atomically, so a task that runs twice leaves one copy. When all are
- * written, the other parts with this prefix are deleted. A write that has failed may therefore
- * leave parts of an earlier write beside its own, until it is repeated. Do not write to objects
- * that the dataset reads.
+ * When all are written, they replace all earlier parts with this prefix in one atomic step. A write
+ * that fails therefore changes nothing, a dataset may be written to the prefix that it reads, and
+ * of two concurrent writes the one that ends later remains.
  */
 public final class FileDatasets {
 
@@ -54,7 +53,9 @@ public final class FileDatasets {
    * Writes each element and a line feed in UTF-8. Creates the bucket if necessary. Blocks.
    *
    * @return the keys of the objects, in the order of the partitions
-   * @throws RuntimeFailure.Invalid if the bucket or the prefix is not a valid name
+   * @throws RuntimeFailure.Invalid if the bucket or the prefix is not a valid name, or if the
+   *     dataset has a {@linkplain Dataset#missingInput missing input} and would replace parts that
+   *     are not empty
    */
   public static List<String> write(Dataset<String> lines, String bucket, String prefix) {
     return write(lines, new PartWriter<>(bucket, prefix, new PartFormat.Lines()));
@@ -67,21 +68,17 @@ public final class FileDatasets {
    * @param rows the fields of each record, as many as the header has names
    * @param header the first record of each object; empty for a table without one
    * @return the keys of the objects, in the order of the partitions
-   * @throws RuntimeFailure.Invalid if the bucket or the prefix is not a valid name
+   * @throws RuntimeFailure.Invalid if the bucket or the prefix is not a valid name, or if the
+   *     dataset has a {@linkplain Dataset#missingInput missing input} and would replace parts that
+   *     are not empty
    */
   public static List<String> writeRecords(
       Dataset<List<String>> rows, List<String> header, String bucket, String prefix) {
     return write(rows, new PartWriter<>(bucket, prefix, new PartFormat.Csv(List.copyOf(header))));
   }
 
-  /** Gathers the keys in one task, which runs after all writers and deletes the other parts. */
   private static <T> List<String> write(Dataset<T> elements, PartWriter<T> writer) {
-    return elements
-        .mapPartitions(writer)
-        .withShufflePartitions(1)
-        .groupBy(new PartWriter.SameGroup())
-        .collectPartitions(new PartWriter.Cleanup(writer.bucket(), writer.prefix()))
-        .getFirst();
+    return new DatasetWrite<>(elements, writer).run();
   }
 
   private record LineReader(String charset)

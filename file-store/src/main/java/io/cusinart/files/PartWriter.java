@@ -6,63 +6,66 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.dataflow.Dataset;
 import io.cusinart.files.internal.directory.ObjectNames;
+import io.cusinart.files.internal.directory.PartNames;
 import io.cusinart.files.internal.directory.RefusedException;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Writes a partition of a dataset as one object, and yields its key. Immutable.
+ * Writes a partition of a dataset as one object, and yields its key. Programs of earlier versions
+ * send this record and its nested ones, so their components must not change. Immutable.
  *
  * @param <T> type of the elements
  */
 record PartWriter<T>(String bucket, String prefix, PartFormat<T> format)
     implements Dataset.PartitionFunction<T, Stream<String>> {
 
-  private static final String PART = "part-";
-  private static final Pattern NAME = Pattern.compile(PART + "[0-9]{5,}");
-
   /** Checks the names, so that a mistake is reported before anything is computed. */
   PartWriter {
     try {
       ObjectNames.checkBucket(bucket);
-      ObjectNames.checkKey(keyOf(prefix, 0));
+      ObjectNames.checkKey(new PartNames(prefix).keyOf(0));
     } catch (RefusedException refused) {
       throw refused.toFailure();
     }
   }
 
-  private static String keyOf(String prefix, int index) {
-    return String.format(Locale.ROOT, "%s%s%05d", prefix, PART, index);
-  }
-
   @Override
   public Stream<String> apply(int index, Stream<T> elements, TaskContext task) throws IOException {
     ObjectStore store = task.service(ObjectStore.class);
-    String key = keyOf(prefix, index);
+    String key = new PartNames(prefix).keyOf(index);
     store.createBucket(bucket);
     try (ObjectWriter object = store.create(bucket, key)) {
+      encode(index, elements, object, task);
+      object.commit();
+    }
+    return Stream.of(key);
+  }
+
+  /** Writes all bytes of a partition, and leaves the stream open. */
+  void encode(int index, Stream<T> elements, OutputStream target, TaskContext task)
+      throws IOException {
+    String key = new PartNames(prefix).keyOf(index);
+    try {
       // Unlike the charset, its encoder reports invalid text instead of writing a question mark.
-      var text = new BufferedWriter(new OutputStreamWriter(object, UTF_8.newEncoder()));
+      var text = new BufferedWriter(new OutputStreamWriter(target, UTF_8.newEncoder()));
       format.write(elements, text);
       text.flush();
-      checkNotCancelled(task);
-      object.commit();
     } catch (CharacterCodingException _) {
       throw notUnicode(key);
     } catch (UncheckedIOException failed) {
       throw failed.getCause() instanceof CharacterCodingException ? notUnicode(key) : failed;
     }
-    return Stream.of(key);
+    checkNotCancelled(task);
   }
 
   private RuntimeFailure notUnicode(String key) {
@@ -95,9 +98,9 @@ record PartWriter<T>(String bucket, String prefix, PartFormat<T> format)
       List<String> keys = groups.flatMap(each -> each.getValue().stream()).toList();
       Set<String> written = Set.copyOf(keys);
       ObjectStore store = task.service(ObjectStore.class);
-      for (ObjectInfo each : store.list(bucket, prefix + PART)) {
-        if (!written.contains(each.key())
-            && NAME.matcher(each.key().substring(prefix.length())).matches()) {
+      var names = new PartNames(prefix);
+      for (ObjectInfo each : store.list(bucket, names.stem())) {
+        if (!written.contains(each.key()) && names.matches(each.key())) {
           checkNotCancelled(task);
           store.delete(bucket, each.key());
         }

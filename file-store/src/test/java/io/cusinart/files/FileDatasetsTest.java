@@ -12,6 +12,7 @@ import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.dataflow.Dataset;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -140,8 +141,95 @@ final class FileDatasetsTest {
         .containsExactly("again/part-00000", "again/part-00001");
     assertThat(linesOf("texts", "again/")).containsExactly("0", "1");
     assertThat(store.list("texts", "again/")).hasSize(4);
-    FileDatasets.write(FileDatasets.lines(engine, List.of()), "texts", "again/");
+    FileDatasets.write(numbers(1).filter(_ -> false), "texts", "again/");
     assertThat(linesOf("texts", "again/")).isEmpty();
+  }
+
+  private int unfinishedUploads() {
+    try (var s3 = cluster.s3("one")) {
+      return s3.listMultipartUploads(request -> request.bucket("texts")).uploads().size();
+    }
+  }
+
+  @Test
+  void aDatasetCanReplaceItsOwnInput() {
+    FileDatasets.write(numbers(12), "texts", "own/");
+
+    // In this order, the first tasks write the keys that the last ones read.
+    List<Split> splits = store.splits("texts", "own/").reversed();
+    FileDatasets.write(
+        FileDatasets.lines(engine, splits).filter(line -> line.length() == 1), "texts", "own/");
+
+    assertThat(String.join("", linesOf("texts", "own/"))).isEqualTo("9876543210");
+  }
+
+  @Test
+  void aWriteThatFailsChangesNothingAndLeavesNothing() {
+    FileDatasets.write(numbers(12), "texts", "daily/");
+    List<ObjectInfo> before = store.list("texts", "daily/");
+    Dataset<String> failing = numbers(12).map(line -> "new " + 1 / (11 - Integer.parseInt(line)));
+
+    assertThatThrownBy(() -> FileDatasets.write(failing, "texts", "daily/"))
+        .hasMessageContaining("by zero");
+
+    assertThat(store.list("texts", "daily/")).isEqualTo(before);
+    assertThat(unfinishedUploads()).isZero();
+  }
+
+  @Test
+  void ofTwoOverlappingWritesTheOneThatEndsLaterRemainsWhole() {
+    // The last task of the first write runs the whole second one.
+    Dataset<String> first =
+        numbers(6)
+            .mapPartitions((index, part, task) -> {
+              if (index == 5) {
+                var second = Dataset.of(task.engine(), Collections.nCopies(8, "second"), 8);
+                FileDatasets.write(second, "texts", "both/");
+              }
+              return part;
+            });
+
+    FileDatasets.write(first, "texts", "both/");
+
+    assertThat(linesOf("texts", "both/")).containsExactly("0", "1", "2", "3", "4", "5");
+  }
+
+  @Test
+  void aMistypedInputDoesNotReplaceAnEarlierResult() {
+    FileDatasets.write(numbers(2), "texts", "report/");
+    Dataset<String> typo = FileDatasets.lines(engine, store.splits("sales", "dais/"));
+
+    try (Dataset<String> cached = typo.cache()) {
+      for (Dataset<String> derived :
+          List.of(
+              typo,
+              cached.groupBy(line -> line).map(group -> group.getKey()),
+              numbers(2).join(typo, line -> line, line -> line, (left, _) -> left))) {
+        assertThatThrownBy(() -> FileDatasets.write(derived, "texts", "report/"))
+            .isInstanceOf(RuntimeFailure.Invalid.class)
+            .hasMessageContainingAll("lines at FileDatasetsTest.java:", "[texts/report/]");
+      }
+    }
+    assertThatThrownBy(
+            () -> FileDatasets.writeRecords(typo.map(List::of), List.of("a"), "texts", "report/"))
+        .hasMessageContaining("has no input");
+    assertThat(linesOf("texts", "report/")).containsExactly("0", "1");
+    for (int run = 0; run < 2; run++) {
+      assertThat(FileDatasets.write(typo, "texts", "none/")).containsExactly("none/part-00000");
+    }
+  }
+
+  @Test
+  void theTasksOfAProgramOfAnEarlierVersionStillWriteParts() {
+    FileDatasets.write(numbers(3), "texts", "earlier/");
+
+    numbers(2)
+        .mapPartitions(new PartWriter<>("texts", "earlier/", new PartFormat.Lines()))
+        .withShufflePartitions(1)
+        .groupBy(new PartWriter.SameGroup())
+        .collectPartitions(new PartWriter.Cleanup("texts", "earlier/"));
+
+    assertThat(linesOf("texts", "earlier/")).containsExactly("0", "1");
   }
 
   @Test

@@ -50,6 +50,19 @@ final class BucketState {
       this.headers = headers;
       this.activeAt = activeAt;
     }
+
+    /** Returns the parts 1 to {@code count}, which must be at least one. */
+    List<Part> firstParts(int count) {
+      List<Part> found =
+          count < 1 ? List.of() : List.copyOf(parts.subMap(1, true, count, true).values());
+      if (found.isEmpty() || found.size() < count) {
+        throw new RefusedException(
+            Reason.INVALID_PART,
+            "the upload of [%s] has %s of %s parts; repeat the write"
+                .formatted(entry.key(), found.size(), count));
+      }
+      return found;
+    }
   }
 
   final BucketEntry entry;
@@ -91,6 +104,21 @@ final class BucketState {
     return found == null ? null : found.entry();
   }
 
+  /** Returns the keys of the objects that are parts of a dataset. */
+  List<String> keysOf(PartNames names) {
+    var found = new ArrayList<String>();
+    // Not a stream, which would first count all keys of the view.
+    for (String key : objects.tailMap(names.stem(), true).keySet()) {
+      if (!key.startsWith(names.stem())) {
+        break;
+      }
+      if (names.matches(key)) {
+        found.add(key);
+      }
+    }
+    return found;
+  }
+
   /** Stores an object, and returns the chunks of the one that it replaces. */
   List<Long> put(Stored object) {
     List<Long> replaced = remove(object.entry().key());
@@ -130,6 +158,13 @@ final class BucketState {
           "the upload of [%s] does not exist; it may be complete or aborted".formatted(key));
     }
     return found;
+  }
+
+  /** Returns the uploads of the same key that began before this one. */
+  List<Upload> uploadsBefore(Upload later) {
+    String key = later.entry.key();
+    return List.copyOf(
+        uploads.subMap(new UploadKey(key, 0), new UploadKey(key, later.entry.id())).values());
   }
 
   void add(Upload upload) {

@@ -68,6 +68,10 @@ final class ChunkTable {
     return new Counters(identity, lastSerial, leaseMillis);
   }
 
+  long leaseMillis() {
+    return leaseMillis;
+  }
+
   void identifyOnce(long proposal) {
     if (identity == 0) {
       identity = proposal;

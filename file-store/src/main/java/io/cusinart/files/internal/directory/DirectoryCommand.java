@@ -100,4 +100,16 @@ public sealed interface DirectoryCommand {
   /** Sets the key pair of S3 clients, if there is none or {@code replace} is set. */
   @WireTag(15)
   record SetKeys(DirectoryReply.Keys keys, boolean replace) implements DirectoryCommand {}
+
+  /**
+   * Turns the parts 1 to {@code count} of an upload into one object each, which replace all objects
+   * with the {@link PartNames} of the prefix. Repeating it changes nothing.
+   */
+  @WireTag(16)
+  record ReplaceParts(String bucket, String prefix, long upload, int count, long wallMillis)
+      implements DirectoryCommand {
+
+    /** The version of the commands that has added this one. */
+    public static final int VERSION = 2;
+  }
 }

@@ -15,8 +15,10 @@ import java.util.Optional;
 /** One shard of the directory as Raft replicates it. Called by one thread at a time. */
 final class DirectoryMachine implements ReplicatedStateMachine {
 
-  /** The version of the commands and of the snapshot. */
-  static final int VERSION = 1;
+  /** The version of the commands. */
+  static final int VERSION = 2;
+
+  private static final int SNAPSHOT_VERSION = 1;
 
   static final BinaryFormat<DirectoryCommand> COMMANDS = new BinaryFormat<>(DirectoryCommand.class);
   static final BinaryFormat<DirectoryQuery> QUERIES = new BinaryFormat<>(DirectoryQuery.class);
@@ -69,7 +71,7 @@ final class DirectoryMachine implements ReplicatedStateMachine {
     ObjectDirectory.Image image = directory.image();
     return target -> {
       var out = new DataOutputStream(new BufferedOutputStream(target));
-      out.writeByte(VERSION);
+      out.writeByte(SNAPSHOT_VERSION);
       IMAGES.write(image, out);
       out.flush();
     };
@@ -79,10 +81,10 @@ final class DirectoryMachine implements ReplicatedStateMachine {
   public void restore(InputStream snapshot) throws IOException {
     var in = new DataInputStream(new BufferedInputStream(snapshot));
     int version = in.readUnsignedByte();
-    if (version != VERSION) {
+    if (version != SNAPSHOT_VERSION) {
       throw new IOException(
           "the directory's snapshot has version %s, but this node reads %s; upgrade it"
-              .formatted(version, VERSION));
+              .formatted(version, SNAPSHOT_VERSION));
     }
     directory = new ObjectDirectory(ObjectDirectory.Image.EMPTY); // Frees the heap first.
     directory = new ObjectDirectory(IMAGES.read(in));

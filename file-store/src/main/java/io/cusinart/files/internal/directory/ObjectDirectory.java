@@ -16,6 +16,7 @@ import io.cusinart.files.internal.directory.DirectoryCommand.PartChoice;
 import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.DirectoryCommand.RemoveHolder;
 import io.cusinart.files.internal.directory.DirectoryCommand.Renew;
+import io.cusinart.files.internal.directory.DirectoryCommand.ReplaceParts;
 import io.cusinart.files.internal.directory.DirectoryCommand.SetKeys;
 import io.cusinart.files.internal.directory.DirectoryReply.Allocated;
 import io.cusinart.files.internal.directory.DirectoryReply.Begun;
@@ -28,6 +29,7 @@ import io.cusinart.files.internal.directory.DirectoryReply.UploadEntry;
 import io.cusinart.files.internal.directory.RefusedException.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -123,6 +125,7 @@ final class ObjectDirectory {
       case Release(List<ChunkId> ids) -> done(() -> ids.forEach(chunks::release));
       case Delete delete -> done(() -> delete(delete, now));
       case CommitPart part -> done(() -> commitPart(part, now));
+      case ReplaceParts replace -> done(() -> replaceParts(replace, now));
       case Abort(String name, String key, long id) ->
           done(() -> drop(bucket(name), bucket(name).upload(key, id), now));
       case AddHolder(String node, List<ChunkId> ids, List<String> gone) ->
@@ -288,6 +291,39 @@ final class ObjectDirectory {
       }
     }
     return parts;
+  }
+
+  private void replaceParts(ReplaceParts command, long now) {
+    BucketState bucket = bucket(command.bucket());
+    var names = new PartNames(command.prefix());
+    ObjectEntry first = bucket.entryOf(names.keyOf(0));
+    if (first != null && first.upload() != 0 && first.upload() == command.upload()) {
+      return;
+    }
+    BucketState.Upload upload = bucket.upload(names.uploadKey(), command.upload());
+    List<BucketState.Part> parts = upload.firstParts(command.count());
+    var stale = new LinkedHashSet<>(bucket.keysOf(names));
+    for (BucketState.Part part : parts) {
+      var entry =
+          new ObjectEntry(
+              names.keyOf(part.entry().number() - 1),
+              ++lastVersion,
+              part.entry().size(),
+              part.entry().etag(),
+              command.wallMillis(),
+              List.of(),
+              command.upload());
+      stale.remove(entry.key());
+      repeatedWrites.record(bucket.entryOf(entry.key()), entry);
+      chunks.refer(part.chunks(), 1, now);
+      chunks.refer(bucket.put(new BucketState.Stored(entry, part.chunks())), -1, now);
+    }
+    stale.forEach(key -> chunks.refer(bucket.remove(key), -1, now));
+    drop(bucket, upload, now);
+    // A program that was killed could not abort its write, which would occupy the disks for days.
+    bucket.uploadsBefore(upload).stream()
+        .filter(each -> !each.parts.isEmpty() && now - each.activeAt >= chunks.leaseMillis())
+        .forEach(each -> drop(bucket, each, now));
   }
 
   private void drop(BucketState bucket, BucketState.Upload upload, long now) {

@@ -52,6 +52,10 @@ public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Reg
     this.store = store;
   }
 
+  FileStore fileStore() {
+    return store;
+  }
+
   @Override
   public Registration openScope() {
     return new ClusterObjectStore(store);

@@ -22,6 +22,7 @@ import io.cusinart.files.internal.directory.DirectoryCommand.PartChoice;
 import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.DirectoryCommand.RemoveHolder;
 import io.cusinart.files.internal.directory.DirectoryCommand.Renew;
+import io.cusinart.files.internal.directory.DirectoryCommand.ReplaceParts;
 import io.cusinart.files.internal.directory.DirectoryCommand.SetKeys;
 import io.cusinart.files.internal.directory.DirectoryQuery.CheckSameContent;
 import io.cusinart.files.internal.directory.DirectoryQuery.FindUsers;
@@ -97,6 +98,7 @@ final class DirectoryFormatTest {
           new AddHolder("c", List.of(ID), List.of("d")),
           new RemoveHolder("a", List.of(CHUNK)),
           new Expire(),
+          new ReplaceParts("bkt", "p/", 9, 2, 6),
           new SetKeys(KEYS, true));
 
   private final Golden golden = Golden.of("files.txt");

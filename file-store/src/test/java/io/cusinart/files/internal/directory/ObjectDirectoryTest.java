@@ -20,6 +20,7 @@ import io.cusinart.files.internal.directory.DirectoryCommand.PartChoice;
 import io.cusinart.files.internal.directory.DirectoryCommand.Release;
 import io.cusinart.files.internal.directory.DirectoryCommand.RemoveHolder;
 import io.cusinart.files.internal.directory.DirectoryCommand.Renew;
+import io.cusinart.files.internal.directory.DirectoryCommand.ReplaceParts;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListObjects;
 import io.cusinart.files.internal.directory.DirectoryQuery.ListUploads;
 import io.cusinart.files.internal.directory.DirectoryQuery.Locate;
@@ -120,6 +121,73 @@ final class ObjectDirectoryTest {
     assertThatThrownBy(call)
         .isInstanceOfSatisfying(
             RefusedException.class, each -> assertThat(each.reason()).isEqualTo(reason));
+  }
+
+  /** Begins a write of a dataset to the prefix "out/", with one chunk for each length. */
+  private long stage(int... lengths) {
+    long upload = ((Begun) apply(new BeginUpload(B, "out/part-*", List.of(), 1))).upload();
+    for (int i = 0; i < lengths.length; i++) {
+      var content = new Content("e" + lengths[i], List.of(chunk(lengths[i])));
+      apply(new CommitPart(B, "out/part-*", upload, i + 1, content, 1));
+    }
+    return upload;
+  }
+
+  private void replaceParts(long upload, int count) {
+    apply(new ReplaceParts(B, "out/", upload, count, 1));
+  }
+
+  private List<String> keysAndSizes() {
+    return ((ObjectPage) ask(new ListObjects(B, "", "", "", 100, false)))
+        .objects().stream().map(each -> each.entry().key() + "=" + each.entry().size()).toList();
+  }
+
+  private List<Long> openUploads() {
+    return ((UploadPage) ask(new ListUploads(B, "", "", 0, 100)))
+        .uploads().stream().map(UploadEntry::id).toList();
+  }
+
+  @Test
+  void thePartsOfADatasetAreReplacedAllAtOnceOrNotAtAll() {
+    ChunkLocation replaced = chunk(1);
+    ChunkLocation stale = chunk(2);
+    put("out/part-00000", replaced);
+    put("out/part-100000", stale);
+    put("out/part-00002.txt", chunk(3));
+    List<String> before = keysAndSizes();
+    long upload = stage(10, 20);
+
+    assertRefused(Reason.INVALID_PART, () -> replaceParts(upload, 3));
+    assertRefused(Reason.INVALID_PART, () -> replaceParts(upload, 0));
+    assertThat(keysAndSizes()).isEqualTo(before);
+    replaceParts(upload, 2);
+    replaceParts(upload, 2);
+    pass(LEASE);
+
+    assertThat(keysAndSizes())
+        .containsExactly("out/part-00000=10", "out/part-00001=20", "out/part-00002.txt=3");
+    assertThat(List.of(statusOf(replaced).state(), statusOf(stale).state()))
+        .containsOnly(ChunkState.DEAD);
+    assertThat(((Summary) ask(new Summarize())).groups())
+        .containsExactly(new HolderGroup(HOLDERS, 3));
+    assertThat(openUploads()).isEmpty();
+  }
+
+  @Test
+  void aWriteOfADatasetDropsOnlyEarlierOnesThatHaveStoppedHalfWay() {
+    long killed = stage(1);
+    long stillComputing = stage();
+    pass(LEASE);
+    long running = stage(2, 3);
+    long finished = stage(4);
+
+    replaceParts(finished, 1);
+
+    assertThat(openUploads()).containsExactly(stillComputing, running);
+    assertRefused(Reason.NO_SUCH_UPLOAD, () -> replaceParts(killed, 1));
+    replaceParts(running, 2);
+    assertRefused(Reason.NO_SUCH_UPLOAD, () -> replaceParts(finished, 1));
+    assertThat(keysAndSizes()).containsExactly("out/part-00000=2", "out/part-00001=3");
   }
 
   @Test

@@ -1,0 +1,108 @@
+package io.cusinart.files;
+
+import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.dataflow.Dataset;
+import io.cusinart.files.WriteSteps.Start;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One write of a dataset, as its program runs it: a task begins an upload, a job stores the
+ * partitions in it, and a last task commits them. The program itself needs no access to the store.
+ * Immutable.
+ *
+ * @param <T> type of the elements
+ */
+final class DatasetWrite<T> {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DatasetWrite.class);
+  private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(15);
+
+  private final Dataset<T> elements;
+  private final PartWriter<T> writer;
+  private final WriteSteps.Place place;
+
+  DatasetWrite(Dataset<T> elements, PartWriter<T> writer) {
+    this.elements = elements;
+    this.writer = writer;
+    this.place = new WriteSteps.Place(writer.bucket(), writer.prefix());
+  }
+
+  /** Returns the keys of the written objects. Blocks. */
+  List<String> run() {
+    Optional<String> missingInput = elements.missingInput();
+    Start start = begin(missingInput.isPresent());
+    return switch (start.state()) {
+      case BEGUN -> writeAtomically(start.upload());
+      case NOT_SUPPORTED -> writePartByPart();
+      case NOT_EMPTY ->
+          throw new RuntimeFailure.Invalid(
+              "%s has no input, so the write has not replaced the parts in [%s]; check the input's prefix or glob, or delete those parts first if the result may be empty"
+                  .formatted(missingInput.orElseThrow(), place));
+    };
+  }
+
+  private Start begin(boolean onlyIfEmpty) {
+    try {
+      return Stages.join(submit(new WriteSteps.Begin(onlyIfEmpty), taskOptions()));
+    } catch (RuntimeFailure.NoAvailableNodes refused) {
+      if (!refused.getMessage().contains(WriteSteps.class.getName())) {
+        throw refused;
+      }
+      // All workers have an earlier version, which can neither begin nor look for parts.
+      return onlyIfEmpty ? Start.NOT_EMPTY : Start.NOT_SUPPORTED;
+    }
+  }
+
+  private List<String> writeAtomically(long upload) {
+    try {
+      int count = elements.collectPartitions(new WriteSteps.Write<>(writer, upload)).size();
+      var _ = Stages.join(submit(new WriteSteps.Commit(upload, count), taskOptions()));
+      return IntStream.range(0, count).mapToObj(place.names()::keyOf).toList();
+    } catch (RuntimeException failed) {
+      abort(upload);
+      throw failed;
+    }
+  }
+
+  private void abort(long upload) {
+    try {
+      var _ =
+          Stages.join(
+              submit(new WriteSteps.Abort(upload), taskOptions().withTimeout(ABORT_TIMEOUT)));
+    } catch (RuntimeException failed) {
+      // The upload expires by itself, and the caller needs the cause of the write's failure.
+      LOG.debug("Could not abort the write to [{}]", place, failed);
+    }
+  }
+
+  /** Gathers the keys in one task, which runs after all writers and deletes the other parts. */
+  private List<String> writePartByPart() {
+    LOG.warn(
+        "The write to [{}] replaces its parts one by one, because a node of the file store has an earlier version; do not write to the job's own input until all nodes are upgraded",
+        place);
+    return elements
+        .mapPartitions(writer)
+        .withShufflePartitions(1)
+        .groupBy(new PartWriter.SameGroup())
+        .collectPartitions(new PartWriter.Cleanup(writer.bucket(), writer.prefix()))
+        .getFirst();
+  }
+
+  private Options taskOptions() {
+    return elements.jobOptions().tasks();
+  }
+
+  private <R> CompletionStage<R> submit(
+      DistributedComputation<WriteSteps.Place, R> step, Options options) {
+    return elements.engine().submit(step, place, options).result();
+  }
+}
