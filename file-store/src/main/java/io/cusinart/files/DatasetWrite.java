@@ -53,7 +53,7 @@ final class DatasetWrite<T> {
   private Start begin(boolean onlyIfEmpty) {
     try {
       return Stages.join(submit(new WriteSteps.Begin(onlyIfEmpty), taskOptions()));
-    } catch (RuntimeFailure.NoAvailableNodes refused) {
+    } catch (RuntimeFailure.Unavailable refused) {
       if (!refused.getMessage().contains(WriteSteps.class.getName())) {
         throw refused;
       }
