@@ -36,7 +36,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
           Set.of("security", "datadir", "configuration", "internal.handles"),
           Set.of("settings"),
-          Set.of("services", "json", "internal.files"),
+          Set.of("services", "json", "internal.files", "internal.exit"),
           Set.of("records", "program", "internal.heap"));
 
   private final String root;

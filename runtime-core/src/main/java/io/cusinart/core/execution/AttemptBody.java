@@ -4,9 +4,12 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.internal.exit.ExitError;
+import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.UnstorableResult;
@@ -46,6 +49,8 @@ final class AttemptBody {
   private volatile @Nullable Class<?> computationClass;
   private volatile @Nullable String declaredName;
   private volatile RunningAttempt.@Nullable Failure firstFailure;
+  private volatile @Nullable ExitTrap trap;
+  private volatile @Nullable ExitError ignoredExit;
   private @Nullable LineSplitter out;
   private @Nullable LineSplitter err;
 
@@ -227,7 +232,7 @@ final class AttemptBody {
       return new Reply.Unusable(task.key(), ThrowableFormatter.shorten(unreadable.getMessage()));
     }
     return computation instanceof DistributedComputation<?, ?> body
-        ? completed(execute(body, input))
+        ? completed(execute(body, input, attempt))
         : new Reply.Unusable(task.key(), notAComputation());
   }
 
@@ -318,9 +323,33 @@ final class AttemptBody {
   // The cast is safe, because the submitter's compiler has checked that the computation accepts the
   // input.
   @SuppressWarnings({"unchecked", "NullAway"})
-  private <I> @Nullable Object execute(DistributedComputation<I, ?> body, @Nullable Object input)
+  <I> @Nullable Object execute(
+      DistributedComputation<I, ?> body, @Nullable Object input, TaskContext taskContext)
       throws Exception {
-    return body.execute((I) input, attempt);
+    if (build() == null) {
+      return body.execute((I) input, taskContext);
+    }
+    ExitTrap opened = ExitTrap.open(this::onInterrupt);
+    trap = opened;
+    try {
+      return body.execute((I) input, taskContext);
+    } finally {
+      // An attempt to exit replaces whatever the code has returned or thrown afterwards.
+      opened.close();
+    }
+  }
+
+  /** Tests if shipped code still runs this long after it has tried to exit, and records that. */
+  boolean ignoresExit(long nowNanos, long graceNanos) {
+    ExitTrap current = trap;
+    ignoredExit = current == null ? null : current.findIgnored(nowNanos, graceNanos).orElse(null);
+    return ignoredExit != null;
+  }
+
+  /** Returns the last reply for a body that {@link #ignoresExit} has found. */
+  Optional<Reply> replyToIgnoredExit() {
+    return Optional.ofNullable(ignoredExit)
+        .map(exit -> new Reply.Unusable(task.key(), ThrowableFormatter.shorten(exit.getMessage())));
   }
 
   private Reply.Threw threw(Throwable thrown) {

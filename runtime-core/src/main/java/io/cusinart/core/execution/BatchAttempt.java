@@ -121,7 +121,10 @@ final class BatchAttempt {
     }
     @Nullable Object result;
     try {
-      result = execute(body, input, elements.indexOf(position));
+      result =
+          attempt
+              .body()
+              .execute(body, input, new ElementContext(attempt, elements.indexOf(position)));
     } catch (Throwable thrown) { // everything that user code throws fails this element only
       if (attempt.isGivenUpBy(thrown)) {
         sendAll();
@@ -138,15 +141,6 @@ final class BatchAttempt {
     }
     addResult(result, position);
     return true;
-  }
-
-  // The cast is safe, because the submitter's compiler has checked that the computation accepts the
-  // input.
-  @SuppressWarnings({"unchecked", "NullAway"})
-  private <I> @Nullable Object execute(
-      DistributedComputation<I, ?> computation, @Nullable Object input, int element)
-      throws Exception {
-    return computation.execute((I) input, new ElementContext(attempt, element));
   }
 
   private void addResult(@Nullable Object result, int position) {

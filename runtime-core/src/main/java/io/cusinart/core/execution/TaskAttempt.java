@@ -283,9 +283,12 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
         task.count());
   }
 
-  /** Tests if the body still runs this long after it was interrupted. */
+  /** Tests if the body still runs this long after it was interrupted or has tried to exit. */
   synchronized boolean ignoresCancellation(long nowNanos, long graceNanos) {
-    return phase == Phase.RUNNING && cancelled && nowNanos - interruptedNanos >= graceNanos;
+    return phase == Phase.RUNNING
+        && (cancelled
+            ? nowNanos - interruptedNanos >= graceNanos
+            : body.ignoresExit(nowNanos, graceNanos));
   }
 
   /**
@@ -301,8 +304,11 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
       phase = Phase.ABANDONED;
       ranNanos = heldNanos();
     }
+    Optional<Reply> exit = body.replyToIgnoredExit();
+    // A body that has tried to exit was not cancelled yet, and must start no further elements.
+    cancel();
     listener.onEnd(task, ranNanos);
-    replies.tell(new Reply.GivenUp(task.key(), true));
+    replies.tell(exit.orElseGet(() -> new Reply.GivenUp(task.key(), true)));
     return true;
   }
 

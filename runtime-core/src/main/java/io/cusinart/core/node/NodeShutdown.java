@@ -3,6 +3,7 @@ package io.cusinart.core.node;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.SystemExitCall;
+import io.cusinart.core.internal.exit.ExitSignal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -32,6 +32,9 @@ final class LambdaSerializer extends Serializer<Object> {
   private static final Set<String> JDK_INTERFACES =
       Set.of("java/lang/Runnable", "java/util/concurrent/Callable", "java/util/Comparator");
 
+  /** The class to which a worker redirects shipped code's references to exit and halt. */
+  private static final String REDIRECTED = "io/cusinart/core/internal/code/ProgramCalls";
+
   private final ObjectPath path;
   private final WireClasses classes;
   private final ClassPolicy policy;
@@ -52,10 +55,7 @@ final class LambdaSerializer extends Serializer<Object> {
     output.writeString(form.getFunctionalInterfaceClass());
     output.writeString(form.getFunctionalInterfaceMethodName());
     output.writeString(form.getFunctionalInterfaceMethodSignature());
-    output.writeVarInt(form.getImplMethodKind(), true);
-    output.writeString(form.getImplClass());
-    output.writeString(form.getImplMethodName());
-    output.writeString(form.getImplMethodSignature());
+    writeImplementation(output, form);
     output.writeString(form.getInstantiatedMethodType());
     output.writeVarInt(form.getCapturedArgCount(), true);
     for (int i = 0; i < form.getCapturedArgCount(); i++) {
@@ -63,6 +63,23 @@ final class LambdaSerializer extends Serializer<Object> {
       kryo.writeClassAndObject(output, form.getCapturedArg(i));
       path.leave();
     }
+  }
+
+  /** Writes the method as the compiler has named it, because its class recognizes no other. */
+  private static void writeImplementation(Output output, SerializedLambda form) {
+    int kind = form.getImplMethodKind();
+    String owner = form.getImplClass();
+    String signature = form.getImplMethodSignature();
+    if (owner.equals(REDIRECTED)) {
+      boolean isStatic = signature.equals("(I)V");
+      kind = isStatic ? MethodHandleInfo.REF_invokeStatic : MethodHandleInfo.REF_invokeVirtual;
+      owner = isStatic ? "java/lang/System" : "java/lang/Runtime";
+      signature = "(I)V";
+    }
+    output.writeVarInt(kind, true);
+    output.writeString(owner);
+    output.writeString(form.getImplMethodName());
+    output.writeString(signature);
   }
 
   @Override

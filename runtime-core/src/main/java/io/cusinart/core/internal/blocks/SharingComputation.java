@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.TaskContext;
+import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.internal.handles.ResultFormat;
 import io.cusinart.core.serialization.DelegatingComputation;
 
@@ -29,6 +30,8 @@ public record SharingComputation<I>(ResultFormat format, DistributedComputation<
   @Override
   public Object execute(I input, TaskContext task) throws Exception {
     BlockService blocks = task.service(BlockService.class);
-    return blocks.store(body.execute(input, task), task);
+    var result = body.execute(input, task);
+    ExitTrap.requireNoCall();
+    return blocks.store(result, task);
   }
 }

@@ -15,8 +15,17 @@ import java.lang.classfile.CodeModel;
 import java.lang.classfile.MethodBuilder;
 import java.lang.classfile.MethodElement;
 import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.LoadableConstantEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDesc;
+import java.lang.constant.DirectMethodHandleDesc;
+import java.lang.constant.DynamicCallSiteDesc;
+import java.lang.constant.MethodHandleDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +33,8 @@ import java.util.Set;
 
 /**
  * Makes a class of a shipped build call {@link ProgramCalls} wherever it uses a method of the JDK
- * whose effect lasts until the JVM exits. The JDK offers no other way to tell which of several
- * programs in one JVM a process, a temporary file or a shutdown hook belongs to. Stateless.
+ * that ends the JVM, or whose effect lasts until then. The JDK offers no other way to tell which of
+ * several programs in one JVM a process, a temporary file or a shutdown hook belongs to. Stateless.
  */
 final class CallSiteRewriter {
 
@@ -34,6 +43,8 @@ final class CallSiteRewriter {
     TRACK_RESULT,
     /** Calls the static method of the same name instead, with the receiver as first argument. */
     REDIRECT,
+    /** Like {@link #REDIRECT}, but also in method references. */
+    REDIRECT_ALL,
     /** Passes the argument through {@link ProgramCalls#nativeLibrary}. */
     MAP_LIBRARY
   }
@@ -65,6 +76,8 @@ final class CallSiteRewriter {
               "java/lang/Runtime",
               Set.of("addShutdownHook", "removeShutdownHook"),
               Change.REDIRECT),
+          new Rule("java/lang/System", Set.of("exit"), Change.REDIRECT_ALL),
+          new Rule("java/lang/Runtime", Set.of("exit", "halt"), Change.REDIRECT_ALL),
           new Rule("java/lang/System", Set.of("load"), Change.MAP_LIBRARY),
           new Rule("java/lang/Runtime", Set.of("load"), Change.MAP_LIBRARY));
 
@@ -113,10 +126,28 @@ final class CallSiteRewriter {
   private static boolean hasCall(MethodModel method) {
     return method.code().stream()
         .flatMap(CodeModel::elementStream)
-        .anyMatch(each -> each instanceof InvokeInstruction call && changeOf(call).isPresent());
+        .anyMatch(each -> isChangedCall(each) || hasChangedReference(each));
   }
 
-  private static Optional<Change> changeOf(InvokeInstruction call) {
+  private static boolean isChangedCall(CodeElement element) {
+    return element instanceof InvokeInstruction call && changeOf(call.method()).isPresent();
+  }
+
+  private static boolean hasChangedReference(CodeElement element) {
+    return element instanceof InvokeDynamicInstruction site
+        && argumentsOf(site).stream().anyMatch(CallSiteRewriter::isChangedReference);
+  }
+
+  private static List<LoadableConstantEntry> argumentsOf(InvokeDynamicInstruction site) {
+    return site.invokedynamic().bootstrap().arguments();
+  }
+
+  private static boolean isChangedReference(LoadableConstantEntry constant) {
+    return constant instanceof MethodHandleEntry handle
+        && changeOf(handle.reference()).equals(Optional.of(Change.REDIRECT_ALL));
+  }
+
+  private static Optional<Change> changeOf(MemberRefEntry call) {
     return RULES.stream()
         .filter(rule -> call.owner().name().equalsString(rule.owner()))
         .filter(rule -> rule.methods().contains(call.name().stringValue()))
@@ -136,23 +167,42 @@ final class CallSiteRewriter {
   }
 
   private static void rewriteElement(CodeBuilder code, CodeElement element) {
-    if (element instanceof InvokeInstruction call && changeOf(call).isPresent()) {
-      switch (changeOf(call).get()) {
+    if (element instanceof InvokeInstruction call && isChangedCall(call)) {
+      switch (changeOf(call.method()).orElseThrow()) {
         case TRACK_RESULT ->
             code.with(call)
                 .dup()
                 .invokestatic(CALLS, "track", MethodTypeDesc.of(CD_void, CD_Object));
-        case REDIRECT ->
+        case REDIRECT, REDIRECT_ALL ->
             code.invokestatic(
                 CALLS,
                 call.name().stringValue(),
-                call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol()));
+                call.opcode() == Opcode.INVOKESTATIC
+                    ? call.typeSymbol()
+                    : call.typeSymbol().insertParameterTypes(0, call.owner().asSymbol()));
         case MAP_LIBRARY ->
             code.invokestatic(CALLS, "nativeLibrary", MethodTypeDesc.of(CD_String, CD_String))
                 .with(call);
       }
+    } else if (element instanceof InvokeDynamicInstruction site && hasChangedReference(site)) {
+      code.invokedynamic(
+          DynamicCallSiteDesc.of(
+              site.bootstrapMethod(),
+              site.name().stringValue(),
+              site.typeSymbol(),
+              argumentsOf(site).stream()
+                  .map(CallSiteRewriter::rewriteArgument)
+                  .toArray(ConstantDesc[]::new)));
     } else {
       code.with(element);
     }
+  }
+
+  private static ConstantDesc rewriteArgument(LoadableConstantEntry constant) {
+    return isChangedReference(constant)
+            && constant.constantValue() instanceof DirectMethodHandleDesc method
+        ? MethodHandleDesc.ofMethod(
+            DirectMethodHandleDesc.Kind.STATIC, CALLS, method.methodName(), method.invocationType())
+        : constant.constantValue();
   }
 }

@@ -1,10 +1,11 @@
 package io.cusinart.core.internal.code;
 
+import io.cusinart.core.internal.exit.ExitTrap;
 import java.io.File;
 
 /**
  * The methods that the classes of a shipped build call after {@link CallSiteRewriter} has changed
- * them. Each acts on the resources of its caller's build, on whichever thread it runs.
+ * them. Each acts on the task or the resources of its caller's build, on whichever thread it runs.
  */
 public final class ProgramCalls {
 
@@ -35,6 +36,21 @@ public final class ProgramCalls {
   /** Replaces {@link Runtime#removeShutdownHook}. */
   public static boolean removeShutdownHook(Runtime unused, Thread hook) {
     return loaderOf(STACK.getCallerClass()).resources().removeHook(hook);
+  }
+
+  /** Replaces {@link System#exit}. */
+  public static void exit(int status) {
+    throw ExitTrap.onCall("System.exit", status);
+  }
+
+  /** Replaces {@link Runtime#exit}. */
+  public static void exit(Runtime unused, int status) {
+    throw ExitTrap.onCall("Runtime.exit", status);
+  }
+
+  /** Replaces {@link Runtime#halt}. */
+  public static void halt(Runtime unused, int status) {
+    throw ExitTrap.onCall("Runtime.halt", status);
   }
 
   /** Returns the path from which the caller can load a native library. */

@@ -3,6 +3,7 @@ package io.cusinart.core.internal.code;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.internal.exit.ExitError;
 import io.cusinart.core.program.PerWorker;
 import java.util.Comparator;
 import java.util.List;
@@ -169,7 +170,7 @@ public final class WorkerValues implements AutoCloseable {
       if (created != null) {
         created.closer().close();
       }
-    } catch (Exception | LinkageError failed) {
+    } catch (Exception | LinkageError | ExitError failed) {
       LOG.warn("A PerWorker value could not be closed", failed);
     } finally {
       slot.lock.unlock();

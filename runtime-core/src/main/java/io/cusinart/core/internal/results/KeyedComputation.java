@@ -8,6 +8,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.ReusedResult;
+import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.services.KernelServices;
 import java.time.Duration;
@@ -68,6 +69,7 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
       return StoreFailure.of(keyed.key(), false, failed);
     }
     Object result = body.execute(keyed.input(), task);
+    ExitTrap.requireNoCall();
     boolean _ = Thread.interrupted();
     if (task.cancelled()) {
       // The body may have returned early, with a result that must not become permanent.

@@ -1,4 +1,4 @@
-package io.cusinart.core.node;
+package io.cusinart.core.internal.exit;
 
 import java.util.Arrays;
 
@@ -10,12 +10,12 @@ import java.util.Arrays;
  * thread on which the JDK handles the signal stays in {@code java.lang.Terminator} until the JVM
  * halts.
  */
-final class ExitSignal {
+public final class ExitSignal {
 
   private ExitSignal() {}
 
   /** Returns whether the JVM has received a signal that stops it. Pauses all threads briefly. */
-  static boolean wasReceived() {
+  public static boolean wasReceived() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
         .anyMatch(frame -> frame.getClassName().startsWith("java.lang.Terminator"));
