@@ -40,17 +40,17 @@ public final class ProgramCalls {
 
   /** Replaces {@link System#exit}. */
   public static void exit(int status) {
-    throw ExitTrap.onCall("System.exit", status);
+    ExitTrap.failTask("System.exit", status);
   }
 
   /** Replaces {@link Runtime#exit}. */
   public static void exit(Runtime unused, int status) {
-    throw ExitTrap.onCall("Runtime.exit", status);
+    ExitTrap.failTask("Runtime.exit", status);
   }
 
   /** Replaces {@link Runtime#halt}. */
   public static void halt(Runtime unused, int status) {
-    throw ExitTrap.onCall("Runtime.halt", status);
+    ExitTrap.failTask("Runtime.halt", status);
   }
 
   /** Returns the path from which the caller can load a native library. */

@@ -35,14 +35,14 @@ public final class ExitTrap {
     return trap;
   }
 
-  /** Fails the task of the calling thread, if it has one. Returns the error to throw. */
-  public static ExitError onCall(String method, int status) {
+  /** Fails the task of the calling thread, if it has one, and throws an {@link ExitError}. */
+  public static void failTask(String method, int status) {
     var error = new ExitError(method, status);
     ExitTrap trap = CURRENT.get();
     if (trap != null) {
       trap.record(error);
     }
-    return error;
+    throw error;
   }
 
   private synchronized void record(ExitError error) {
