@@ -2,6 +2,7 @@ package io.cusinart.cli.hosts;
 
 import io.cusinart.cli.remote.OutputTail;
 import io.cusinart.cli.remote.SshDestination;
+import io.cusinart.cli.remote.SshDestination.Login;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,8 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -71,6 +74,9 @@ final class HostShell {
   private final String functions;
   private final List<String> members;
 
+  /** The destinations that have refused a separate login. */
+  private final Set<String> refusing = ConcurrentHashMap.newKeySet();
+
   /**
    * Creates a shell for the nodes of a profile.
    *
@@ -111,7 +117,8 @@ final class HostShell {
    */
   HostFacts run(SshHost host, Step step) {
     Instant asked = Instant.now();
-    Process ssh = host.destination().start(List.of("-o", "ClearAllForwardings=yes"), "bash -s");
+    Login login = loginOf(host);
+    Process ssh = host.destination().start(login, List.of(), "bash -s");
     OutputTail output = OutputTail.of(ssh.getInputStream());
     OutputTail errors = OutputTail.of(ssh.getErrorStream());
     Thread.ofPlatform().daemon().name("ssh-input").start(() -> send(ssh, host, step));
@@ -125,6 +132,12 @@ final class HostShell {
       output.awaitEnd(OUTPUT_TIMEOUT);
       if (ssh.exitValue() != 0) {
         errors.awaitEnd(OUTPUT_TIMEOUT);
+        if (login == Login.SEPARATE
+            && ssh.exitValue() == SshDestination.FAILED
+            && SshDestination.isLoginRefused(errors)) {
+          refusing.add(host.ssh());
+          return run(host, step);
+        }
         throw failure(host, ssh.exitValue(), errors.lastLineOr("status " + ssh.exitValue()));
       }
       return HostFacts.parse(output.lines(), asked, Instant.now());
@@ -134,6 +147,10 @@ final class HostShell {
     } finally {
       ssh.destroy();
     }
+  }
+
+  private Login loginOf(SshHost host) {
+    return refusing.contains(host.ssh()) ? Login.SHARED : Login.SEPARATE;
   }
 
   private void send(Process ssh, SshHost host, Step step) {
@@ -167,7 +184,7 @@ final class HostShell {
 
   /** Tests if a host's {@code sshd} refuses to forward connections to an address. */
   boolean refusesTunnels(SshHost host, String target) {
-    Process ssh = host.destination().start(List.of("-W", target), "true");
+    Process ssh = host.destination().start(loginOf(host), List.of("-W", target), "true");
     try {
       ssh.getOutputStream().close();
       return OutputTail.of(ssh.getErrorStream())

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A host as the system's {@code ssh} knows it. Immutable.
@@ -16,12 +17,27 @@ import java.util.regex.Pattern;
  */
 public record SshDestination(String value) {
 
+  /** The way in which {@code ssh} connects to the host and its jump hosts. */
+  public enum Login {
+    /** With new connections, which do not depend on the user's master connections. */
+    SEPARATE,
+    /** Through the user's open master connections, for hosts at which a login needs a prompt. */
+    SHARED;
+
+    private List<String> options() {
+      return this == SEPARATE ? List.of("ControlPath=none") : List.of();
+    }
+  }
+
   /** The exit status with which {@code ssh} reports a failure of its own. */
   public static final int FAILED = 255;
 
   private static final Pattern ALLOWED =
       Pattern.compile(
           "(\\w[\\w.@-]{0,127}@)?(\\p{Alnum}[\\w.-]{0,252}|(?=.*:.*:)[\\p{XDigit}:.]{2,45})");
+
+  private static final Pattern REFUSED =
+      Pattern.compile("Permission denied \\(|Too many authentication failures");
 
   /** No prompts, and a connection that ends 15 s after its network. */
   private static final List<String> OPTIONS =
@@ -31,6 +47,7 @@ public record SshDestination(String value) {
           "ServerAliveInterval=5",
           "ServerAliveCountMax=3",
           "ControlMaster=no",
+          "ClearAllForwardings=yes",
           "RemoteCommand=none",
           "ForwardAgent=no",
           "ForwardX11=no",
@@ -51,16 +68,35 @@ public record SshDestination(String value) {
   }
 
   /**
-   * Starts {@code ssh}.
+   * Starts {@code ssh}, without the forwardings of the user's configuration.
    *
+   * @param options take precedence over those of this class
    * @param command a command line for the user's shell on the host
    * @throws RuntimeFailure.Invalid if there is no {@code ssh}
    */
-  public Process start(List<String> options, String command) {
-    var words = new ArrayList<>(List.of("ssh", "-T"));
-    OPTIONS.forEach(option -> words.addAll(List.of("-o", option)));
-    words.addAll(options);
-    words.addAll(List.of("--", value, command));
+  public Process start(Login login, List<String> options, String command) {
+    var common = new ArrayList<String>();
+    Stream.concat(OPTIONS.stream(), login.options().stream())
+        .forEach(option -> common.addAll(List.of("-o", option)));
+    var words = new ArrayList<>(List.of("-T"));
+    Stream.of(options, common, config().jumpArguments(common), List.of("--", value, command))
+        .forEach(words::addAll);
+    return run(words);
+  }
+
+  /** Reads the user's configuration for this host. */
+  SshConfig config() {
+    return SshConfig.read(List.of(), value);
+  }
+
+  /** Tests if {@code ssh} has failed because the host or a jump host has refused its keys. */
+  public static boolean isLoginRefused(OutputTail errors) {
+    return errors.lines().stream().anyMatch(REFUSED.asPredicate());
+  }
+
+  /** Starts {@code ssh} with exactly these arguments. */
+  static Process run(List<String> arguments) {
+    List<String> words = Stream.concat(Stream.of("ssh"), arguments.stream()).toList();
     try {
       return new ProcessBuilder(words).start();
     } catch (IOException missing) {

@@ -1,11 +1,14 @@
 package io.cusinart.cli.remote;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.remote.SshDestination.Login;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.settings.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,20 +18,42 @@ import java.util.Optional;
  *
  * <p>The remote command reads the standard input of {@code ssh}, so the tunnel ends with this
  * process even if that is killed.
+ *
+ * <p>{@code ClearAllForwardings}, which drops the forwardings of the user's configuration, also
+ * drops {@code -L}. So {@code ssh} runs as a master, and gets the forwarding from a second {@code
+ * ssh} that reads no configuration.
  */
 final class SshTunnel implements AutoCloseable {
 
   private static final String READY = "cusinart-tunnel-ready";
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The path of a socket has at most 103 bytes, of which the names below take up to 65. */
+  private static final int MAX_PARENT_LENGTH = 30;
 
   private final Process ssh;
   private final OutputTail errors;
-  private final int port;
+  private final Path master;
+  private final boolean isShared;
+  private final HostPort target;
+  private volatile int port;
 
-  private SshTunnel(Process ssh, int port) {
-    this.ssh = ssh;
+  /** The shutdown hook of a forwarding in the user's master, which outlives this process. */
+  private final Thread cancellation = new Thread(this::cancelForwarding, "ssh-cancel");
+
+  /** Starts {@code ssh}, as the master at {@code socket} unless it uses the user's. */
+  private SshTunnel(SshDestination host, Login login, Path socket, HostPort target) {
+    Optional<Path> shared = login == Login.SHARED ? host.config().findMaster() : Optional.empty();
+    this.master = shared.orElse(socket);
+    this.isShared = shared.isPresent();
+    this.target = target;
+    List<String> options =
+        isShared
+            ? List.of()
+            : List.of("-o", "ControlMaster=yes", "-o", "ControlPersist=no", "-S", masterArgument());
+    this.ssh = host.start(login, options, "echo " + READY + "; exec cat");
     this.errors = OutputTail.of(ssh.getErrorStream());
-    this.port = port;
   }
 
   /**
@@ -39,24 +64,91 @@ final class SshTunnel implements AutoCloseable {
    * @throws RuntimeFailure.Unavailable if the host cannot be reached
    */
   static SshTunnel open(SshDestination host, HostPort target, int port) {
-    int local = freePort(port);
-    Process ssh =
-        host.start(
-            List.of("-o", "ExitOnForwardFailure=yes", "-L", "127.0.0.1:" + local + ":" + target),
-            "echo " + READY + "; exec cat");
-    var tunnel = new SshTunnel(ssh, local);
+    Path directory = createDirectory();
+    try {
+      Path socket = directory.resolve("s");
+      var tunnel = new SshTunnel(host, Login.SEPARATE, socket, target);
+      Optional<String> failure = tunnel.connect(port);
+      if (failure.isPresent() && SshDestination.isLoginRefused(tunnel.errors)) {
+        tunnel = new SshTunnel(host, Login.SHARED, socket, target);
+        failure = tunnel.connect(port);
+      }
+      if (failure.isPresent()) {
+        throw new RuntimeFailure.Unavailable(failure.get(), Duration.ofSeconds(1));
+      }
+      return tunnel;
+    } finally {
+      // A tunnel's own master needs its socket only until the port is forwarded.
+      TemporaryDirectory.delete(directory);
+    }
+  }
+
+  private static Path createDirectory() {
+    String parent = System.getProperty("java.io.tmpdir", "/tmp");
+    try {
+      return TemporaryDirectory.createIn(
+          Path.of(parent.length() > MAX_PARENT_LENGTH ? "/tmp" : parent));
+    } catch (IOException failed) {
+      throw new UncheckedIOException("a tunnel needs a temporary directory: " + failed, failed);
+    }
+  }
+
+  /** Waits for the login and forwards a port. After a failure, closes and returns the reason. */
+  private Optional<String> connect(int preferredPort) {
+    Optional<String> failure;
     try {
       if (OutputTail.of(ssh.getInputStream()).await(READY, OPEN_TIMEOUT)) {
-        return tunnel;
+        // Another command may take a free port before ssh does.
+        failure = forward(freePort(preferredPort));
+        failure = failure.isEmpty() ? failure : forward(freePort(0));
+      } else {
+        errors.awaitEnd(Duration.ofSeconds(1));
+        failure =
+            Optional.of(
+                errors.lastLineOr(
+                    "ssh has not connected within " + OPEN_TIMEOUT.toSeconds() + " s"));
       }
-      tunnel.errors.awaitEnd(Duration.ofSeconds(1));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+      failure = Optional.of("interrupted");
     }
-    tunnel.close();
-    throw new RuntimeFailure.Unavailable(
-        tunnel.errors.lastLineOr("ssh has not connected within " + OPEN_TIMEOUT.toSeconds() + " s"),
-        Duration.ofSeconds(1));
+    failure.ifPresent(_ -> close());
+    return failure;
+  }
+
+  private Optional<String> forward(int local) throws InterruptedException {
+    Optional<String> failure = request("forward", local);
+    if (failure.isEmpty()) {
+      port = local;
+      if (isShared) {
+        Runtime.getRuntime().addShutdownHook(cancellation);
+      }
+    }
+    return failure;
+  }
+
+  /**
+   * Sends a request for the forwarding of a port to the master. Returns the reason of a failure.
+   */
+  private Optional<String> request(String name, int local) throws InterruptedException {
+    String forwarding = "127.0.0.1:" + local + ":" + target;
+    Process client =
+        SshDestination.run(
+            List.of(
+                "-F", "/dev/null", "-S", masterArgument(), "-O", name, "-L", forwarding, "master"));
+    try {
+      OutputTail problems = OutputTail.of(client.getErrorStream());
+      problems.awaitEnd(REQUEST_TIMEOUT);
+      return client.waitFor(Duration.ofSeconds(1)) && client.exitValue() == 0
+          ? Optional.empty()
+          : Optional.of(problems.lastLineOr("ssh has not forwarded port " + local));
+    } finally {
+      client.destroy();
+    }
+  }
+
+  private String masterArgument() {
+    return master.toString().replace("%", "%%");
   }
 
   private static int freePort(int preferred) {
@@ -96,6 +188,21 @@ final class SshTunnel implements AutoCloseable {
 
   @Override
   public void close() {
+    try {
+      if (Runtime.getRuntime().removeShutdownHook(cancellation)) {
+        cancelForwarding();
+      }
+    } catch (IllegalStateException _) {
+      // The JVM is shutting down, so the hook runs or has run.
+    }
     ssh.destroy();
+  }
+
+  private void cancelForwarding() {
+    try {
+      var _ = request("cancel", port);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
