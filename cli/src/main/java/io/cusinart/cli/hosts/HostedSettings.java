@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
+import io.cusinart.cli.options.DriverMemory;
 import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.core.internal.plugins.PluginCatalog;
 import io.cusinart.core.settings.ClusterToml;
@@ -173,6 +174,10 @@ final class HostedSettings {
         .map(config::getInt)
         .filter(port -> port != 0)
         .toList();
+  }
+
+  DriverMemory driverMemory() {
+    return DriverMemory.of(config);
   }
 
   /** Returns the time after which a node that is stopped is killed. */

@@ -1,5 +1,6 @@
 package io.cusinart.cli.hosts;
 
+import io.cusinart.cli.options.DriverMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -34,6 +35,11 @@ record NodeLaunch(String text, String fingerprint) {
     libraries.forEach(jar -> arguments.addAll(List.of("--lib", "releases/" + release + "/" + jar)));
     var jvm = new ArrayList<String>();
     settings.publishedHostKeys().forEach(key -> jvm.add("-Dcusinart." + key + "=" + bind));
+    int heapPercent = heapPercentOf(facts, settings);
+    if (heapPercent != DriverMemory.LAUNCHER_PERCENT) {
+      // The user's options follow, and so take precedence.
+      jvm.add("-XX:MaxRAMPercentage=" + heapPercent);
+    }
     jvm.addAll(settings.options().jvm());
     String ports =
         Stream.concat(Stream.of(settings.nodePort()), settings.ports().keySet().stream())
@@ -49,8 +55,26 @@ record NodeLaunch(String text, String fingerprint) {
     return new NodeLaunch(
         command
             + assignment("export JAVA_HOME", facts.text("java"))
+            + assignment("heap_percent", String.valueOf(heapPercent))
             + assignment("fingerprint", fingerprint),
         fingerprint);
+  }
+
+  /**
+   * Returns the default heap as a share of the host's memory, which leaves room for programs. It is
+   * never lowered for a node with services or plugins, whose stored data may need all of it.
+   */
+  private static int heapPercentOf(HostFacts facts, HostedSettings settings) {
+    long memoryMib = facts.number("memory-mib").orElse(0);
+    int fitting =
+        memoryMib == 0
+            ? DriverMemory.LAUNCHER_PERCENT
+            : settings.driverMemory().heapPercent(memoryMib);
+    HostedOptions options = settings.options();
+    return options.services().isEmpty() && options.libraries().isEmpty()
+        ? fitting
+        : Math.clamp(
+            facts.number("heap-percent").orElse(0), fitting, DriverMemory.LAUNCHER_PERCENT);
   }
 
   private static String assignment(String variable, String value) {

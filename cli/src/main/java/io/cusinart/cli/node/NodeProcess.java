@@ -1,11 +1,14 @@
 package io.cusinart.cli.node;
 
 import ch.qos.logback.classic.LoggerContext;
+import com.sun.management.OperatingSystemMXBean;
 import com.typesafe.config.Config;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.cli.driver.DriverPlugin;
 import io.cusinart.cli.logging.LoggingModule;
+import io.cusinart.cli.options.DriverMemory;
+import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
@@ -19,13 +22,13 @@ import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.state.StatePlugin;
 import io.cusinart.state.operator.StateCommands;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -34,12 +37,6 @@ import picocli.CommandLine;
  * then the node, whose other services stay available until its tasks have ended.
  */
 final class NodeProcess {
-
-  /**
-   * Exit status of a node that has failed or was removed from the cluster; tells a supervisor that
-   * a restart is useful.
-   */
-  private static final int REMOVED_BY_CLUSTER = 70;
 
   /** Time that the services of a node that has ended get to close. */
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
@@ -51,12 +48,15 @@ final class NodeProcess {
   private final Cusinart node;
   private final CommandLine commandLine;
   private final Optional<String> ownService;
+  private final ExitGuard guard;
 
   private NodeProcess(
       Cusinart node,
       CommandLine commandLine,
       CompletableFuture<Void> servicesStarted,
-      Optional<String> ownService) {
+      Optional<String> ownService,
+      ExitGuard guard) {
+    this.guard = guard;
     this.servicesStarted = servicesStarted;
     this.node = node;
     this.commandLine = commandLine;
@@ -69,11 +69,27 @@ final class NodeProcess {
       PluginOptions enabled,
       Optional<OwnPlugin> own,
       CommandLine commandLine) {
+    Duration closeTimeout = StopDeadline.of(settings.kernel().execution().drainTimeout());
+    var guard = ExitGuard.install(settings.name().value(), closeTimeout, commandLine.getErr());
+    try {
+      return startGuarded(settings, enabled, own, commandLine, guard);
+    } catch (RuntimeException | Error failed) {
+      guard.expectExit();
+      throw failed;
+    }
+  }
+
+  private static NodeProcess startGuarded(
+      NodeSettings settings,
+      PluginOptions enabled,
+      Optional<OwnPlugin> own,
+      CommandLine commandLine,
+      ExitGuard guard) {
     KernelSettings kernel = settings.kernel();
     // The node must not close itself on exit: the shutdown hook first closes the command's plugin.
     var cluster = kernel.cluster().withLeaveOnExit(false);
     var servicesStarted = new CompletableFuture<Void>();
-    PluginOptions basic = enabled.withPlugin(new ProcessSetup(own));
+    PluginOptions basic = enabled.withPlugin(new ProcessSetup(own, guard));
     Config config = enabled.config().orElseGet(() -> ReferenceConf.load("cusinart"));
     PluginOptions plugins =
         settings.worker() ? basic.withPlugin(new DriverPlugin(settings, config)) : basic;
@@ -83,15 +99,28 @@ final class NodeProcess {
             Extensions.NONE
                 .withReadyAfter(servicesStarted)
                 .withPlugins(own.map(each -> plugins.withPlugin(each.plugin())).orElse(plugins)));
+    if (settings.worker()) {
+      warnOfOvercommit(settings, DriverMemory.of(config.getConfig("cusinart")));
+    }
     return new NodeProcess(
-        node, commandLine, servicesStarted, own.flatMap(each -> each.plugin().name()));
+        node, commandLine, servicesStarted, own.flatMap(each -> each.plugin().name()), guard);
+  }
+
+  private static void warnOfOvercommit(NodeSettings settings, DriverMemory drivers) {
+    long memoryBytes =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    drivers
+        .describeOvercommit(Runtime.getRuntime().maxMemory() >> 20, memoryBytes >> 20)
+        .ifPresent(warning ->
+            LoggerFactory.getLogger(NodeProcess.class)
+                .warn("On node [{}], {}", settings.name(), warning));
   }
 
   /**
    * Connects the node to its process, and starts replicated state with the commands of {@code
    * cusinart state}. It is the first plugin, so that a signal during a slow start is handled.
    */
-  private record ProcessSetup(Optional<OwnPlugin> own) implements NodePlugin {
+  private record ProcessSetup(Optional<OwnPlugin> own, ExitGuard guard) implements NodePlugin {
 
     @Override
     public int order() {
@@ -102,16 +131,15 @@ final class NodeProcess {
     public void start(KernelServices services) {
       Cusinart node = services.service(Cusinart.class);
       Thread.setDefaultUncaughtExceptionHandler(
-          new FatalErrorHandler(node.self().id().value(), REMOVED_BY_CLUSTER));
+          new FatalErrorHandler(node.self().id().value(), ExitGuard.RESTART));
       if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
         node.configurators().register(new LoggingModule(logback));
       }
-      Runnable close =
-          () -> {
-            own.ifPresent(each -> each.close().run());
-            node.close();
-          };
-      Runtime.getRuntime().addShutdownHook(new Thread(close, "leave"));
+      guard.closeWith(() -> {
+        own.ifPresent(each -> each.close().run());
+        node.close();
+        return node.drained() ? 0 : ExitGuard.RESTART;
+      });
       if (node.self().worker()) {
         new StatePlugin().start(services);
         var _ =
@@ -162,7 +190,9 @@ final class NodeProcess {
       if (node.whenEnded().toCompletableFuture().join()) {
         if (node.drained()) {
           commandLine.getOut().println(drainedLine(name));
+          guard.expectExit();
         }
+        // If neither a drain nor a signal has closed the node, the guard replaces this status.
         return 0;
       }
     } catch (CompletionException broken) {
@@ -174,9 +204,9 @@ final class NodeProcess {
             "node %s has failed or was removed by the cluster and does not rejoin; see its log for the reason,"
                 + " and restart it to rejoin%n",
             name);
-    CompletableFuture.delayedExecutor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-        .execute(() -> Runtime.getRuntime().halt(REMOVED_BY_CLUSTER));
-    return REMOVED_BY_CLUSTER;
+    guard.expectExit();
+    ExitGuard.haltAfter(EXIT_TIMEOUT);
+    return ExitGuard.RESTART;
   }
 
   /**

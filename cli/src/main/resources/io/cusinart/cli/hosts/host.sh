@@ -64,9 +64,19 @@ listening_ports() {
 
 digest() { [[ ! -f $1 ]] || sha256sum <"$1" | cut -d ' ' -f 1; }
 
+# Prints the memory of the machine, or the limit of its container if that is lower.
+memory_mib() {
+  {
+    awk '$1 == "MemTotal:" { print int($2 / 1024) }' /proc/meminfo
+    cat /sys/fs/cgroup/memory{.max,/memory.limit_in_bytes} | awk '/^[0-9]+$/ && $1 < 2 ^ 50 { print int($1 / 1048576) }'
+  } 2>/dev/null | sort -n | head -n 1
+}
+
 # Changes nothing.
 step_inspect() { # RELEASE JVM-OPTION...
   local existing=$dir program output fingerprint='' ports=''
+  # Earlier releases have left the heap to the launcher.
+  local heap_percent=60
   fact time "$(date +%s)"
   fact system "$(uname -s)"
   [[ $(uname -s) == Linux ]] || return 0
@@ -82,6 +92,8 @@ step_inspect() { # RELEASE JVM-OPTION...
   fact directory "$dir"
   [[ ! -d $existing || ! -w $existing ]] || fact writable yes
   fact free-kib "$(df -Pk "$existing" | awk 'NR == 2 { print $4 }')"
+  # The memory determines the default heap, which must not override the host's own choice.
+  [[ "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" == *MaxRAMPercentage* ]] || fact memory-mib "$(memory_mib)"
   fact connection "${SSH_CONNECTION:-}"
   fact addresses "$({ ip -o address show scope global | awk '{ sub("/.*", "", $4); print $4 }'
     hostname -I; } 2>/dev/null | tr '\n' ' ')"
@@ -90,9 +102,12 @@ step_inspect() { # RELEASE JVM-OPTION...
   fact certificate "$(digest "$dir/tls/certificate.pem")"
   [[ ! -d $dir/releases/$1 ]] || fact installed yes
   ! has_systemd || fact systemd yes
-  if is_running; then
+  if [[ -e $dir/launch ]]; then
     # shellcheck disable=SC1091
     source "$dir/launch"
+    fact heap-percent "$heap_percent"
+  fi
+  if is_running; then
     fact running "$fingerprint"
     fact ports "$ports"
   fi
@@ -151,6 +166,8 @@ step_configure() { # SETTINGS
 stop_node() {
   local end=$((SECONDS + $1))
   if [[ -e $units/$unit ]]; then
+    # Otherwise systemd would restart a supervisor that has to be killed below.
+    systemctl --user stop --no-block "$unit" >/dev/null 2>&1
     systemctl --user disable "$unit" >/dev/null 2>&1
     rm -f "$units/$unit"
   fi
@@ -172,10 +189,16 @@ start_unit() { # STOP-SECONDS
   mkdir -p "$units" && cat >"$units/$unit" <<END &&
 [Unit]
 Description=Cusinart node
+# Hosts that share a home directory see each other's units.
+ConditionHost=$(uname -n)
 
 [Service]
 ExecStart=/usr/bin/env bash $dir/supervisor.sh
 KillMode=mixed
+# When the kernel kills one process for lack of memory, the others keep running.
+OOMPolicy=continue
+Restart=on-failure
+RestartSec=3
 TimeoutStopSec=$1
 
 [Install]

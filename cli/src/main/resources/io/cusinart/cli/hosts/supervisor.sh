@@ -21,7 +21,8 @@ until [[ -n $stopping ]]; do
   # shellcheck disable=SC1091
   source ./launch
   started=$SECONDS
-  "releases/$release/bin/cusinart" node "${arguments[@]}" \
+  rm -f node.running
+  CUSINART_RUN_FILE=$PWD/node.running "releases/$release/bin/cusinart" node "${arguments[@]}" \
     --config "$PWD/cluster.toml" --data "$PWD/data" --tls "$PWD/tls" </dev/null >>node.log 2>&1 &
   node=$!
   echo "$node" >node.pid
@@ -35,8 +36,9 @@ until [[ -n $stopping ]]; do
   status=$? node=''
   echo "supervisor: the node has exited with status $status" >>node.log
 
-  # A drained node exits with 0, and one with invalid settings with 2.
-  ((status != 0 && status != 2)) || break
+  # A drained node exits with 0, and one with invalid settings with 2. If the node has left its run
+  # file, other code in its JVM has chosen the status.
+  [[ -e node.running ]] || ((status != 0 && status != 2)) || break
   ((SECONDS - started < 60)) || delay=1
   for ((i = 0; i < delay; i++)); do [[ -n $stopping ]] || sleep 1; done
   delay=$((delay < 30 ? 2 * delay : 60))

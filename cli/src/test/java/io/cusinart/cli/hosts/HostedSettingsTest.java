@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class HostedSettingsTest {
 
@@ -73,6 +75,45 @@ final class HostedSettingsTest {
     assertThat(launch(settings(""), "r", "10.0.0.1").text()).contains("'--bind' '10.0.0.1'");
     assertThat(launch(settings(""), "r", "172.16.0.1").text())
         .contains("'--host' '10.0.0.1' '--bind' '0.0.0.0'");
+  }
+
+  private static String launchOn(HostedSettings settings, String memoryMib, String heapPercent) {
+    var values = Map.of("memory-mib", memoryMib, "heap-percent", heapPercent);
+    var facts = new HostFacts(values, Instant.EPOCH, Instant.EPOCH);
+    return NodeLaunch.of(ADA, facts, settings, "r", List.of()).text();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2048, '', 25",
+    "4096, '', 30",
+    "8192, '', 55",
+    "4096, drivers.max-running = 2, 55",
+    "16384, drivers.max-heap = '2 GiB', 37"
+  })
+  void defaultHeapLeavesRoomForPrograms(String memoryMib, String toml, int percent) {
+    assertThat(launchOn(settings(toml), memoryMib, "60"))
+        .contains("CUSINART_OPTS='-XX:MaxRAMPercentage=" + percent + "'");
+  }
+
+  @Test
+  void launcherChoosesTheHeapIfProgramsFitOrAreOff() {
+    assertThat(launchOn(settings(""), "16384", "")).doesNotContain("MaxRAM");
+    assertThat(launchOn(settings("code.shipping = false"), "2048", "")).doesNotContain("MaxRAM");
+  }
+
+  @Test
+  void heapOfANodeWithStoredDataIsNotLowered() {
+    assertThat(launchOn(settings("", "kvs"), "4096", "")).contains("MaxRAMPercentage=30");
+    assertThat(launchOn(settings("", "kvs"), "4096", "45")).contains("MaxRAMPercentage=45");
+    assertThat(launchOn(settings("", "kvs"), "4096", "60")).doesNotContain("MaxRAM");
+  }
+
+  @Test
+  void programsThatDoNotFitBesideTheHeapAreReported() {
+    assertThat(settings("").driverMemory().describeOvercommit(1228, 4096)).isEmpty();
+    assertThat(settings("").driverMemory().describeOvercommit(2457, 4096).orElseThrow())
+        .contains("2457 MiB and 4 programs of 512 MiB", "4096 MiB", "drivers.max-running");
   }
 
   @Test
