@@ -199,7 +199,7 @@ final class Session extends AbstractMatchingBehavior<Session.Command> {
       room.tell(
           new ChatRoom.SendNotice(
               id,
-              "*** your text is not UTF-8, others may see wrong characters: set your terminal to UTF-8"));
+              "*** your text is not UTF-8, others may see wrong characters: set your terminal to UTF-8, or use nc instead of telnet"));
     }
   }
 

@@ -135,7 +135,7 @@ final class TranscriptsTest {
     bob.reads(
         "<bob>:   two  words ",
         "<bob>: ",
-        "*** your text is not UTF-8, others may see wrong characters: set your terminal to UTF-8",
+        "*** your text is not UTF-8, others may see wrong characters: set your terminal to UTF-8, or use nc instead of telnet",
         "<bob>: \u00ff\u00fe",
         "<bob>: ^[[31mred");
     cat.reads("<bob>:   two  words ", "<bob>: ", "<bob>: \u00ff\u00fe", "<bob>: ^[[31mred");

@@ -152,7 +152,9 @@ final class TypedTextTest {
   void aNameInLatin1IsRefusedWithTheCure() {
     user.writeBytes(bytes("J\u00fcrgen\n", StandardCharsets.ISO_8859_1));
 
-    user.reads("this name is not UTF-8: set your terminal to UTF-8, or choose another", PROMPT);
+    user.reads(
+        "this name is not UTF-8: set your terminal to UTF-8, use nc instead of telnet, or choose another",
+        PROMPT);
   }
 
   @Test
@@ -163,7 +165,7 @@ final class TypedTextTest {
     user.writeBytes("\u0080 5\n\u0080 6\nend\n");
 
     user.reads(
-        "*** your text is not UTF-8, others may see wrong characters: set your terminal to UTF-8",
+        "*** your text is not UTF-8, others may see wrong characters: set your terminal to UTF-8, or use nc instead of telnet",
         "<walt>: \u0080 5",
         "<walt>: \u0080 6",
         "<walt>: end");

@@ -17,7 +17,8 @@ public final class ReservedNames {
    */
   public static Optional<String> refusal(String name) {
     if (!WireText.isUtf8(name)) {
-      return Optional.of("this name is not UTF-8: set your terminal to UTF-8, or choose another");
+      return Optional.of(
+          "this name is not UTF-8: set your terminal to UTF-8, use nc instead of telnet, or choose another");
     }
     if (NameSkeleton.areAlike(name, SYSTEM)) {
       return Optional.of("the name SYSTEM is reserved, choose another");
