@@ -124,6 +124,11 @@ final class KvsCommandTest extends CommandFixture {
   }
 
   @Test
+  void valueThatIsTakenForAFileGetsAdviceWithoutQuotes() {
+    expectError("send the text on stdin", "put", "mail", "@ada");
+  }
+
+  @Test
   void watchPrintsEveryChange() throws InterruptedException {
     var printed = new StringWriter();
     String[] words = {"kvs", "--at", address(), "watch", "door"};

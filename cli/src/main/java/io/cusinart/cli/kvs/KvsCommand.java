@@ -220,7 +220,8 @@ public final class KvsCommand implements Callable<Integer> {
     if (binary && (argument.equals("-") || argument.startsWith("@"))) {
       return readFile(argument.equals("-") ? "/dev/stdin" : argument.substring(1));
     }
-    return TextInput.ofArgument(argument).getBytes(StandardCharsets.UTF_8);
+    return TextInput.ofArgument(argument, "give - as the value and send the text on stdin")
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   private static byte[] readFile(String file) {

@@ -37,23 +37,32 @@ public final class TextInput {
    * @throws RuntimeFailure.Invalid if the file cannot be read or is not text
    */
   public static String ofArgument(String argument) {
+    return ofArgument(argument, "quote it as JSON: '\"@home\"'");
+  }
+
+  /**
+   * Like {@link #ofArgument(String)}, for a command whose values are not JSON.
+   *
+   * @param advice how to pass text that begins with {@code @}
+   */
+  public static String ofArgument(String argument, String advice) {
     try {
       if (argument.equals("-")) {
         return decode("stdin", System.in.readAllBytes());
       }
-      return argument.startsWith("@") ? ofFile(argument.substring(1)) : argument;
+      return argument.startsWith("@") ? ofFile(argument.substring(1), advice) : argument;
     } catch (IOException unreadable) {
       throw new UncheckedIOException("stdin cannot be read", unreadable);
     }
   }
 
-  private static String ofFile(String file) {
+  private static String ofFile(String file, String advice) {
     try {
       return decode(file, Files.readAllBytes(Path.of(file)));
     } catch (IOException | InvalidPathException unreadable) {
       throw new RuntimeFailure.Invalid(
-          "the file [%s] cannot be read (%s); to pass text that begins with @, quote it as JSON: '\"@home\"'"
-              .formatted(file, unreadable.getClass().getSimpleName()));
+          "the file [%s] cannot be read (%s); to pass text that begins with @, %s"
+              .formatted(file, unreadable.getClass().getSimpleName(), advice));
     }
   }
 
