@@ -2,6 +2,7 @@ package io.cusinart.log.internal.server;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.cusinart.log.internal.proto.StateProto.GroupStatus;
 import io.cusinart.log.internal.proto.StateProto.LogStatus;
 import io.cusinart.log.internal.segment.RecordPage;
@@ -20,29 +21,58 @@ public final class JsonReplies {
 
   /** Returns a record as it was sent, with its offset. */
   public static ObjectNode of(LogProto.Record record) {
+    return of(record, false);
+  }
+
+  /**
+   * Returns a record with its offset.
+   *
+   * @param asText true to use the fields for text wherever the bytes are text
+   */
+  static ObjectNode of(LogProto.Record record, boolean asText) {
     ObjectNode json = object();
     if (record.getNullValue()) {
       json.putNull("value").put("null_value", true);
     } else {
-      json.put("value", record.getValue().toByteArray());
+      put(json, "value", "text", record.getValue(), asText);
     }
     json.put("offset", record.getOffset());
     if (record.hasKey()) {
-      json.put("key", record.getKey().toByteArray());
+      put(json, "key", "keyText", record.getKey(), asText);
     }
     for (LogProto.Header each : record.getHeadersList()) {
       ObjectNode header = json.withArrayProperty("headers").addObject().put("name", each.getName());
       if (each.hasValue()) {
-        header.put("value", each.getValue().toByteArray());
+        put(header, "value", "text", each.getValue(), asText);
       }
     }
     return record.getTimestamp() == 0 ? json : json.put("timestamp", record.getTimestamp());
   }
 
-  static ObjectNode of(RecordPage page, long next) {
+  private static void put(
+      ObjectNode json, String name, String textName, ByteString bytes, boolean asText) {
+    if (asText && isText(bytes)) {
+      json.put(textName, bytes.toStringUtf8());
+    } else {
+      json.put(name, bytes.toByteArray());
+    }
+  }
+
+  /** Excludes the control characters for which JSON needs six bytes, to keep pages small. */
+  private static boolean isText(ByteString bytes) {
+    for (ByteString.ByteIterator each = bytes.iterator(); each.hasNext(); ) {
+      byte next = each.nextByte();
+      if (next >= 0 && next < ' ' && next != '\t' && next != '\n' && next != '\r') {
+        return false;
+      }
+    }
+    return bytes.isValidUtf8();
+  }
+
+  static ObjectNode of(RecordPage page, long next, boolean asText) {
     ObjectNode json = object();
     var records = json.putArray("records");
-    page.records().forEach(each -> records.add(of(each)));
+    page.records().forEach(each -> records.add(of(each, asText)));
     return json.put("next", next);
   }
 

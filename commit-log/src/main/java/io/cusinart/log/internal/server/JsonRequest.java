@@ -9,7 +9,6 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
@@ -18,7 +17,6 @@ import io.cusinart.log.internal.proto.StateProto.Operation;
 import io.cusinart.log.v1.LogProto;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +44,16 @@ record JsonRequest(JsonNode fields) {
           .build();
 
   private static final Set<String> RECORD_FIELDS =
-      Set.of("value", "offset", "key", "headers", "timestamp", "null_value", "nullvalue");
+      Set.of(
+          "value",
+          "text",
+          "offset",
+          "key",
+          "keytext",
+          "headers",
+          "timestamp",
+          "null_value",
+          "nullvalue");
 
   /** Parses a body in UTF-8, UTF-16 or UTF-32. */
   static JsonRequest parse(byte[] body) {
@@ -165,20 +172,9 @@ record JsonRequest(JsonNode fields) {
     return text;
   }
 
-  /** Decodes base64 in either alphabet, with or without padding and line breaks. */
+  /** Decodes a field in base64. See {@link Base64Text} for the forms that are accepted. */
   Optional<ByteString> bytes(String name) {
-    return get(name)
-        .map(_ -> {
-          String text = text(name).replace("\n", "").replace("\r", "");
-          try {
-            return UnsafeByteOperations.unsafeWrap(
-                Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
-          } catch (IllegalArgumentException malformed) {
-            throw Code.INVALID_ARGUMENT.failure(
-                "%s must be base64 but is [%s] (%s); encode it, for example with `base64 -w0`",
-                name, HealthIssue.oneLine(text, 40), malformed.getMessage());
-          }
-        });
+    return get(name).map(_ -> new Base64Text(name, text(name)).decode("encode it again"));
   }
 
   private Stream<JsonRequest> objects(String name) {
@@ -200,22 +196,33 @@ record JsonRequest(JsonNode fields) {
 
   LogProto.Record toRecord(UnusedInput unused) {
     LogProto.Record.Builder record = LogProto.Record.newBuilder();
-    Optional<JsonNode> value = find("value");
+    Optional<JsonNode> value = find("value").or(() -> find("text"));
     if (value.isEmpty()) {
       requireKnownFields();
     }
     if (fields.size() > 1) {
       unused.addFields(
-          this, "value", "key", "headers", "timestamp", "offset", "null_value", "nullValue");
+          this,
+          "value",
+          "text",
+          "key",
+          "keyText",
+          "headers",
+          "timestamp",
+          "offset",
+          "null_value",
+          "nullValue");
     }
     Optional<JsonNode> flag = get("null_value").or(() -> get("nullValue"));
     if (flag.isPresent() && !flag.get().isBoolean()) {
       throw wrongType("null_value", "true or false", flag.get());
     }
+    boolean hasText = has("text");
+    Optional<ByteString> bytes = content("value", "text", hasText, unused);
     record.setNullValue(
-        value.filter(JsonNode::isNull).isPresent() || flag.filter(JsonNode::asBoolean).isPresent());
-    bytes("value").ifPresent(record::setValue);
-    bytes("key").ifPresent(record::setKey);
+        (value.isPresent() && bytes.isEmpty()) || flag.filter(JsonNode::asBoolean).isPresent());
+    bytes.ifPresent(record::setValue);
+    content("key", "keyText", hasText, unused).ifPresent(record::setKey);
     get("timestamp")
         .map(each ->
             each.isInt() || each.isLong() ? each.asLong() : numberOf("timestamp", each.asText()))
@@ -224,16 +231,47 @@ record JsonRequest(JsonNode fields) {
         .forEachOrdered(each -> {
           LogProto.Header.Builder header =
               record.addHeadersBuilder().setName(each.storedText("name"));
-          each.only("name", "value").bytes("value").ifPresent(header::setValue);
+          each.only("name", "value", "text")
+              .content("value", "text", hasText, unused)
+              .ifPresent(header::setValue);
         });
     return record.build();
+  }
+
+  /**
+   * Returns the bytes that one field has in base64, or another as text.
+   *
+   * @param standardOnly true in a record with text, whose other fields are likely to be text too
+   */
+  private Optional<ByteString> content(
+      String name, String textName, boolean standardOnly, UnusedInput unused) {
+    Optional<ByteString> text =
+        get(textName).map(_ -> ByteString.copyFromUtf8(storedText(textName)));
+    if (!has(name)) {
+      return text;
+    }
+    var base64 = new Base64Text(name, text(name));
+    String advice = "send plain text as \"" + textName + "\", or encode it with `base64 -w0`";
+    ByteString bytes = base64.decode(advice);
+    if (!base64.isStandard()) {
+      if (standardOnly) {
+        throw base64.refusal("it has no padding, or another alphabet", advice);
+      }
+      unused.addNote(name + " was read as base64, so send plain text as " + textName);
+    }
+    if (!text.orElse(bytes).equals(bytes)) {
+      throw Code.INVALID_ARGUMENT.failure(
+          "%s and %s have different contents; leave out one of them", name, textName);
+    }
+    return Optional.of(bytes);
   }
 
   /** Keeps a record whose value has a misspelt name from being stored empty. */
   void requireKnownFields() {
     for (Map.Entry<String, JsonNode> each : fields.properties()) {
       if (!RECORD_FIELDS.contains(each.getKey().toLowerCase(Locale.ROOT))) {
-        throw unknown(each.getKey(), List.of("value", "key", "headers", "timestamp"));
+        throw unknown(
+            each.getKey(), List.of("value", "text", "key", "keyText", "headers", "timestamp"));
       }
     }
   }

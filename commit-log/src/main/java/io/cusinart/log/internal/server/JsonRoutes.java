@@ -37,6 +37,7 @@ final class JsonRoutes {
 
   private static final long MAX_WAIT_MILLIS = 60_000;
   private static final String LOG_ID = "logId";
+  private static final String TEXT = "text";
 
   /**
    * A request.
@@ -61,6 +62,17 @@ final class JsonRoutes {
 
     OptionalLong optionalNumber(String parameter) {
       return number(parameter).map(OptionalLong::of).orElse(OptionalLong.empty());
+    }
+
+    /** Returns true if a parameter is present without a value, or is true. */
+    boolean flag(String parameter) {
+      return switch (parameters.getOrDefault(parameter, "false")) {
+        case "", "true", "1" -> true;
+        case "false", "0" -> false;
+        case String other ->
+            throw Code.INVALID_ARGUMENT.failure(
+                "%s must be true or false but is [%s]", parameter, HealthIssue.oneLine(other, 60));
+      };
     }
 
     /** Returns the method if it is one of these. */
@@ -231,16 +243,17 @@ final class JsonRoutes {
     String name = require(call, AccessList.Action.CONSUME, log);
     var unused =
         new UnusedInput(Effect.POSITION, name, Long.toString(offset))
-            .addParameters(call.parameters, LOG_ID);
+            .addParameters(call.parameters, LOG_ID, TEXT);
+    boolean asText = call.flag(TEXT);
     LogCursor cursor = client.cursor(name, call.optionalNumber(LOG_ID), OptionalLong.of(offset));
-    return run(call, log, checkBody.apply(unused), () -> readOne(cursor));
+    return run(call, log, checkBody.apply(unused), () -> readOne(cursor, asText));
   }
 
-  private CompletionStage<ObjectNode> readOne(LogCursor cursor) {
+  private CompletionStage<ObjectNode> readOne(LogCursor cursor, boolean asText) {
     return budget
         .read(bytes -> cursor.require(1, bytes))
-        .thenApply(
-            page -> JsonReplies.object().set("record", JsonReplies.of(page.records().getFirst())));
+        .thenApply(page ->
+            JsonReplies.object().set("record", JsonReplies.of(page.records().getFirst(), asText)));
   }
 
   private CompletionStage<ObjectNode> readPage(Call call, String log) {
@@ -254,18 +267,20 @@ final class JsonRoutes {
     }
     var unused =
         new UnusedInput(Effect.POSITION, name, call.parameters.getOrDefault("from", ""))
-            .addParameters(call.parameters, "from", "max", "wait", LOG_ID)
+            .addParameters(call.parameters, "from", "max", "wait", LOG_ID, TEXT)
             .addBody(call.body);
     LogCursor cursor =
         client.cursor(name, call.optionalNumber(LOG_ID), call.optionalNumber("from"));
-    return run(call, log, unused, () -> readPage(call, cursor, max, wait));
+    boolean asText = call.flag(TEXT);
+    return run(call, log, unused, () -> readPage(call, cursor, max, wait, asText));
   }
 
-  private CompletionStage<ObjectNode> readPage(Call call, LogCursor cursor, long max, long wait) {
+  private CompletionStage<ObjectNode> readPage(
+      Call call, LogCursor cursor, long max, long wait, boolean asText) {
     return budget
         .read(
             bytes -> cursor.next((int) Math.min(max, MAX_RECORDS), bytes, Duration.ofMillis(wait)))
-        .thenApplyAsync(page -> JsonReplies.of(page, cursor.offset()), call.executor);
+        .thenApplyAsync(page -> JsonReplies.of(page, cursor.offset(), asText), call.executor);
   }
 
   private CompletionStage<ObjectNode> onLog(Call call, String log) {

@@ -33,7 +33,7 @@ final class UnusedInput {
   /** Names whose values an append would lose. */
   private static final Set<String> CONTENT_NAMES =
       wordsOf(
-          "record records value values key header headers timestamp producer producerid sequence seq");
+          "record records value values text key keytext header headers timestamp producer producerid sequence seq");
 
   private static final Set<String> EMPTY_VALUES = Set.of("", "0", "false", "null", "[]", "{}");
   private static final int MAX_NAMES = 8;
@@ -50,6 +50,7 @@ final class UnusedInput {
   private final Effect effect;
   private final List<String> targets;
   private final Set<String> ignored = new LinkedHashSet<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private final Map<String, LogFailure> possibleLogs = new LinkedHashMap<>();
 
   /**
@@ -107,6 +108,11 @@ final class UnusedInput {
     return this;
   }
 
+  /** Adds a sentence in ASCII to the warning, about input that may have been misunderstood. */
+  void addNote(String note) {
+    notes.add(note);
+  }
+
   private void add(String kind, String name, String value, String[] used) {
     String key = name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
     boolean agrees = targets.contains(value);
@@ -155,10 +161,13 @@ final class UnusedInput {
     return possibleLogs;
   }
 
-  /** Returns the names of the first parameters and fields that were ignored, in ASCII. */
+  /**
+   * Returns the names of the first parameters and fields that were ignored, and the notes, in
+   * ASCII.
+   */
   Optional<String> warning() {
-    return ignored.isEmpty()
-        ? Optional.empty()
-        : Optional.of("ignored: " + String.join(", ", ignored));
+    Stream<String> names =
+        ignored.isEmpty() ? Stream.empty() : Stream.of("ignored: " + String.join(", ", ignored));
+    return Stream.concat(names, notes.stream()).reduce((before, next) -> before + ". " + next);
   }
 }
