@@ -44,6 +44,11 @@ assert produce(request(every_byte)).offset == 0
 assert produce(request(b"zipped" * 99), compression=grpc.Compression.Gzip).offset == 1
 assert consume(at(0)).record.value == every_byte
 assert [each.offset for each in consume(at(0, max=9)).records] == [0, 1]
+log_id = consume(at(0)).log_id
+assert log_id > 0 and consume(at(1, max=9, log_id=log_id)).log_id == log_id
+assert next(consume_stream(at(1, log_id=log_id))).log_id == log_id
+fails(Code.NOT_FOUND, lambda: consume(at(0, log_id=0)))
+fails(Code.NOT_FOUND, lambda: next(consume_stream(at(1, log_id=log_id - 1))))
 assert fails(Code.OUT_OF_RANGE, lambda: consume(at(2))) == "offset out of range: 2"
 fails(Code.OUT_OF_RANGE, lambda: next(consume_stream(at(2**64 - 1))))
 fails(Code.NOT_FOUND, lambda: consume(pb.ConsumeRequest(log="none")))

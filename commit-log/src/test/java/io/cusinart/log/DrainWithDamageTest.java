@@ -36,7 +36,7 @@ final class DrainWithDamageTest {
     logs.flipBit(2, "0.store", 100);
     logs.flipBit(3, "0.store", 101);
     logs.cluster.node(1).drain();
-    logs.diskOf(3).delete(SimulatedLogs.FOLDER + "27.store");
+    logs.diskOf(3).delete(logs.folder + "27.store");
 
     logs.cluster.node(2).drain();
 

@@ -57,6 +57,18 @@ final class JsonRoutesTest {
           POST   | /records                          | {"record":{"value":"","log":"orders"}}  | [log]
           POST   | /records                          | {"record":{"value":"","header":[1]}}    | [header]
           POST   | /records                          | {"record":{"headers":[{"name":"\\ud800"}]}} | surrogate
+          POST   | /records                          | {"record":{"value":"hello_world"}}      | as \\"text\\"
+          POST   | /records                          | {"record":{"value":"YR=="}}             | as \\"text\\"
+          POST   | /records                          | {"record":{"value":"a-b/"}}             | as \\"text\\"
+          POST   | /records                          | {"records":[{},{"key":"user-42"}]}      | keyText
+          POST   | /records                          | {"record":{"headers":[{"value":"OK"}]}} | as \\"text\\"
+          POST   | /records                          | {"record":{"text":"","key":"user-420"}} | keyText
+          POST   | /records                          | {"record":{"text":"b","value":"YQ=="}}  | different
+          POST   | /records                          | {"record":{"text":"\\ud800"}}          | surrogate
+          POST   | /records                          | {"record":{"text":{"a":1}}}             | must be a string
+          POST   | /records                          | {"record":{},"text":"a"}                | [text]
+          POST   | /records                          | {"record":{"text":"","key_text":"a"}}   | [key_text]
+          GET    | /records?text=maybe               |                                         | true or false
           GET    | /records?log=orders               |                                         | [log]
           GET    | /records/0?topic=orders           |                                         | [topic]
           GET    | /logs/orders/records?offset=2     |                                         | use from
@@ -104,6 +116,56 @@ final class JsonRoutesTest {
     assertThat(server.call(method, path, Objects.requireNonNullElse(body, "")))
         .startsWith("200 ")
         .contains("ignored: ", warning);
+  }
+
+  @Test
+  void textIsStoredAsUtf8AndReadBackOnRequest() {
+    server.call("PUT", "/logs/texts", "");
+    String text =
+        """
+        {"text":"größe\\n","offset":0,"keyText":"user-42","headers":[{"name":"h","text":"OK"}]}\
+        """;
+    String others =
+        """
+        {"value":"/w==","offset":1,"key":"AA=="},{"text":"","offset":2}\
+        """;
+
+    assertThat(
+            server.call(
+                "POST",
+                "/logs/texts/records",
+                "{\"records\":[%s,%s,{\"text\":null}]}".formatted(text, others)))
+        .isEqualTo("200 {\"offset\":0}");
+
+    assertThat(server.call("GET", "/logs/texts/records?text", ""))
+        .contains(text, others, "{\"value\":null,\"null_value\":true,\"offset\":3}");
+    assertThat(server.call("GET", "/logs/texts/records/0?text=true", "")).endsWith(text + "}");
+    assertThat(server.call("GET", "/logs/texts/records/0", ""))
+        .contains("\"value\":\"Z3LDtsOfZQo=\"", "\"key\":\"dXNlci00Mg==\"", "\"T0s=\"");
+  }
+
+  @Test
+  void everyFormThatAnEncoderWritesIsAccepted() {
+    server.call("PUT", "/logs/forms", "");
+
+    assertThat(append("forms", "+/\\r\\n8=\\n", "")).isEqualTo("200 {\"offset\":0}");
+    assertThat(List.of("+/8", "-_8=", "-_8"))
+        .allSatisfy(each ->
+            assertThat(append("forms", each, "")).startsWith("200").contains("read as base64"));
+    assertThat(server.call("GET", "/logs/forms/records", "").split("\"\\+/8=\"", -1)).hasSize(5);
+  }
+
+  @Test
+  void consumerOfAnotherStoreIsRefused() {
+    try (var other = new ServedLogs(NodeSettings.defaults().withName("b"))) {
+      other.call("PUT", "/logs/orders", "");
+      for (String log : List.of("/logs/default", "/logs/orders")) {
+        String id = other.call("GET", log, "").replaceAll(".*\"logId\":(\\d+).*", "$1");
+
+        assertThat(other.call("GET", log + "/records?logId=" + id, "")).startsWith("200");
+        assertThat(server.call("GET", log + "/records?logId=" + id, "")).startsWith("404");
+      }
+    }
   }
 
   private String append(String log, String value, String more) {

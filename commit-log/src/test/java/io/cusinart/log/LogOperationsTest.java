@@ -1,6 +1,5 @@
 package io.cusinart.log;
 
-import static io.cusinart.log.SimulatedLogs.FOLDER;
 import static io.cusinart.log.SimulatedLogs.LOG;
 import static io.cusinart.log.SimulatedLogs.assertFails;
 import static io.cusinart.log.SimulatedLogs.request;
@@ -150,7 +149,7 @@ final class LogOperationsTest {
         "deleted",
         () -> logs.cluster.await(cursor.next(10, 1_000, Duration.ofSeconds(1))));
     logs.advanceUntil(
-        () -> logs.filesOf(2).keySet().stream().noneMatch(each -> each.startsWith(FOLDER)));
+        () -> logs.filesOf(2).keySet().stream().noneMatch(each -> each.startsWith(logs.folder)));
   }
 
   @Test

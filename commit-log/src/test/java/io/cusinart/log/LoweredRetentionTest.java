@@ -46,7 +46,7 @@ final class LoweredRetentionTest {
     logs.restart(1);
     logs.fill(2, 1);
     logs.awaitEqualFiles(1, 2, 3);
-    assertThat(logs.filesOf(3)).doesNotContainKey(FOLDER + "0.store");
+    assertThat(logs.filesOf(3)).doesNotContainKey(logs.folder + "0.store");
     logs.assertComplete(3);
   }
 

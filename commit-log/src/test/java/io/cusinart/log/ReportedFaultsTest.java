@@ -1,6 +1,5 @@
 package io.cusinart.log;
 
-import static io.cusinart.log.SimulatedLogs.FOLDER;
 import static io.cusinart.log.SimulatedLogs.LOG;
 import static io.cusinart.log.SimulatedLogs.assertFails;
 import static io.cusinart.log.SimulatedLogs.contentOf;
@@ -192,10 +191,10 @@ final class ReportedFaultsTest {
     logs.advanceSeconds(40);
     Disk disk = logs.diskOf(2);
     logs.cluster.node(2).kill();
-    byte[] older = Arrays.copyOf(disk.read(FOLDER + "54.store"), 300);
-    disk.delete(FOLDER + "54.store");
-    disk.write(FOLDER + "54.store", 0, ByteBuffer.wrap(older));
-    disk.delete(FOLDER + "9.store");
+    byte[] older = Arrays.copyOf(disk.read(logs.folder + "54.store"), 300);
+    disk.delete(logs.folder + "54.store");
+    disk.write(logs.folder + "54.store", 0, ByteBuffer.wrap(older));
+    disk.delete(logs.folder + "9.store");
 
     logs.start(2);
 
@@ -216,6 +215,7 @@ final class ReportedFaultsTest {
     assertThat(logs.read(1, OptionalLong.of(2))).hasSize(18).startsWith(contentOf(2));
     logs.advanceSeconds(2);
     assertThat(logs.issuesOf(1)).contains("1 files are damaged", "0.store");
-    assertThat(logs.filesOf(1).get(FOLDER + "9.index")).isEqualTo(intact.get(FOLDER + "9.index"));
+    assertThat(logs.filesOf(1).get(logs.folder + "9.index"))
+        .isEqualTo(intact.get(logs.folder + "9.index"));
   }
 }

@@ -48,13 +48,16 @@ final class SimulatedLogs {
 
   static final String LOG = "orders";
 
-  /** The folder of {@link #LOG}, which is the first that is created. */
+  /** The folder of {@link #LOG}, if it is the first that is created before version 2. */
   static final String FOLDER = "1-orders/";
 
   private static final ShardSettings SETTINGS =
       ShardSettings.DEFAULT.withSpace(new HashSpace(1, 3)).withSnapshotBytes(8 * 1_024);
 
   final SimulatedCluster cluster;
+
+  /** The folder of {@link #LOG} in this cluster. */
+  final String folder;
 
   /** The version of the nodes that start from now on. */
   int version;
@@ -72,6 +75,7 @@ final class SimulatedLogs {
     this.cluster = new SimulatedCluster(workers, seed);
     cluster.nodes().forEach(this::open);
     configure(Configure.newBuilder().setSegmentBytes(2_048));
+    this.folder = describe(1).getNumber() + "-" + LOG + "/";
   }
 
   void open(SimulatedNode node) {
@@ -182,8 +186,8 @@ final class SimulatedLogs {
   }
 
   void flipBit(int node, String file, int position) throws IOException {
-    byte[] flipped = {(byte) (diskOf(node).read(FOLDER + file)[position] ^ 1)};
-    diskOf(node).write(FOLDER + file, position, ByteBuffer.wrap(flipped));
+    byte[] flipped = {(byte) (diskOf(node).read(folder + file)[position] ^ 1)};
+    diskOf(node).write(folder + file, position, ByteBuffer.wrap(flipped));
   }
 
   void awaitEqualFiles(int... nodes) {

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -52,6 +53,9 @@ public final class LogClient {
   private final Metrics.Counter appendedBytes;
   private final Metrics.Counter readRecords;
   private final Metrics.Timer commandTimes;
+
+  /** True if the default log is known to have been changed before version 2. */
+  private volatile boolean defaultKeepsZero;
 
   public LogClient(ReplicatedShards shards, Scheduler scheduler, Metrics metrics) {
     this.shards = shards;
@@ -132,7 +136,12 @@ public final class LogClient {
   }
 
   private CompletionStage<List<List<Result>>> send(int shard, List<List<Operation>> calls) {
-    Operations.Builder builder = Operations.newBuilder();
+    return shards.supports(2).thenCompose(supported -> send(shard, calls, supported));
+  }
+
+  private CompletionStage<List<List<Result>>> send(
+      int shard, List<List<Operation>> calls, boolean numbersFromClock) {
+    Operations.Builder builder = Operations.newBuilder().setNumbersFromClock(numbersFromClock);
     calls.forEach(builder::addAllOperations);
     Operations command = builder.build();
     long start = scheduler.nanoTime();
@@ -173,7 +182,28 @@ public final class LogClient {
 
   /** Describes a log as of now (linearizable). */
   public CompletionStage<LogStatus> describe(String log) {
-    return query(shardOf(log), on(log).setDescribe(true)).thenApply(result -> result.getLogs(0));
+    return query(shardOf(log), on(log).setDescribe(true))
+        .thenCompose(result -> withFinalNumber(result.getLogs(0)));
+  }
+
+  /**
+   * The default log gets its number with its first change. If it may have had none, this makes an
+   * empty one, so that no reader sees a number that the first append would replace.
+   */
+  private CompletionStage<LogStatus> withFinalNumber(LogStatus log) {
+    CompletionStage<LogStatus> unchanged = CompletableFuture.completedStage(log);
+    if (log.getNumber() != 0 || log.getNext() != 0 || defaultKeepsZero) {
+      return unchanged;
+    }
+    return shards.supports(2).thenCompose(supported -> supported ? numberDefault() : unchanged);
+  }
+
+  private CompletionStage<LogStatus> numberDefault() {
+    return configure("", Configure.getDefaultInstance())
+        .thenApply(log -> {
+          defaultKeepsZero = log.getNumber() == 0;
+          return log;
+        });
   }
 
   /** Describes all logs with their groups, by name. */

@@ -62,6 +62,7 @@ public final class LogConnection implements AutoCloseable {
   private final LogClient client;
   private final PeerClient<Request, Description> peers;
   private volatile Description own;
+  private volatile boolean closed;
 
   private LogConnection(KernelServices node, ShardSettings settings, long minFreeBytes) {
     this.node = node;
@@ -89,13 +90,30 @@ public final class LogConnection implements AutoCloseable {
 
   /** Opens the replicas of a worker. Blocks. */
   public static LogConnection ofWorker(KernelServices node, LogServiceSettings settings) {
-    return new LogConnection(
-        node,
-        ShardSettings.DEFAULT
-            .withSpace(new HashSpace(settings.shards(), settings.replicas()))
-            .withSnapshotBytes(SNAPSHOT_BYTES)
-            .withReplaceAfter(settings.replaceAfter()),
-        settings.minFreeBytes());
+    var connection =
+        new LogConnection(
+            node,
+            ShardSettings.DEFAULT
+                .withSpace(new HashSpace(settings.shards(), settings.replicas()))
+                .withSnapshotBytes(SNAPSHOT_BYTES)
+                .withReplaceAfter(settings.replaceAfter()),
+            settings.minFreeBytes());
+    connection.numberDefaultLog();
+    return connection;
+  }
+
+  /** Gives the default log of a new store its number, which older clients would not wait for. */
+  private void numberDefaultLog() {
+    if (!closed) {
+      var _ =
+          client
+              .describe(LogStateMachine.DEFAULT_LOG)
+              .whenComplete((_, failed) -> {
+                if (failed != null && !closed) {
+                  var _ = node.scheduler().after(RETRY_AFTER, this::numberDefaultLog);
+                }
+              });
+    }
   }
 
   /** Connects a client node, with the settings of the first worker that replies. Blocks. */
@@ -185,6 +203,7 @@ public final class LogConnection implements AutoCloseable {
 
   @Override
   public void close() {
+    closed = true;
     peers.close();
     shards.close();
   }

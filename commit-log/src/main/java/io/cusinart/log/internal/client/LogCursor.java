@@ -105,7 +105,10 @@ public final class LogCursor {
   }
 
   private void onStatus(Request request, LogStatus status) {
-    if (number.orElse(status.getNumber()) != status.getNumber()) {
+    // An unused default log changes its number 0 when the last node is upgraded to version 2.
+    LogStatus before = known;
+    boolean renumbered = before != null && before.getNumber() == 0 && offset == 0;
+    if (number.orElse(status.getNumber()) != status.getNumber() && !renumbered) {
       throw LogFailure.createdAgain(log);
     }
     number = OptionalLong.of(status.getNumber());

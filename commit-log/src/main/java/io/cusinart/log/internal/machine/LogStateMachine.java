@@ -43,7 +43,7 @@ public final class LogStateMachine implements DiskStateMachine {
   public static final String DEFAULT_LOG = "default";
 
   /** The highest version of the commands; {@code state.proto} marks what each has added. */
-  public static final int VERSION = 1;
+  public static final int VERSION = 2;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   private static final long RETENTION_INTERVAL_MILLIS = 500;
@@ -134,7 +134,9 @@ public final class LogStateMachine implements DiskStateMachine {
             ? "the logs have too many segments and producers: " + memory.describe()
             : "the disk of the log's leader has less than %s MiB free; delete a log, lower its retention or add space"
                 .formatted(minFreeBytes >> 20);
-    for (Operation each : operationsOf(command).getOperationsList()) {
+    Operations sent = operationsOf(command);
+    added.setNumbersFromClock(sent.getNumbersFromClock());
+    for (Operation each : sent.getOperationsList()) {
       added.addOperations(each.hasAppend() ? each.toBuilder().setRefusal(refusal).build() : each);
     }
     return added.build().toByteArray();

@@ -24,13 +24,19 @@ final class LogTable {
   private static final int VERSION = 1;
   private static final int MAX_LOGS = 256;
 
+  /** Keeps numbers below 2^53, so that JavaScript can hold them whatever a clock shows. */
+  private static final long MAX_CLOCK_NUMBER = 1L << 52;
+
   /** Heap that a log, a segment or a producer takes, roughly. */
   private static final int PART_BYTES = 600;
 
   private final ShardFiles files;
   private final Map<String, NamedLog> logs = new TreeMap<>();
 
-  /** The number 0 is that of the default log, which enters the table at its first change. */
+  /**
+   * The default log has the number 0 until it enters the table at its first change. Before version
+   * 2 it keeps that number.
+   */
   private long nextNumber = 1;
 
   LogTable(ShardFiles files) {
@@ -91,13 +97,26 @@ final class LogTable {
                 name, name, name));
   }
 
-  private NamedLog change(String name) {
+  private NamedLog change(String name, Operations command) {
     NamedLog known = logs.get(name);
     if (known == null) {
-      known = require(name);
+      NamedLog unchanged = require(name);
+      known = versionOf(command) >= 2 ? empty(name, takeNumber(command)) : unchanged;
       logs.put(name, known);
     }
     return known;
+  }
+
+  private static int versionOf(Operations command) {
+    return command.getNumbersFromClock() ? Math.max(2, command.getVersion()) : command.getVersion();
+  }
+
+  /** Returns the number of a new log. The clock keeps it from repeating that of another store. */
+  private long takeNumber(Operations command) {
+    if (versionOf(command) >= 2) {
+      nextNumber = Math.max(nextNumber, Math.min(command.getWallMillis(), MAX_CLOCK_NUMBER));
+    }
+    return nextNumber++;
   }
 
   /**
@@ -108,7 +127,7 @@ final class LogTable {
   Result apply(Operation operation, Operations command, long timeMillis) {
     String name = operation.getLog();
     // A replica of version 0 ignores the fields of version 1, and refuses its operations.
-    boolean upgraded = command.getVersion() >= 1;
+    boolean upgraded = versionOf(command) >= 1;
     if (!upgraded && (operation.hasStartAt() || operation.hasSplit())) {
       return query(operation, timeMillis);
     }
@@ -118,21 +137,24 @@ final class LogTable {
     Result.Builder result = Result.newBuilder();
     switch (operation.getKindCase()) {
       case APPEND -> {
-        return change(name).append(operation.getAppend(), command.getWallMillis(), upgraded);
+        return change(name, command)
+            .append(operation.getAppend(), command.getWallMillis(), upgraded);
       }
       case START_AT -> {
-        change(name).startAt(operation.getStartAt());
+        change(name, command).startAt(operation.getStartAt());
         result.addLogs(require(name).describe());
       }
       case SPLIT -> require(name).log().split(operation.getSplit());
-      case CONFIGURE -> result.addLogs(configure(name, operation.getConfigure()).describe());
+      case CONFIGURE ->
+          result.addLogs(configure(name, operation.getConfigure(), command).describe());
       case DELETE -> result.addLogs(delete(name));
       case TRIM ->
           find(name)
               .filter(each -> each.number() == operation.getTrim().getNumber())
               .ifPresent(each -> each.log().trim(operation.getTrim().getOffset()));
       case GROUP_CHANGE ->
-          result.setGroup(change(name).groups().apply(operation.getGroupChange(), timeMillis));
+          result.setGroup(
+              change(name, command).groups().apply(operation.getGroupChange(), timeMillis));
       case REFUSAL -> throw Code.UNAVAILABLE.failure("%s", operation.getRefusal());
       case DESCRIBE, DESCRIBE_GROUP, LIST, KIND_NOT_SET -> {
         return query(operation, timeMillis);
@@ -163,7 +185,7 @@ final class LogTable {
     return result.build();
   }
 
-  private NamedLog configure(String name, Configure settings) {
+  private NamedLog configure(String name, Configure settings, Operations command) {
     if (find(name).isEmpty()) {
       if (!LogStateMachine.isName(name)) {
         throw Code.INVALID_ARGUMENT.failure("the name of the log is malformed");
@@ -173,16 +195,16 @@ final class LogTable {
             "the shard of [%s] has %d logs, the limit; delete one, or choose another name",
             name, MAX_LOGS);
       }
-      logs.put(name, empty(name, nextNumber++));
+      logs.put(name, empty(name, takeNumber(command)));
     }
-    NamedLog changed = change(name);
+    NamedLog changed = change(name, command);
     changed.log().configure(settings);
     return changed;
   }
 
   private LogStatus.Builder delete(String name) {
     NamedLog deleted = require(name);
-    if (deleted.number() == 0) {
+    if (name.equals(LogStateMachine.DEFAULT_LOG)) {
       throw Code.FAILED_PRECONDITION.failure(
           "the log [%s] always exists; set its retainMillis to delete its records", name);
     }

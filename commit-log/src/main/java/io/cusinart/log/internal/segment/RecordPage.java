@@ -45,6 +45,14 @@ public final class RecordPage {
     return ByteBuffer.wrap(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
   }
 
+  /** Returns the encoded {@code ConsumeResponse} with the id of its log. */
+  public ByteBuffer response(long logId) {
+    // Concatenated messages are merged when they are parsed.
+    byte[] id = ConsumeResponse.newBuilder().setLogId(logId).build().toByteArray();
+    ByteBuffer records = response();
+    return ByteBuffer.allocate(records.remaining() + id.length).put(records).put(id).flip();
+  }
+
   public List<LogProto.Record> records() {
     try {
       return ConsumeResponse.parseFrom(response()).getRecordsList();

@@ -33,11 +33,30 @@ final class ConsumeStream {
   ConsumeStream(GrpcCall call, ConsumeRequest request, LogClient client, AccessList.Caller caller) {
     this.call = call;
     this.request = request;
-    this.cursor = client.cursor(request.getLog(), OptionalLong.of(request.getOffset()));
+    this.cursor = cursorOf(request, client);
     this.caller = caller;
     this.budget = call.pages();
     this.client = client;
     this.offset = request.getOffset();
+  }
+
+  /** Returns a cursor at the offset of a request, which checks its {@code log_id}. */
+  static LogCursor cursorOf(ConsumeRequest request, LogClient client) {
+    return client.cursor(
+        request.getLog(),
+        request.hasLogId() ? OptionalLong.of(request.getLogId()) : OptionalLong.empty(),
+        OptionalLong.of(request.getOffset()));
+  }
+
+  /** Sends a page that a cursor has read, in the form that the request asks for. */
+  static void send(GrpcCall call, ConsumeRequest request, RecordPage page, LogCursor cursor) {
+    long id = cursor.number().orElseThrow();
+    if (request.getMax() == 0) {
+      ConsumeResponse.Builder response = ConsumeResponse.newBuilder().setLogId(id);
+      page.records().forEach(each -> call.send(response.setRecord(each).build()));
+    } else if (page.count() > 0) {
+      call.send(page.response(id));
+    }
   }
 
   /** Returns the most records that a response may have. */
@@ -71,12 +90,7 @@ final class ConsumeStream {
 
   private void send(RecordPage page) {
     requirePermission();
-    if (request.getMax() == 0) {
-      page.records()
-          .forEach(each -> call.send(ConsumeResponse.newBuilder().setRecord(each).build()));
-    } else if (page.count() > 0) {
-      call.send(page.response());
-    }
+    send(call, request, page, cursor);
     offset = cursor.offset();
     budget.release();
     call.whenSent(this::readNext);

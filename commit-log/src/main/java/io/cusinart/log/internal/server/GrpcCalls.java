@@ -14,7 +14,6 @@ import io.cusinart.log.internal.proto.StandardProto.HealthRequest;
 import io.cusinart.log.internal.proto.StandardProto.HealthResponse;
 import io.cusinart.log.internal.proto.StateProto.Operation;
 import io.cusinart.log.v1.LogProto.ConsumeRequest;
-import io.cusinart.log.v1.LogProto.ConsumeResponse;
 import io.cusinart.log.v1.LogProto.GetServersRequest;
 import io.cusinart.log.v1.LogProto.ProduceResponse;
 import io.vertx.core.Handler;
@@ -26,10 +25,10 @@ import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -158,18 +157,19 @@ final class GrpcCalls {
   private void consume(GrpcCall call, ConsumeRequest request, AccessList.Caller caller) {
     String log = LogClient.on(request.getLog()).getLog();
     caller.require(AccessList.Action.CONSUME, log);
-    OptionalLong offset = OptionalLong.of(request.getOffset());
     int max = Math.max(1, ConsumeStream.maxOf(request));
     PageBudget pages = call.pages();
+    // A page may be dropped and read again, so each attempt has a cursor of its own.
+    var cursor = new AtomicReference<>(ConsumeStream.cursorOf(request, client));
     call.after(
-        pages.withRetry(() -> pages.read(bytes -> client.cursor(log, offset).require(max, bytes))),
+        pages.withRetry(() ->
+            pages.read(bytes ->
+                cursor
+                    .updateAndGet(_ -> ConsumeStream.cursorOf(request, client))
+                    .require(max, bytes))),
         page -> {
-          if (request.getMax() == 0) {
-            call.reply(ConsumeResponse.newBuilder().setRecord(page.records().getFirst()).build());
-          } else {
-            call.send(page.response());
-            call.end();
-          }
+          ConsumeStream.send(call, request, page, cursor.get());
+          call.end();
           pages.release();
         });
   }
