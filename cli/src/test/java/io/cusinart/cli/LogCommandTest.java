@@ -8,6 +8,8 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.Stages;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.log.CommitLog;
@@ -27,6 +29,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -172,6 +177,143 @@ final class LogCommandTest extends CommandFixture {
     assertThat(err).contains("has no log [none]");
   }
 
+  /** Deletes the logs of other tests, and backs up three logs with a group and a retention. */
+  private Path backUpThreeLogs(Path directory) {
+    logs.list().stream()
+        .filter(each -> !each.name().equals("default"))
+        .forEach(each -> logs.delete(each.name()));
+    for (String each : List.of("audit", "orders", "zips")) {
+      Stages.join(createWith(each, 20, each).group("g").commit(10));
+      logs.create(each, Retention.ofAge(Duration.ofDays(1)));
+    }
+    Path file = directory.resolve("all.backup");
+    assertThat(log("backup " + file)).as(err).isZero();
+    return file;
+  }
+
+  private String listing() {
+    assertThat(log("list")).as(err).isZero();
+    return out;
+  }
+
+  @Test
+  void refusedRestoreChangesNothingAndNamesTheWayToTheMissingLog(@TempDir Path directory) {
+    Path file = backUpThreeLogs(directory);
+    logs.delete("audit");
+    Stages.join(logs.get("orders").group("g").commit(20));
+    Stages.join(logs.get("zips").append("k", "later"));
+    String before = listing();
+
+    assertThat(log("restore " + file)).isOne();
+
+    assertThat(err).contains("[zips] has other records", "nothing was changed", "--log audit");
+    assertThat(listing()).isEqualTo(before);
+    assertThat(log("restore --log audit " + file)).as(err).isZero();
+    assertThat(readAll("audit")).hasSize(20);
+    assertThat(listing()).endsWith(before.substring(before.indexOf("default:")));
+  }
+
+  @Test
+  void restoreKeepsTheGroupsAndSettingsOfLogsThatAreThere(@TempDir Path directory) {
+    Path file = backUpThreeLogs(directory);
+    Stages.join(logs.get("audit").group("g").commit(20));
+    log("create --log audit --retain-millis 0");
+    Stages.join(logs.get("orders").group("g").commit(3));
+    logs.delete("zips");
+    Stages.join(createWith("zips", 15, "zips").group("g").commit(12));
+    log("create --log zips --retain-millis 999000000");
+
+    assertThat(log("restore " + file)).as(err).isZero();
+
+    assertThat(out).contains("kept audit with 20", "kept orders", "restored zips with 20");
+    assertThat(err).contains("[audit] keeps retainMillis 0", "group [g] at offset 3");
+    assertThat(listing().replaceAll(", \\d+ bytes", "").lines())
+        .containsSubsequence(
+            "audit: first 0, next 20",
+            "  group g: offset 20, lag 0",
+            "  group g: offset 3, lag 17",
+            "zips: first 0, next 20, retains 999000000 ms",
+            "  group g: offset 12, lag 8");
+  }
+
+  @Test
+  void restoreThatFailsMidwaySaysWhatItHasChangedAndCanBeRepeated(@TempDir Path directory) {
+    Path file = backUpThreeLogs(directory);
+    String original = listing();
+    List.of("audit", "orders", "zips").forEach(logs::delete);
+    logs.create("orders");
+    var printed =
+        new StringWriter() {
+          @Override
+          public void write(String text, int from, int length) {
+            logs.delete("orders");
+            createWith("orders", 1, "orders");
+          }
+        };
+    var errors = new StringWriter();
+
+    assertThat(
+            Main.run(words("restore " + file), new PrintWriter(printed), new PrintWriter(errors)))
+        .isEqualTo(3);
+
+    assertThat(errors.toString()).contains("changed [orders]", "restored [audit]; no other log");
+    assertThat(listing()).doesNotContain("zips");
+    assertThat(log("restore " + file)).as(err).isZero();
+    assertThat(listing().replaceAll("\\d+ bytes", ""))
+        .isEqualTo(original.replaceAll("\\d+ bytes", ""));
+  }
+
+  /** Passes requests on to the node, and runs an action before the first read of records. */
+  private record Relay(OperatorClient node, Runnable action, AtomicBoolean done)
+      implements Admin.Handler {
+
+    @Override
+    public boolean changes(String verb) {
+      return false;
+    }
+
+    @Override
+    public CompletionStage<String> handle(Admin.Command command) {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            if (command.json().contains("records") && !done.getAndSet(true)) {
+              action.run();
+            }
+            return node.query("log", command.verb(), command.json(), Duration.ofMinutes(1));
+          },
+          Thread::startVirtualThread);
+    }
+  }
+
+  @Test
+  void backupThatRetentionOvertakesSavesTheLaterRecordsAndNamesTheLostOnes(
+      @TempDir Path directory) {
+    CommitLog busy = createWith("busy", 5, "old");
+    Runnable overtake =
+        () -> {
+          logs.create("busy", Retention.ofAge(Duration.ofMillis(1)));
+          Awaitility.await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> Stages.join(busy.describe()).first() == 5);
+          logs.create("busy", Retention.ofAge(Duration.ofDays(1)));
+          createWith("busy", 7, "new");
+        };
+    Path file = directory.resolve("busy.backup");
+    try (var relay = Cusinart.start(NodeSettings.defaults().withName("relay").withPort(0));
+        var client = OperatorClient.of(node.self().address(), NodeSettings.defaults())) {
+      relay.services().admin().register("log", new Relay(client, overtake, new AtomicBoolean()));
+
+      assertThat(run("log", "backup", "--log=busy", "--at=" + relay.self().address(), "" + file))
+          .as(err)
+          .isZero();
+    }
+
+    assertThat(out).contains("saved busy with 7 records");
+    assertThat(err).contains("lacks the 5 records from offset 0 to 4");
+    assertThat(log("restore --log busy-copy " + file)).as(err).isZero();
+    assertThat(readAll("busy-copy")).isEqualTo(readAll("busy"));
+  }
+
   @Test
   void printedRecordsAreProducedWithKeysHeadersAndTimestamps() {
     Stages.join(logs.create("printed").append(variedRecords()));
@@ -186,6 +328,9 @@ final class LogCommandTest extends CommandFixture {
     assertThat(log("produce --log parsed --json", printed.lines().findFirst().orElseThrow()))
         .isZero();
     assertThat(err).contains("use --records");
+    assertThat(log("produce --log parsed --records", "{\"keyText\":\"k\",\"text\":\"é\"}"))
+        .isZero();
+    assertThat(readAll("parsed").getLast().text()).isEqualTo("é");
   }
 
   @Test

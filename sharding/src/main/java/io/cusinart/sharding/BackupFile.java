@@ -135,19 +135,48 @@ public final class BackupFile {
    *
    * @throws RuntimeFailure.Corrupt if the file is damaged or incomplete
    * @throws RuntimeFailure.Invalid if the file is not a backup
-   * @throws RuntimeFailure.Indeterminate if the target throws a {@link RuntimeFailure}
+   * @throws RuntimeFailure.Indeterminate if the target throws a {@link RuntimeFailure}, or the file
+   *     can no longer be read
    */
   public long restore(Path file, Consumer<byte[]> target) {
+    return open(file, contents -> restoreVerified(contents, target));
+  }
+
+  private static void restoreVerified(Contents contents, Consumer<byte[]> target) {
+    try {
+      contents.forEach(target);
+    } catch (RuntimeFailure | UncheckedIOException failure) {
+      throw new RuntimeFailure.Indeterminate(
+          "%s; a part of the backup may have been restored, so restore it again"
+              .formatted(failure.getMessage()));
+    }
+  }
+
+  /** The pieces of a verified backup. */
+  @FunctionalInterface
+  public interface Contents {
+
+    /** Reads all pieces in their order. May be called several times. */
+    void forEach(Consumer<byte[]> target);
+  }
+
+  /**
+   * Verifies the whole backup, then lets an action read it. Returns the size in bytes.
+   *
+   * @throws RuntimeFailure.Corrupt if the file is damaged or incomplete
+   * @throws RuntimeFailure.Invalid if the file is not a backup
+   */
+  public long open(Path file, Consumer<Contents> action) {
     try {
       if (!file.equals(BackupTarget.STANDARD_STREAM) && Files.isRegularFile(file)) {
         read(file, _ -> {});
-        return restoreVerified(file, target);
+        return openVerified(file, action);
       }
       // A pipe can be read only once.
       Path copy = Files.createTempFile("cusinart-restore", ".tmp");
       try {
         fill(copy, pieces -> read(file, pieces));
-        return restoreVerified(copy, target);
+        return openVerified(copy, action);
       } finally {
         Files.deleteIfExists(copy);
       }
@@ -156,15 +185,10 @@ public final class BackupFile {
     }
   }
 
-  private long restoreVerified(Path file, Consumer<byte[]> target) throws IOException {
-    try {
-      read(file, target);
-      return Files.size(file);
-    } catch (RuntimeFailure failure) {
-      throw new RuntimeFailure.Indeterminate(
-          "%s; a part of the backup may have been restored, so restore it again"
-              .formatted(failure.getMessage()));
-    }
+  private long openVerified(Path file, Consumer<Contents> action) throws IOException {
+    long bytes = Files.size(file);
+    action.accept(target -> read(file, target));
+    return bytes;
   }
 
   private void read(Path file, Consumer<byte[]> pieces) {

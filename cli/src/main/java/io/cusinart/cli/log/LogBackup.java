@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Copies running logs into a {@link BackupFile}. Its pieces are JSON: the names of the logs, and
@@ -20,16 +21,21 @@ final class LogBackup {
 
   static final BackupFile FORMAT = new BackupFile("log");
 
+  /** How often the copy of a log moves on to its new end. A fast log would never let it finish. */
+  private static final int MAX_EXTENSIONS = 3;
+
   private final LogTarget target;
+  private final Consumer<String> warnings;
   private final List<JsonNode> copied = new ArrayList<>();
 
-  private LogBackup(LogTarget target) {
+  private LogBackup(LogTarget target, Consumer<String> warnings) {
     this.target = target;
+    this.warnings = warnings;
   }
 
   /** Copies the log of {@code --log}, or all logs. Returns their descriptions. */
-  static List<JsonNode> write(LogTarget target, Path file) {
-    var backup = new LogBackup(target);
+  static List<JsonNode> write(LogTarget target, Path file, Consumer<String> warnings) {
+    var backup = new LogBackup(target, warnings);
     var _ = FORMAT.write(file, backup::copyAll);
     return backup.copied;
   }
@@ -41,9 +47,7 @@ final class LogBackup {
   private void copyAll(BackupFile.Pieces pieces) {
     target.namedLog().ifPresent(name -> get(LogTarget.pathOf(name)));
     List<JsonNode> logs =
-        get(List.of("logs"))
-            .path("logs")
-            .valueStream()
+        target.listLogs().values().stream()
             .filter(each -> target.namedLog().map(nameOf(each)::equals).orElse(true))
             .toList();
     ObjectNode contents = LogTarget.object();
@@ -74,7 +78,9 @@ final class LogBackup {
     now.forEachEntry(log::set);
     log.set("groups", listed.path("groups"));
     long end = log.path("next").asLong();
-    long offset = log.path("first").asLong();
+    long oldest = log.path("first").asLong();
+    long offset = oldest;
+    int extensions = 0;
     pieces.mark();
     pieces.accept(bytesOf(log));
     while (offset < end) {
@@ -84,10 +90,20 @@ final class LogBackup {
         offset = page.path("next").asLong();
       } catch (RuntimeFailure.Invalid refused) {
         // Retention has passed the copy, and a log has no gaps.
-        offset = Math.min(end, reader.oldestAfter(offset, refused));
+        offset = reader.oldestAfter(offset, refused);
+        if (extensions++ < MAX_EXTENSIONS) {
+          end = get(LogTarget.pathOf(reader.name())).path("next").asLong();
+        }
+        offset = Math.min(end, offset);
         pieces.reset();
-        pieces.accept(bytesOf(log.put("first", offset)));
+        pieces.accept(bytesOf(log.put("first", offset).put("next", end)));
       }
+    }
+    long first = log.path("first").asLong();
+    if (first > oldest) {
+      warnings.accept(
+          "retention has overtaken the backup of [%s], which lacks the %s records from offset %s to %s; to save them all, raise the retention during a backup"
+              .formatted(reader.name(), first - oldest, oldest, first - 1));
     }
     copied.add(log);
   }

@@ -113,7 +113,7 @@ public final class LogCommand implements Runnable {
       @Mixin LogTarget target,
       @Parameters(paramLabel = "FILE", description = "The backup; - for stdout.") Path file) {
     try (target) {
-      List<JsonNode> logs = LogBackup.write(target, file);
+      List<JsonNode> logs = LogBackup.write(target, file, spec.commandLine().getErr()::println);
       if (!BackupFile.isStandardOutput(file)) {
         printCopied(target, "saved", logs);
       }
@@ -125,13 +125,20 @@ public final class LogCommand implements Runnable {
       mixinStandardHelpOptions = true,
       description = {
         "Creates the logs of a backup with their offsets, settings and groups.",
+        "It changes nothing if a log has other records than its backup.",
         "--log selects one of several logs, or gives the only one another name."
       })
   void restore(
       @Mixin LogTarget target,
       @Parameters(paramLabel = "FILE", description = "The backup; - for stdin.") Path file) {
     try (target) {
-      printCopied(target, "restored", LogRestore.read(target, file));
+      LogRestore.read(
+          target,
+          file,
+          report -> {
+            printCopied(target, report.wasComplete() ? "kept" : "restored", List.of(report.log()));
+            report.notes().forEach(spec.commandLine().getErr()::println);
+          });
     }
   }
 

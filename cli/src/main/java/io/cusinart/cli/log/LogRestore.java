@@ -1,169 +1,226 @@
 package io.cusinart.cli.log;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
-import java.io.IOException;
+import io.cusinart.sharding.BackupFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * Restores the logs of a {@link LogBackup} with their offsets. It never changes or deletes a
- * record: a log must be new, or hold a beginning of its backup, as after an interrupted restore.
- * Not thread-safe; blocks.
+ * Restores the logs of a {@link LogBackup} with their offsets, after {@link RestoreCheck} has
+ * compared all of them. Its steps are ordered so that a restore which was interrupted after any of
+ * them can be repeated. Not thread-safe; blocks.
  */
 final class LogRestore {
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
-
-  /** A failure that another attempt would repeat, so it must not be reported as indeterminate. */
-  private static final class RefusalException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    RefusalException(String message) {
-      super(message, null, false, false);
-    }
-  }
+  /**
+   * What has happened to one log.
+   *
+   * @param log its description afterwards
+   * @param wasComplete true if it had all records before
+   * @param notes the groups that a complete log has got back, and what differs from the backup
+   */
+  record Report(JsonNode log, boolean wasComplete, List<String> notes) {}
 
   private final LogTarget target;
-  private final List<JsonNode> restored = new ArrayList<>();
-  private List<String> names = List.of();
-  private Optional<OneLog> current = Optional.empty();
+  private final Map<String, RestorePlan> plans;
+  private final Consumer<Report> listener;
+  private final Set<String> changed = new LinkedHashSet<>();
+  private final Set<String> finished = new LinkedHashSet<>();
 
-  private LogRestore(LogTarget target) {
+  private LogRestore(LogTarget target, Map<String, RestorePlan> plans, Consumer<Report> listener) {
     this.target = target;
+    this.plans = plans;
+    this.listener = listener;
   }
 
   /**
-   * Restores all logs of a file, and returns their descriptions. {@code --log} selects one of
+   * Restores all logs of a file, and reports each when it is finished. {@code --log} selects one of
    * several logs, or renames the only one.
+   *
+   * @throws RuntimeFailure.Indeterminate if it fails after it may have changed a log
    */
-  static List<JsonNode> read(LogTarget target, Path file) {
-    var restore = new LogRestore(target);
-    try {
-      var _ = LogBackup.FORMAT.restore(file, restore::accept);
-    } catch (RefusalException refused) {
-      throw new RuntimeFailure.Invalid(String.valueOf(refused.getMessage()));
-    }
-    return restore.restored;
+  static void read(LogTarget target, Path file, Consumer<Report> listener) {
+    var _ =
+        LogBackup.FORMAT.open(
+            file,
+            contents -> new LogRestore(target, check(target, contents), listener).run(contents));
   }
 
-  private void accept(byte[] bytes) {
+  private static Map<String, RestorePlan> check(LogTarget target, BackupFile.Contents contents) {
     try {
-      JsonNode piece = JSON.readTree(bytes);
-      if (piece.has("logs")) {
-        select(piece.path("logs").valueStream().map(JsonNode::asText).toList());
-      } else if (piece.has("name")) {
-        current = nameFor(piece.path("name").asText()).map(name -> new OneLog(name, piece));
-        current.ifPresent(OneLog::finishIfComplete);
-      } else {
-        current.ifPresent(log -> log.add(piece.path("records")));
+      return RestoreCheck.plan(target, contents);
+    } catch (RuntimeFailure.Indeterminate unanswered) {
+      throw new RuntimeFailure.Invalid(unanswered.getMessage() + "; nothing was changed");
+    }
+  }
+
+  private void run(BackupFile.Contents contents) {
+    try {
+      var _ = BackupReader.read(contents, target.namedLog(), this::begin);
+    } catch (RuntimeFailure | UncheckedIOException failure) {
+      if (changed.isEmpty()) {
+        throw new RuntimeFailure.Invalid(failure.getMessage() + "; nothing was changed");
       }
-    } catch (IOException _) {
-      throw new RefusalException("a piece of the backup is not JSON; use another copy");
-    } catch (RuntimeFailure.Invalid refused) {
-      throw new RefusalException(refused.getMessage());
-    } catch (RuntimeFailure.Unavailable unreachable) {
-      throw current.isEmpty() && restored.isEmpty()
-          ? new RefusalException(unreachable.getMessage())
-          : unreachable;
+      throw new RuntimeFailure.Indeterminate(failure.getMessage() + "; " + describeProgress());
     }
   }
 
-  private void select(List<String> logs) {
-    names = logs;
-    if (logs.stream().noneMatch(each -> nameFor(each).isPresent())) {
-      throw new RuntimeFailure.Invalid(
-          "the backup has no log [%s]; give --log one of %s".formatted(target.log(), logs));
+  private String describeProgress() {
+    List<String> whole = changed.stream().filter(finished::contains).toList();
+    List<String> partial = changed.stream().filter(each -> !finished.contains(each)).toList();
+    return (whole.isEmpty() ? "" : "restored " + RestoreCheck.abbreviate(whole) + "; ")
+        + (partial.isEmpty() ? "" : RestoreCheck.abbreviate(partial) + " may be restored in part; ")
+        + "no other log was changed; restore again to continue";
+  }
+
+  private Consumer<List<JsonNode>> begin(String name, JsonNode saved) {
+    RestorePlan plan = plans.get(name);
+    if (plan == null || !plan.saved().equals(saved)) {
+      throw new RuntimeFailure.Invalid("the backup file was replaced during the restore");
     }
+    var log = new OneLog(plan);
+    log.begin();
+    return log::add;
   }
 
-  private Optional<String> nameFor(String saved) {
-    String wanted = target.namedLog().orElse(saved);
-    return names.size() == 1 || wanted.equals(saved) ? Optional.of(wanted) : Optional.empty();
-  }
-
-  /** The restore of one log. Its retention is set last, so that none deletes records meanwhile. */
+  /** The restore of one log. */
   private final class OneLog {
 
+    private final RestorePlan plan;
     private final String name;
-    private final JsonNode saved;
-    private final RecordConsumer reader;
     private final RecordProducer writer;
 
-    /** The end of the records that the log had before. */
-    private final long existingEnd;
+    /** The latest description of the log. */
+    private JsonNode log;
 
     /** The end of the records that are known to be in the log. */
     private long offset;
 
-    OneLog(String name, JsonNode saved) {
-      this.name = name;
-      this.saved = saved;
-      this.offset = saved.path("first").asLong();
-      JsonNode log = configure(name, LogTarget.object());
-      if (log.path("next").asLong() == 0) {
-        ObjectNode start = LogTarget.object().set("segmentBytes", saved.path("segmentBytes"));
-        log = configure(name, offset == 0 ? start : start.put("startAt", offset));
-      }
-      this.existingEnd = log.path("next").asLong();
-      if (log.path("first").asLong() != offset || existingEnd > saved.path("next").asLong()) {
-        throw hasOtherRecords(name);
-      }
-      this.reader = RecordConsumer.of(target, log);
+    OneLog(RestorePlan plan) {
+      this.plan = plan;
+      this.name = plan.name();
       this.writer = new RecordProducer(target, name, this::onAppended);
+      this.log = plan.live();
+      this.offset = plan.start();
     }
 
-    void add(JsonNode page) {
-      List<JsonNode> records = page.valueStream().toList();
-      int compared = 0;
-      while (compared < records.size() && offset < existingEnd) {
-        long count = Math.min(records.size() - compared, existingEnd - offset);
-        for (JsonNode each : reader.read(offset, count, false).path("records")) {
-          if (!each.equals(records.get(compared++))) {
-            throw hasOtherRecords(name);
-          }
-          offset++;
-        }
+    void begin() {
+      if (!plan.isComplete()) {
+        prepare();
       }
-      records.subList(compared, records.size()).forEach(writer::add);
-      writer.flush();
-      finishIfComplete();
+      if (offset == plan.end()) {
+        finish();
+      }
+    }
+
+    private void prepare() {
+      if (log.isMissingNode()) {
+        put(LogTarget.object());
+      } else {
+        log = describe();
+      }
+      if (log.path("next").asLong() != plan.live().path("next").asLong()
+          || (plan.live().has("logId") && !plan.live().path("logId").equals(log.path("logId")))) {
+        throw changedByAnother();
+      }
+      ObjectNode settings = plan.settings();
+      if (offset < plan.end()) {
+        settings.retain(RestorePlan.SEGMENT_BYTES);
+      }
+      configure(plan.isBlank() && offset > 0 ? settings.put("startAt", offset) : settings);
+    }
+
+    void add(List<JsonNode> page) {
+      List<JsonNode> lacking =
+          page.stream().filter(each -> each.path("offset").asLong() >= offset).toList();
+      if (lacking.isEmpty()) {
+        return;
+      }
+      // Retention is set late, so that it deletes no records meanwhile, but before the log is
+      // complete, since a repeated restore changes no setting of a complete log.
+      if (offset + lacking.size() == plan.end()) {
+        configure(plan.settings());
+      }
+      change(() -> {
+        lacking.forEach(writer::add);
+        writer.flush();
+      });
+      if (offset == plan.end()) {
+        finish();
+      }
     }
 
     private void onAppended(long first, int count) {
+      changed.add(name);
       if (first != offset) {
         throw new RuntimeFailure.Invalid(
-            "another producer has appended to [%s] during the restore; stop it, delete the log and restore again"
+            "another producer has appended to [%s] during the restore; stop it, and delete the log"
                 .formatted(name));
       }
       offset += count;
     }
 
-    void finishIfComplete() {
-      if (offset < saved.path("next").asLong()) {
-        return;
-      }
-      for (JsonNode group : saved.path("groups")) {
-        reader.commit(group.path("name").asText(), group.path("offset").asLong(), false);
-      }
-      ObjectNode settings = LogTarget.object();
-      List.of("segmentBytes", "retainBytes", "retainMillis")
-          .forEach(each -> settings.set(each, saved.path(each)));
-      restored.add(configure(name, settings));
+    private RuntimeFailure changedByAnother() {
+      return new RuntimeFailure.Invalid(
+          "another client has changed [%s] since it was compared; stop its producers"
+              .formatted(name));
     }
-  }
 
-  private JsonNode configure(String log, ObjectNode settings) {
-    return target.retry(false, () -> target.change("put", LogTarget.pathOf(log), settings));
-  }
+    private void finish() {
+      // Consumers may have committed since the comparison.
+      JsonNode current =
+          plan.saved().path("groups").isEmpty() ? describe() : target.listLogs().get(name);
+      if (current == null || !current.path("logId").equals(log.path("logId"))) {
+        throw changedByAnother();
+      }
+      var reader = RecordConsumer.of(target, current);
+      var notes = new ArrayList<>(plan.differences(current));
+      plan.commits(current)
+          .forEach((group, committed) -> {
+            change(() -> reader.commit(group, committed, false));
+            if (plan.isComplete()) {
+              notes.add(
+                  "[%s] has its group [%s] again, at offset %s".formatted(name, group, committed));
+            }
+          });
+      finished.add(name);
+      ObjectNode described = LogTarget.object();
+      current.forEachEntry(described::set);
+      listener.accept(new Report(described.without("groups"), plan.isComplete(), notes));
+    }
 
-  private static RuntimeFailure hasOtherRecords(String log) {
-    return new RuntimeFailure.Invalid(
-        "the log [%s] has other records than its backup, and was not changed; delete it first, or restore another with --log NAME"
-            .formatted(log));
+    private JsonNode describe() {
+      return target.retry(false, () -> target.get(LogTarget.pathOf(name), Map.of()));
+    }
+
+    private void configure(ObjectNode settings) {
+      if (!settings.isEmpty()) {
+        put(settings);
+      }
+    }
+
+    private void put(ObjectNode settings) {
+      change(() ->
+          log = target.retry(false, () -> target.change("put", LogTarget.pathOf(name), settings)));
+    }
+
+    /** Sends a request, and counts the log as changed unless it was certainly refused. */
+    private void change(Runnable request) {
+      try {
+        request.run();
+        changed.add(name);
+      } catch (RuntimeFailure.Indeterminate unknown) {
+        changed.add(name);
+        throw unknown;
+      }
+    }
   }
 }

@@ -12,6 +12,7 @@ import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.log.internal.client.LogConnection;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,6 +87,15 @@ final class LogTarget implements AutoCloseable {
 
   JsonNode get(List<String> path, Map<String, String> parameters) {
     return send("get", path, requestWith(parameters));
+  }
+
+  /** Returns the descriptions of all logs with their groups, by name. Retries for up to 30 s. */
+  Map<String, JsonNode> listLogs() {
+    var logs = new LinkedHashMap<String, JsonNode>();
+    retry(false, () -> get(List.of("logs"), Map.of()))
+        .path("logs")
+        .forEach(each -> logs.put(each.path("name").asText(), each));
+    return logs;
   }
 
   /** Sends a request with the HTTP method {@code post}, {@code put} or {@code delete}. */
