@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens tunnels with the SSH configurations of users. One {@code sshd} on the loopback address is
  * the host, its jump hosts, and the target of the tunnels.
  */
-@Tag("slow")
+@Tag("long")
 @Timeout(180)
 @EnabledOnOs(OS.LINUX)
 final class SshTunnelIT {
