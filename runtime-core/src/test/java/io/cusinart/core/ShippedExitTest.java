@@ -138,6 +138,12 @@ public final class ShippedExitTest {
   }
 
   @Test
+  void failureNamesTheLineOfTheCall() {
+    assertThatThrownBy(() -> client.engine().submit(body, "system").join())
+        .hasMessageContaining("ExitError at app.App.execute(App.java:");
+  }
+
+  @Test
   void resultAfterACaughtExitIsNotShared() {
     assertThatThrownBy(() -> client.engine().submitShared(body, "throwable").get())
         .hasMessageContaining("the task called System.exit(0)");

@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.exit;
 
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,11 @@ public final class ExitTrap {
   /** Fails the task of the calling thread, if it has one, and throws an {@link ExitError}. */
   public static void failTask(String method, int status) {
     var error = new ExitError(method, status);
+    // The submitter's message names the first frame, which must be the program's.
+    error.setStackTrace(
+        Arrays.stream(error.getStackTrace())
+            .dropWhile(frame -> frame.getClassName().startsWith("io.cusinart.core.internal."))
+            .toArray(StackTraceElement[]::new));
     ExitTrap trap = CURRENT.get();
     if (trap != null) {
       trap.record(error);
