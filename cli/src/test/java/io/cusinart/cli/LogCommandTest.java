@@ -321,9 +321,10 @@ final class LogCommandTest extends CommandFixture {
     log("consume --log printed --json");
     String printed = out;
 
-    assertThat(log("produce --log parsed --records", printed + "{\"valeu\":\"\"}\n")).isOne();
+    assertThat(log("produce --log parsed --records", printed + "{\"valeu\":\"\"}\n")).isEqualTo(3);
 
-    assertThat(err).contains("line 4", "[valeu]");
+    assertThat(err).contains("line 4", "[valeu]", "the first 3 records were appended");
+    assertThat(log("produce --log parsed --records", "{\"value\":\"user-42\"}")).isOne();
     assertThat(readAll("parsed")).isEqualTo(readAll("printed"));
     assertThat(log("produce --log parsed --json", printed.lines().findFirst().orElseThrow()))
         .isZero();

@@ -77,6 +77,7 @@ final class JsonRoutesTest {
           PUT    | /groups/g?log=orders              | {"offset":1}                            | [log]
           PUT    | /logs/orders/groups/g             | {"offset":2,"group":"h"}                | [group]
           PUT    | /logs/orders?retainBytes=1        |                                         | [retainBytes]
+          PUT    | /logs/late                        | {"startAt":999999999999999999}          | startAt
           DELETE | /logs/orders?before=0             |                                         | [before]
           DELETE | /logs/orders?dryRun               |                                         | [dryRun]
           DELETE | /logs/orders                      | {"offset":1}                            | [offset]

@@ -63,6 +63,8 @@ final class LogProduceCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private long appended;
+
   @Override
   public Integer call() throws IOException {
     if (binary && !values.isEmpty()) {
@@ -74,16 +76,26 @@ final class LogProduceCommand implements Callable<Integer> {
     }
     try (var node = target) {
       var _ = node.get(node.path(), Map.of());
-      var writer = new RecordProducer(node, node.log(), this::printOffsets);
-      try {
-        addAll(writer);
-      } catch (RuntimeFailure.Invalid badInput) {
-        writer.flush();
-        throw badInput;
+      appendAll(new RecordProducer(node, node.log(), this::printOffsets));
+    } catch (RuntimeFailure | IOException failure) {
+      if (appended == 0) {
+        throw failure;
       }
-      writer.flush();
+      throw new RuntimeFailure.Indeterminate(
+          "%s; the first %s records were appended, so do not send them again"
+              .formatted(failure.getMessage(), appended));
     }
     return ExitStatus.DONE;
+  }
+
+  private void appendAll(RecordProducer writer) throws IOException {
+    try {
+      addAll(writer);
+    } catch (RuntimeFailure.Invalid badInput) {
+      writer.flush();
+      throw badInput;
+    }
+    writer.flush();
   }
 
   private void addAll(RecordProducer writer) throws IOException {
@@ -131,6 +143,7 @@ final class LogProduceCommand implements Callable<Integer> {
   }
 
   private void printOffsets(long first, int count) {
+    appended += count;
     spec.commandLine()
         .getOut()
         .println(

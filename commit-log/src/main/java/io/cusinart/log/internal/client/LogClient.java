@@ -231,6 +231,7 @@ public final class LogClient {
 
   /** Like {@link #configure}, but only if the log can begin at this offset, or already does. */
   public CompletionStage<LogStatus> startAt(String log, long offset, Configure settings) {
+    LogStateMachine.checkStart(offset); // The first operation would create the log.
     return execute(
             List.of(
                 on(log).setConfigure(Configure.getDefaultInstance()).build(),

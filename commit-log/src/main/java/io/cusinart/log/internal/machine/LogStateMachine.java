@@ -48,6 +48,9 @@ public final class LogStateMachine implements DiskStateMachine {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   private static final long RETENTION_INTERVAL_MILLIS = 500;
 
+  /** Leaves room in the 18 digits that the name of a segment may have. */
+  private static final long MAX_START = 100_000_000_000_000_000L;
+
   private final LongSupplier wallClock;
   private final long minFreeBytes;
   private final IntSupplier commonVersion;
@@ -100,6 +103,14 @@ public final class LogStateMachine implements DiskStateMachine {
   /** Returns true if a log or a group may have this name. */
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /** Refuses an offset at which no log can begin. */
+  public static void checkStart(long offset) {
+    if (offset < 0 || offset > MAX_START) {
+      throw Code.INVALID_ARGUMENT.failure(
+          "startAt must be 0 to %d but is %s", MAX_START, Long.toUnsignedString(offset));
+    }
   }
 
   /** Decodes a message whose byte fields refer to the array. */

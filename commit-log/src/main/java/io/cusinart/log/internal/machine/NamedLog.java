@@ -19,9 +19,6 @@ record NamedLog(String name, long number, Log log, Producers producers, Groups g
 
   private static final int MAX_SEGMENTS = 20_000;
 
-  /** Leaves room in the 18 digits that the name of a segment may have. */
-  private static final long MAX_START = 100_000_000_000_000_000L;
-
   static NamedLog open(ShardFiles files, SavedLog saved) {
     var log = new Log(files, saved);
     return new NamedLog(
@@ -74,10 +71,7 @@ record NamedLog(String name, long number, Log log, Producers producers, Groups g
 
   /** Sets the first offset of a log that has never had a record. May be repeated. */
   void startAt(long offset) {
-    if (offset < 0 || offset > MAX_START) {
-      throw Code.INVALID_ARGUMENT.failure(
-          "startAt must be 0 to %d but is %s", MAX_START, Long.toUnsignedString(offset));
-    }
+    LogStateMachine.checkStart(offset);
     if (log.next() == 0) {
       log.startAt(offset);
     } else if (log.first() != offset) {
