@@ -57,17 +57,6 @@ final class JsonRoutesTest {
           POST   | /records                          | {"record":{"value":"","log":"orders"}}  | [log]
           POST   | /records                          | {"record":{"value":"","header":[1]}}    | [header]
           POST   | /records                          | {"record":{"headers":[{"name":"\\ud800"}]}} | surrogate
-          POST   | /records                          | {"record":{"value":"hello_world"}}      | as \\"text\\"
-          POST   | /records                          | {"record":{"value":"YR=="}}             | as \\"text\\"
-          POST   | /records                          | {"record":{"value":"a-b/"}}             | as \\"text\\"
-          POST   | /records                          | {"records":[{},{"key":"user-42"}]}      | keyText
-          POST   | /records                          | {"record":{"headers":[{"value":"OK"}]}} | as \\"text\\"
-          POST   | /records                          | {"record":{"text":"","key":"user-420"}} | keyText
-          POST   | /records                          | {"record":{"text":"b","value":"YQ=="}}  | different
-          POST   | /records                          | {"record":{"text":"\\ud800"}}          | surrogate
-          POST   | /records                          | {"record":{"text":{"a":1}}}             | must be a string
-          POST   | /records                          | {"record":{},"text":"a"}                | [text]
-          POST   | /records                          | {"record":{"text":"","key_text":"a"}}   | [key_text]
           GET    | /records?text=maybe               |                                         | true or false
           GET    | /records?log=orders               |                                         | [log]
           GET    | /records/0?topic=orders           |                                         | [topic]
@@ -117,6 +106,27 @@ final class JsonRoutesTest {
     assertThat(server.call(method, path, Objects.requireNonNullElse(body, "")))
         .startsWith("200 ")
         .contains("ignored: ", warning);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"record":{"value":"hello_world"}}      | as \\"text\\"
+          {"record":{"value":"YR=="}}             | as \\"text\\"
+          {"record":{"value":"a-b/"}}             | as \\"text\\"
+          {"records":[{},{"key":"user-42"}]}      | keyText
+          {"record":{"headers":[{"value":"OK"}]}} | as \\"text\\"
+          {"record":{"text":"","key":"user-420"}} | keyText
+          {"record":{"text":"b","value":"YQ=="}}  | different
+          {"record":{"text":"\\ud800"}}          | surrogate
+          {"record":{"text":{"a":1}}}             | must be a string
+          {"record":{},"text":"a"}                | [text]
+          {"record":{"text":"","key_text":"a"}}   | [key_text]
+          """)
+  void textThatWouldBeStoredAsOtherBytesIsRefused(String body, String error) {
+    inputThatCouldMisleadIsRefusedAndChangesNothing("POST", "/records", body, error);
   }
 
   @Test

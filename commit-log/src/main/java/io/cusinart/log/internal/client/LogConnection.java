@@ -12,6 +12,7 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
 import io.cusinart.core.settings.HostPort;
+import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogStateMachine;
 import io.cusinart.log.v1.LogProto.GetServersResponse;
 import io.cusinart.sharding.HashSpace;
@@ -109,7 +110,7 @@ public final class LogConnection implements AutoCloseable {
           client
               .describe(LogStateMachine.DEFAULT_LOG)
               .whenComplete((_, failed) -> {
-                if (failed != null && !closed) {
+                if (failed != null && LogFailure.of(failed).isTransient() && !closed) {
                   var _ = node.scheduler().after(RETRY_AFTER, this::numberDefaultLog);
                 }
               });
