@@ -1,0 +1,39 @@
+package io.cusinart.cli.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.cli.ReleasedFiles;
+import io.cusinart.core.internal.client.ClusterProfile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the profile that {@code up --hosts} and {@code down} of commit a5481d3d have written. */
+final class ProfileCompatibilityTest {
+
+  @Test
+  void profileHasItsHostsServicesSettingsAndJvmOptions(@TempDir Path directory) throws IOException {
+    ReleasedFiles.unpack("profiles-a5481d3d", directory);
+
+    ClusterProfile profile = ClusterProfile.read(directory.resolve("owner")).orElseThrow();
+    assertThat(profile.nodes())
+        .containsExactly(new ClusterProfile.Node("ada", "127.0.0.1:23450", "ada"));
+    assertThat(profile.stopped()).isTrue();
+
+    try (var store = ProfileStore.open(profile.directory())) {
+      HostInventory inventory = store.inventory().orElseThrow();
+      assertThat(inventory.user()).isEqualTo("dev");
+      assertThat(inventory.hosts()).containsExactly(new SshHost("ada", "127.0.0.1"));
+      assertThat(inventory.size()).isEqualTo(1);
+      assertThat(inventory.resizing()).isFalse();
+      assertThat(inventory.options().services()).containsExactly("kvs");
+      assertThat(inventory.options().jvm()).containsExactly("-Xmx96m", "-XX:TieredStopAtLevel=1");
+      assertThat(inventory.options().libraries()).isEmpty();
+      assertThat(inventory.options().settings())
+          .isEqualTo(
+              Map.of("node.port", "23450", "cluster.name", "\"sample\"", "kvs.port", "23470"));
+    }
+  }
+}
