@@ -6,13 +6,17 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.artery.PekkoClassLoader;
 import io.netty.channel.Channel;
 import java.lang.module.ModuleDescriptor.Version;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks for the two faults that a program's build can bring into the class path: an old Netty, and
- * a fat jar that has lost the defaults of libraries. Stateless.
+ * Checks for the faults that a program's build can bring into the class path: an old Netty, another
+ * Pekko, and a fat jar that has lost the defaults of libraries. Stateless.
  */
 final class ClassPathCheck {
 
@@ -26,6 +30,33 @@ final class ClassPathCheck {
   /** Classes that came with Netty 4.2. Unlike manifests, they survive in a fat jar. */
   private static final List<String> NETTY_CLASSES =
       List.of("io/netty/channel/IoHandler.class", "io/netty/util/concurrent/Ticker.class");
+
+  /** The release of Pekko whose internals the tests check; see docs/upgrading-pekko.md. */
+  private static final PekkoRelease TESTED_PEKKO = new PekkoRelease(1, 7);
+
+  private static final String PEKKO_ADVICE =
+      "import io.cusinart:cusinart-bom before other BOMs, and set no version of Pekko yourself";
+
+  /** The major and minor version of Pekko. Its patch versions are interchangeable. */
+  private record PekkoRelease(int major, int minor) {
+    private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})(\\D.*)?");
+
+    static Optional<PekkoRelease> parse(String version) {
+      return Optional.of(VERSION.matcher(version))
+          .filter(Matcher::matches)
+          .map(found ->
+              new PekkoRelease(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2))));
+    }
+
+    boolean isUsable() {
+      return major == TESTED_PEKKO.major && minor >= TESTED_PEKKO.minor;
+    }
+
+    @Override
+    public String toString() {
+      return major + "." + minor + ".x";
+    }
+  }
 
   /** Keys from the {@code reference.conf} of different jars. */
   private static final List<String> REFERENCE_KEYS =
@@ -60,6 +91,41 @@ final class ClassPathCheck {
   static boolean isBelowFloor(String version) {
     return version.matches("\\d+(\\.\\w+)+")
         && Version.parse(version).compareTo(Version.parse(NETTY_FLOOR)) < 0;
+  }
+
+  /**
+   * Refuses a Pekko on which a node cannot run, and warns of a later minor version, in which the
+   * internals that a node uses may have changed.
+   *
+   * @throws RuntimeFailure.Invalid if a module is older, has another major version, or has another
+   *     minor version than the other modules
+   */
+  static void requirePekko(ClassLoader loader) {
+    checkPekko(PekkoVersions.of(loader))
+        .ifPresent(module ->
+            LoggerFactory.getLogger(ClassPathCheck.class)
+                .warn(
+                    "Pekko [{}] is newer than the supported version {}, so failures of nodes may go unnoticed; {}",
+                    module,
+                    TESTED_PEKKO,
+                    PEKKO_ADVICE));
+  }
+
+  /** Returns the module to warn of. Pekko itself refuses a mix of patch versions. */
+  static Optional<String> checkPekko(SortedMap<String, String> versions) {
+    var examples = new LinkedHashMap<PekkoRelease, String>();
+    versions.forEach((module, version) ->
+        PekkoRelease.parse(version)
+            .ifPresent(release -> examples.putIfAbsent(release, module + " " + version)));
+    String found = String.join(" and ", examples.values());
+    if (examples.size() > 1 || !examples.keySet().stream().allMatch(PekkoRelease::isUsable)) {
+      throw new RuntimeFailure.Invalid(
+          "all modules of Pekko must be %s but the class path has %s; %s"
+              .formatted(TESTED_PEKKO, found, PEKKO_ADVICE));
+    }
+    return examples.isEmpty() || examples.containsKey(TESTED_PEKKO)
+        ? Optional.empty()
+        : Optional.of(found);
   }
 
   /**
