@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * need no certificate, would exhaust a node's memory. The only part of a connection that Artery
  * lets other code create is its TLS engine. This class therefore closes a connection by sending the
  * actor that requested the engine a message which reports a network failure. This relies on
- * internals of Pekko; {@code OutsidersIT} fails if they change.
+ * internals of Pekko; {@code ArteryHandshakeLimiterTest} fails if they change.
  */
 final class ArteryHandshakeLimiter implements ArteryEngine.Listener {
 

@@ -14,11 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.cluster.MemberStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -33,7 +36,10 @@ final class GossipPacerTest {
   private static final Config WITHOUT_TIMERS =
       ConfigFactory.parseString(
           """
+          # Leaving the cluster would wait for the timers.
+          pekko.coordinated-shutdown.run-by-actor-system-terminate = off
           pekko.cluster {
+            failure-detector.acceptable-heartbeat-pause = 1h
             gossip-interval = 1h
             leader-actions-interval = 1h
             typed.receptionist.distributed-data {
@@ -50,10 +56,15 @@ final class GossipPacerTest {
     kits.forEach(each -> ActorTestKit.shutdown(each.system(), SOON));
   }
 
-  private ActorTestKit start(String name) {
+  private ActorTestKit startWithoutPacer(String name) {
     Config config = NodeConfig.of(NodeSettings.defaults().withName(name), Optional.empty(), 1);
     var kit = ActorTestKit.create("paced", WITHOUT_TIMERS.withFallback(config));
     kits.add(kit);
+    return kit;
+  }
+
+  private ActorTestKit start(String name) {
+    ActorTestKit kit = startWithoutPacer(name);
     var nodes = new NodeManager();
     // The receptionist's gossip is paced only for a member that has no profile.
     nodes.register(
@@ -87,5 +98,78 @@ final class GossipPacerTest {
     await()
         .atMost(SOON)
         .until(() -> !listings.receiveMessage(SOON).getServiceInstances(KEY).isEmpty());
+  }
+
+  /** Sends messages to a member until the condition holds. */
+  private static void tickUntil(Cluster member, List<?> messages, BooleanSupplier condition) {
+    await("the effect of " + messages)
+        .atMost(SOON)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(50))
+        .until(() -> {
+          messages.forEach(each -> member.clusterCore().tell(each, ActorRef.noSender()));
+          return condition.getAsBoolean();
+        });
+  }
+
+  private static boolean isUpFor(Cluster observer, Cluster subject) {
+    return observer
+        .state()
+        .members()
+        .exists(each ->
+            each.address().equals(subject.selfAddress())
+                && each.status().equals(MemberStatus.up()));
+  }
+
+  /** Adds a member, which only the leader knows to be up. Returns the leader. */
+  private Cluster addMember(List<Cluster> members) {
+    Cluster joining = Cluster.get(startWithoutPacer("n" + members.size()).system());
+    members.add(joining);
+    joining.join(members.getFirst().selfAddress());
+    await().atMost(SOON).until(() -> joining.state().members().size() == members.size());
+    for (Cluster each : members) {
+      tickUntil(
+          each,
+          members.stream()
+              .map(to -> new InternalClusterAction.SendGossipTo(to.selfAddress()))
+              .toList(),
+          () ->
+              each.state().members().size() == members.size()
+                  && each.state().seenBy().size() == members.size());
+    }
+    Cluster leader =
+        members.stream()
+            .filter(each -> each.selfAddress().equals(joining.state().getLeader()))
+            .findFirst()
+            .orElseThrow();
+    tickUntil(
+        leader,
+        List.of(InternalClusterAction.LeaderActionsTick$.MODULE$),
+        () -> isUpFor(leader, joining));
+    return leader;
+  }
+
+  /**
+   * The pacer's messages can stand in for each other, so the other test would not notice the loss
+   * of one. Adding a member takes {@code SendGossipTo} and the leader's tick. Pekko speeds gossip
+   * up only while fewer than half of the members know a change.
+   */
+  @Test
+  void eachGossipMessageSpreadsAChangeByItself() {
+    var members = new ArrayList<Cluster>();
+    for (int i = 0; i < 3; i++) {
+      var _ = addMember(members);
+    }
+    for (Object tick :
+        List.of(
+            InternalClusterAction.GossipSpeedupTick$.MODULE$,
+            InternalClusterAction.GossipTick$.MODULE$)) {
+      Cluster leader = addMember(members);
+
+      tickUntil(
+          leader,
+          List.of(tick),
+          () -> members.stream().filter(each -> isUpFor(each, members.getLast())).count() > 1);
+    }
   }
 }
