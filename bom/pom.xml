@@ -7,6 +7,7 @@
   <artifactId>cusinart-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
+  <name>Cusinart BOM</name>
   <description>The versions of Cusinart's libraries and of what they bring to a program.</description>
   <licenses>
     <license>
