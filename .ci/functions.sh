@@ -24,8 +24,14 @@ install() {
 }
 
 # Installs the build tools and the programs that tests use, and sets $jdk. A test is skipped if a
-# program that it needs is missing.
+# program that it needs is missing, which check_skipped_tests reports.
 install_tools() {
+  [[ $(id -u) -eq 0 || -n ${ALLOW_SKIPPED_TESTS:-} ]] || {
+    echo "some tests need root: run this script with sudo, or set ALLOW_SKIPPED_TESTS=1" >&2
+    exit 1
+  }
+  # Tests look for mkfs.ext4 and nft on the PATH.
+  PATH=$PATH:/usr/sbin:/sbin
   command -v mvn >/dev/null || install maven
   jdk=$(find_jdk_25) || { install openjdk-25-jdk-headless && jdk=$(find_jdk_25); } || {
     echo "needs a JDK 25: install one under /usr/lib/jvm or set JAVA_HOME" >&2
@@ -34,21 +40,25 @@ install_tools() {
   local package
   for package in redis-server redis-tools python3-redis node-redis prometheus \
     rclone awscli s3cmd python3-boto3 curl protobuf-compiler python3-grpcio python3-protobuf \
-    iproute2 nftables strace e2fsprogs openssl chromium chromium-driver fonts-dejavu-core; do
+    iproute2 nftables strace e2fsprogs openssl fonts-dejavu-core; do
     [[ $(dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null) == installed ]] ||
       install "$package" || echo "$package is not installed: its tests are skipped"
   done
-  command -v node >/dev/null || install nodejs || echo "nodejs is not installed: its tests are skipped"
+  [[ -x /usr/bin/node ]] || install nodejs || echo "nodejs is not installed: its tests are skipped"
+  # On Ubuntu, these packages would replace a working browser with a snap.
+  hash chromium chromedriver 2>/dev/null || install chromium chromium-driver ||
+    echo "chromium is not installed: its tests are skipped"
   install_from_conda_forge kubectl kubernetes-client=1.34
 }
 
 install_from_conda_forge() { # PROGRAM PACKAGE
-  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/cusinart-ci/$1
+  local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/cusinart-ci/$1 client=micromamba
+  command -v micromamba >/dev/null || client=${CONDA:+$CONDA/bin/}conda
   PATH=$prefix/bin:$PATH
   [[ -x $prefix/bin/$1 ]] ||
-    micromamba create -y -q -p "$prefix" --override-channels -c conda-forge "$2" ||
+    "$client" create -y -q -p "$prefix" --override-channels -c conda-forge "$2" ||
     command -v "$1" >/dev/null ||
-    echo "$1 is not installed (needs micromamba): its tests are skipped"
+    echo "$1 is not installed (needs micromamba or conda): its tests are skipped"
 }
 
 step() {
@@ -98,15 +108,19 @@ test_patterns() { # CLASS[#METHOD]...
 
 # Runs mvn verify with the slow tests but without the given unit tests, on compiled classes.
 verify_without() { # CLASS...
+  delete_reports '*-reports'
   # The first pattern is Surefire's default, which the property replaces.
-  maven -Pslow,no-compile "-Dsurefire.excludes=**/*\$*$(printf ',**/%s.java' "$@")" verify
+  maven -Pslow,no-compile "-Dsurefire.excludes=**/*\$*$(printf ',**/%s.java' "$@")" verify &&
+    check_skipped_tests '*-reports'
 }
 
 # Runs the given unit tests on classes that are already compiled. They have no timeouts, because
 # they may wait for a processor for minutes.
 run_unit_tests() { # CLASS...
+  delete_reports '*-reports'
   maven -T2 -Pslow,no-compile "-Dtest=$(test_patterns "$@")" -Dsurefire.failIfNoSpecifiedTests=false \
-    -Dtest.forks=1 -Djunit.jupiter.execution.timeout.mode=disabled -pl '!dist' package
+    -Dtest.forks=1 -Djunit.jupiter.execution.timeout.mode=disabled -pl '!dist' package &&
+    check_skipped_tests '*-reports'
 }
 
 # Runs the given long tests, or all, on classes that are already compiled. Failsafe only records
@@ -114,12 +128,13 @@ run_unit_tests() { # CLASS...
 run_long_tests() { # [CLASS[#METHOD]]...
   local options=(-Plong,long-only,no-compile) status=0 selected
   (($# == 0)) || options+=("-Dit.test=$(test_patterns "$@")")
-  find . -path '*/target/long-tests' -prune -exec rm -r {} +
+  delete_reports long-tests
   maven "${options[@]}" integration-test || status=1
 
   step "results of the long tests"
   search_long_reports '*.txt' '^Tests run:|<<< (FAILURE|ERROR)' || true
   maven "${options[@]}" -q -pl '!bom' failsafe:verify || status=1
+  check_skipped_tests long-tests || status=1
   for selected in "$@"; do
     long_test_exists "$selected" || {
       echo "no long test ran for $selected: check its name and its tag" >&2
@@ -127,6 +142,47 @@ run_long_tests() { # [CLASS[#METHOD]]...
     }
   done
   return $status
+}
+
+delete_reports() { # FOLDER
+  find . -type d -path "*/target/$1" -prune -exec rm -r {} +
+}
+
+# Prints CLASS#METHOD and the reason of each skipped test in these folders of the modules.
+list_skipped_tests() { # FOLDER
+  # shellcheck disable=SC2016 # The program is awk's.
+  find . -path "*/target/$1/TEST-*.xml" -exec awk '
+    function attribute(name) {
+      if (!match($0, " " name "=\"[^\"]*")) return ""
+      return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
+    }
+    /^    <skipped[ \/>]/ && opened {
+      reason = attribute("message")
+      if (reason == "" && match($0, /CDATA\[.*/)) reason = substr($0, RSTART + 6)
+      sub(/.*(Assumption failed|TestAbortedException): /, "", reason)
+      print test ": " reason
+    }
+    # The output of a test, which may look like a report, never follows its opening tag directly.
+    { opened = /^  <testcase / }
+    opened {
+      test = attribute("classname")
+      sub(/.*\./, "", test)
+      test = test "#" attribute("name")
+    }' {} + | sort
+}
+
+# Fails if a required test was skipped, unless ALLOW_SKIPPED_TESTS is set.
+check_skipped_tests() { # FOLDER
+  # The only test that is not required. It needs a disk with less than 512 GiB free.
+  local optional='^CodeStoreTest#aFileThatDoesNotFitOnTheDiskIsNotFetched' skipped
+  skipped=$(list_skipped_tests "$1") || return
+  skipped=$(grep -v "$optional" <<<"$skipped") || true
+  [[ -n $skipped ]] || return 0
+  printf '%s\n' "required tests were skipped:" "$skipped" >&2
+  [[ -n ${ALLOW_SKIPPED_TESTS:-} ]] || {
+    echo "provide what they need, or set ALLOW_SKIPPED_TESTS=1" >&2
+    return 1
+  }
 }
 
 search_long_reports() { # FILES REGEX

@@ -25,7 +25,20 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
-      - if: github.event_name != 'schedule'
-        run: .ci/run
-      - if: github.event_name == 'schedule'
-        run: .ci/long
+      - name: Prepare the runner
+        run: |
+          # Tests start their own servers, so apt must not start Redis or Prometheus.
+          printf '#!/bin/sh\nexit 101\n' | sudo tee /usr/sbin/policy-rc.d >/dev/null
+          sudo chmod 755 /usr/sbin/policy-rc.d
+          # Docker's policy would drop the traffic on the bridge between the tests' namespaces.
+          sudo iptables -P FORWARD ACCEPT
+          # Ubuntu 24.04 has no package awscli, and the runner's own copy is in another folder.
+          [[ -e /usr/bin/aws ]] || sudo ln -s "$(command -v aws)" /usr/bin/aws
+      # Tests need root to mount disks and to create network namespaces. As root, Chromium also runs
+      # without its sandbox, which AppArmor forbids here. Maven uses the repository that is cached.
+      - name: Run the checks
+        env:
+          SCRIPT: ${{ github.event_name == 'schedule' && '.ci/long' || '.ci/run' }}
+        run: |
+          sudo env JAVA_HOME="$JAVA_HOME" CONDA="$CONDA" \
+            MAVEN_OPTS="-Dmaven.repo.local=$HOME/.m2/repository" "$SCRIPT"
