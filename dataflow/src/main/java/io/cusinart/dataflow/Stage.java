@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The computation that runs all steps between two shuffles on one partition, as one stream.
- * Immutable.
+ * The computation that runs all steps between two shuffles on one partition, as one stream. A
+ * failure gets the {@link InputPosition}. Immutable.
  *
  * @param <R> type of a partition's result
  * @param reader opens the source of a partition
@@ -28,11 +28,24 @@ record Stage<R>(
 
   @Override
   public R execute(Partition partition, TaskContext task) throws Exception {
-    Stream<Object> elements = reader.execute(partition.source(), task).sequential();
+    var position = new InputPosition(reader, partition);
+    try {
+      return run(partition, position, task);
+    } catch (Throwable thrown) {
+      position.addTo(thrown);
+      throw thrown;
+    }
+  }
+
+  private R run(Partition partition, InputPosition position, TaskContext task) throws Exception {
+    Stream<Object> elements = position.track(reader.execute(partition.source(), task).sequential());
     boolean handedOver = false;
     try {
       for (PartitionFunction<Object, Stream<Object>> step : steps) {
         elements = step.apply(partition.index(), elements, task);
+      }
+      if (sink instanceof Store) {
+        elements = position.addToFailuresOf(elements);
       }
       R result = sink.apply(partition.index(), elements, task);
       // The worker reads the stream of a stored partition later, and then closes it.

@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.internal.FailedInputException;
 import io.cusinart.core.protocol.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -43,8 +44,15 @@ final class ThrowableFormatter {
   static Reply.Flaw of(Throwable thrown) {
     return new Reply.Flaw(
         thrown.getClass().getName(),
-        orFailure(() -> shorten(messageOf(thrown))),
+        orFailure(() -> shorten(messageOf(thrown))) + placeOf(thrown),
         orFailure(() -> stackOf(thrown)));
+  }
+
+  /** Returns the end of the message of an exception that knows its place in the task's input. */
+  private static String placeOf(Throwable thrown) {
+    return FailedInputException.findPlace(thrown)
+        .map(place -> " (" + shorten(place) + ")")
+        .orElse("");
   }
 
   /** Adds the cause to the errors of a static initializer, which do not tell it themselves. */
@@ -85,7 +93,9 @@ final class ThrowableFormatter {
     StackTraceElement[] frames = thrown.getStackTrace();
     printFrames(frames, indent, enclosing);
     for (Throwable each : thrown.getSuppressed()) {
-      print(each, indent + '\t', "Suppressed: ", frames);
+      if (!(each instanceof FailedInputException)) {
+        print(each, indent + '\t', "Suppressed: ", frames);
+      }
     }
     Throwable cause = thrown.getCause();
     if (cause != null) {
