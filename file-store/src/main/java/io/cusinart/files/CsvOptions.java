@@ -7,7 +7,7 @@ import java.nio.charset.Charset;
 import java.util.Optional;
 
 /**
- * The form of a CSV table. Immutable.
+ * The form of a CSV table. {@link CsvFormat} has these options and more. Immutable.
  *
  * @param charsetName the charset of a table without a byte order mark
  * @param separator the character between fields. If empty, it is the one of comma, semicolon, tab

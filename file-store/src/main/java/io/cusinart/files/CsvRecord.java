@@ -37,7 +37,7 @@ public record CsvRecord(List<String> header, List<String> fields, long line) {
     int index = header.indexOf(column);
     if (index < 0 || index != header.lastIndexOf(column)) {
       throw new RuntimeFailure.Invalid(
-          "the header %s has %s column [%s]; check the name and the CsvOptions, or use a position"
+          "the header %s has %s column [%s]; check the name and the CsvFormat, or use a position"
               .formatted(
                   HealthIssue.oneLine(header.toString(), 300),
                   index < 0 ? "no" : "more than one",

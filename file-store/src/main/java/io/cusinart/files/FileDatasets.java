@@ -8,6 +8,9 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.dataflow.Dataset;
+import io.cusinart.dataflow.internal.InputNames;
+import io.cusinart.files.internal.text.LineNames;
+import io.cusinart.files.internal.text.RecordNames;
 import java.nio.charset.Charset;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,15 +38,21 @@ public final class FileDatasets {
     return Dataset.read(engine, splits, new LineReader(charset.name()));
   }
 
-  /** Returns the records of CSV tables with {@link CsvOptions#DEFAULT}. */
+  /** Returns the records of CSV tables with {@link CsvFormat#DEFAULT}. */
   public static Dataset<CsvRecord> records(ExecutionEngine engine, List<Split> splits) {
     return records(engine, splits, CsvOptions.DEFAULT);
   }
 
   /**
-   * Returns the records of CSV tables, as {@link ObjectStore#records(Split, CsvOptions)} reads
-   * them. Each table is read by one task.
+   * Returns the records of CSV tables, as {@link ObjectStore#records(Split, CsvFormat)} reads them.
+   * Each table is read by one task.
    */
+  public static Dataset<CsvRecord> records(
+      ExecutionEngine engine, List<Split> splits, CsvFormat format) {
+    return Dataset.read(engine, splits, new FormatReader(requireNonNull(format, "format")));
+  }
+
+  /** Returns the records of CSV tables as with a {@link CsvFormat} that has these options. */
   public static Dataset<CsvRecord> records(
       ExecutionEngine engine, List<Split> splits, CsvOptions options) {
     return Dataset.read(engine, splits, new RecordReader(requireNonNull(options, "options")));
@@ -81,6 +90,7 @@ public final class FileDatasets {
     return new DatasetWrite<>(elements, writer).run();
   }
 
+  @InputNames.Of(LineNames.class)
   private record LineReader(String charset)
       implements DistributedComputation<Split, Stream<String>> {
     @Override
@@ -89,11 +99,22 @@ public final class FileDatasets {
     }
   }
 
+  /** Unlike {@link FormatReader}, it is known to nodes of earlier releases. */
+  @InputNames.Of(RecordNames.class)
   private record RecordReader(CsvOptions options)
       implements DistributedComputation<Split, Stream<CsvRecord>> {
     @Override
     public Stream<CsvRecord> execute(Split split, TaskContext task) {
       return task.service(ObjectStore.class).records(split, options);
+    }
+  }
+
+  @InputNames.Of(RecordNames.class)
+  private record FormatReader(CsvFormat format)
+      implements DistributedComputation<Split, Stream<CsvRecord>> {
+    @Override
+    public Stream<CsvRecord> execute(Split split, TaskContext task) {
+      return task.service(ObjectStore.class).records(split, format);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.files;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.files.internal.text.CsvDialect;
 import io.cusinart.files.internal.text.SplitSelection;
 import io.cusinart.files.internal.text.SplitText;
 import java.io.InputStream;
@@ -98,20 +99,27 @@ public interface ObjectStore {
     return new SplitText(this::open, split).lines(charset);
   }
 
-  /** Returns the records of a CSV table with {@link CsvOptions#DEFAULT}. */
+  /** Returns the records of a CSV table with {@link CsvFormat#DEFAULT}. */
   default Stream<CsvRecord> records(Split split) {
     return records(split, CsvOptions.DEFAULT);
+  }
+
+  /** Returns the records of a CSV table as with a {@link CsvFormat} that has these options. */
+  default Stream<CsvRecord> records(Split split, CsvOptions options) {
+    return new SplitText(this::open, split).records(CsvDialect.of(options));
   }
 
   /**
    * Returns the records of a CSV table (RFC 4180), which is decoded like {@link #lines(Split,
    * Charset) lines}. Empty lines are skipped. The stream throws {@code Invalid} for a malformed
-   * quote, and for a record with another number of fields than the first.
+   * quote, for a record with another number of fields than the first, and for a table that seems to
+   * have a title or to be written without quoting. The message names the line and the option that
+   * reads such a table.
    *
    * <p>Whether a line break is quoted depends on all text before it. So the first split of an
    * object yields all of its records, and the other splits none.
    */
-  default Stream<CsvRecord> records(Split split, CsvOptions options) {
-    return new SplitText(this::open, split).records(options);
+  default Stream<CsvRecord> records(Split split, CsvFormat format) {
+    return new SplitText(this::open, split).records(format.dialect());
   }
 }

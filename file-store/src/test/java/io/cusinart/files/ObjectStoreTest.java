@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
@@ -112,6 +113,48 @@ final class ObjectStoreTest {
     store.put(B, "tables/a.csv", new byte[table.length]);
     assertThatThrownBy(() -> store.records(splits.getFirst()).close())
         .hasMessageContaining("was replaced");
+  }
+
+  @Test
+  void aFormatIsSentToTasksAndDatasets() {
+    store.put(B, "export.tsv", "# today\nid\ttitle\n1\t\"Heroes\"\n2\n".getBytes(UTF_8));
+    List<Split> splits = store.splits(B, "export.tsv");
+    // tag::format
+    CsvFormat export =
+        CsvFormat.DEFAULT.withoutQuotes().withComments('#').withInvalidRecordsSkipped(10);
+    // end::format
+    DistributedComputation<Split, List<CsvRecord>> read =
+        (split, task) -> {
+          try (var records = task.service(ObjectStore.class).records(split, export)) {
+            return records.toList();
+          }
+        };
+    var expected = new CsvRecord(List.of("id", "title"), List.of("1", "\"Heroes\""), 3);
+
+    assertThat(client.engine().mapAll(read, splits)).containsExactly(List.of(expected));
+    assertThat(FileDatasets.records(client.engine(), splits, export).toList())
+        .containsExactly(expected);
+  }
+
+  @Test
+  void theFailureOfADatasetNamesTheObjectAndTheLine() {
+    store.put(B, "bad.csv", "n,note\n1,\"a\nb\"\n\nn/a,c\n".getBytes(UTF_8));
+    ExecutionEngine engine = client.engine();
+    List<Split> table = store.splits(B, "bad.csv");
+    for (var records :
+        List.of(
+            FileDatasets.records(engine, table),
+            FileDatasets.records(engine, table, CsvFormat.DEFAULT))) {
+      assertThatThrownBy(records.groupBy(row -> Long.valueOf(row.get("n")))::count)
+          .hasMessageContaining("\"n/a\" (at line 5 of [bucket/bad.csv])");
+    }
+    assertThatThrownBy(FileDatasets.lines(engine, table).map(line -> line.charAt(0))::count)
+        .hasMessageContaining("(at line 4 of [bucket/bad.csv])");
+
+    var rest = new Split(B, "bad.csv", table.getFirst().version(), 9, 9, List.of());
+    assertThatThrownBy(FileDatasets.lines(engine, List.of(rest)).map(line -> line.charAt(0))::count)
+        .hasMessageContaining(
+            "(at line 2 of those that begin at or after byte 9 of [bucket/bad.csv])");
   }
 
   @Test

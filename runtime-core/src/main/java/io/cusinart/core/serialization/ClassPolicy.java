@@ -50,6 +50,12 @@ final class ClassPolicy {
   private static final List<String> ELEMENT_PREFIXES =
       List.of("java.lang.", "java.util.", "java.time.", "java.math.", "java.net.");
 
+  /**
+   * Options of the API that are classes so that they can gain values. Each holds only a record,
+   * whose constructor checks what was decoded.
+   */
+  private static final List<String> API_VALUES = List.of("io.cusinart.files.CsvFormat");
+
   private final List<String> allow;
   private final boolean shippedBuild;
   private final List<String> deniedPrefixes;
@@ -173,7 +179,9 @@ final class ClassPolicy {
 
   private Decision checkOrdinaryClass(Class<?> type) {
     String name = type.getName();
-    if (DistributedComputation.class.isAssignableFrom(type) || isListed(name)) {
+    if (DistributedComputation.class.isAssignableFrom(type)
+        || API_VALUES.contains(name)
+        || isListed(name)) {
       return checkNesting(type);
     }
     if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {

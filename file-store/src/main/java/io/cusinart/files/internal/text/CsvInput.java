@@ -1,40 +1,49 @@
 package io.cusinart.files.internal.text;
 
 import io.cusinart.files.internal.text.SplitLines.Line;
-import java.io.Reader;
-import java.nio.CharBuffer;
 import java.util.Iterator;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The characters of a CSV table, with the separators that its beginning suggests. The lines before
- * the table are passed on empty, so that the parser counts them. Not thread-safe.
+ * The numbered lines of a CSV table, with the separators that its beginning suggests. Not
+ * thread-safe.
  */
-final class CsvInput extends Reader {
+final class CsvInput {
 
-  private static final String SEPARATORS = ",;\t|";
+  /** The separators that are detected. */
+  static final String SEPARATORS = ",;\t|";
 
   /** The first line with which a file tells Excel its separator. */
   private static final Pattern DECLARATION = Pattern.compile("\"?sep=([^\"])\"?");
 
-  private final Iterator<Line> lines;
-  private final StringBuilder separators = new StringBuilder();
-  private long emptyLines;
-  private CharBuffer pending = CharBuffer.allocate(0);
+  private static final Pattern LINE = Pattern.compile("([^\r\n]*+)(\r\n|[\r\n]|\\z)");
 
-  /** Reads up to the end of the first record. */
-  CsvInput(Iterator<Line> lines, int skippedLines) {
+  private final Iterator<Line> lines;
+  private final CsvDialect dialect;
+  private final StringBuilder separators = new StringBuilder();
+  private long lineNumber;
+
+  /** Lines that were put back. They are one text, which needs less memory than many short lines. */
+  private String unread = "";
+
+  private int unreadFrom;
+
+  /** Skips the lines before the table, and looks at its first record. */
+  CsvInput(Iterator<Line> lines, CsvDialect dialect) {
     this.lines = lines;
-    for (; lines.hasNext(); emptyLines++) {
-      Line line = lines.next();
-      Matcher declared = DECLARATION.matcher(line.text());
-      if (emptyLines == 0 && declared.matches()) {
+    this.dialect = dialect;
+    for (Optional<Line> next = nextLine(); next.isPresent(); next = nextLine()) {
+      String text = next.get().text();
+      Matcher declared = DECLARATION.matcher(text);
+      if (lineNumber == 1 && declared.matches()) {
         separators.append(declared.group(1).charAt(0));
-      } else if (emptyLines >= skippedLines && !isBlank(line.text())) {
-        pending = CharBuffer.wrap(readFirstRecord(line));
+      } else if (lineNumber > dialect.options().skippedLines()
+          && !isBlank(text)
+          && !isComment(text)) {
+        long first = lineNumber;
+        putBack(readFirstRecord(next.get()), first);
         break;
       }
     }
@@ -45,8 +54,19 @@ final class CsvInput extends Reader {
     return text.chars().allMatch(each -> each == ' ');
   }
 
+  /** Returns the number of fields that a line has if quotes are ordinary characters. */
+  static int countFields(String line, char separator) {
+    return 1 + (int) line.chars().filter(each -> each == separator).count();
+  }
+
+  private boolean isComment(String text) {
+    return dialect.comment().isPresent()
+        && !text.isEmpty()
+        && text.charAt(0) == dialect.comment().get();
+  }
+
   /** Returns the text of the first record, and notes the separators outside of its quotes. */
-  private StringBuilder readFirstRecord(Line first) {
+  private String readFirstRecord(Line first) {
     boolean declared = !separators.isEmpty();
     var text = new StringBuilder(first.text()).append(first.end());
     boolean quoted = false;
@@ -54,18 +74,17 @@ final class CsvInput extends Reader {
     for (int at = 0; at < text.length(); at++) {
       char each = text.charAt(at);
       boolean separates = !quoted && SEPARATORS.indexOf(each) >= 0;
-      boolean toggles = each == '"' && (quoted || mayOpenQuote);
+      boolean toggles = each == '"' && dialect.hasQuotes() && (quoted || mayOpenQuote);
       quoted ^= toggles;
       mayOpenQuote = separates || toggles;
       if (separates && !declared && separators.indexOf(String.valueOf(each)) < 0) {
         separators.append(each);
       }
-      if (quoted && at == text.length() - 1 && at < SplitLines.MAX_LINE_BYTES && lines.hasNext()) {
-        Line next = lines.next();
-        text.append(next.text()).append(next.end());
+      if (quoted && at == text.length() - 1 && at < SplitLines.MAX_LINE_BYTES) {
+        nextLine().ifPresent(next -> text.append(next.text()).append(next.end()));
       }
     }
-    return text;
+    return text.toString();
   }
 
   /** Returns the declared separator, or else all usual ones that occur in the first record. */
@@ -73,33 +92,40 @@ final class CsvInput extends Reader {
     return separators.toString();
   }
 
-  /** Returns the separator; empty if the first record has several kinds. */
-  Optional<Character> findSeparator() {
-    return separators.length() > 1
-        ? Optional.empty()
-        : Optional.of(separators.isEmpty() ? ',' : separators.charAt(0));
+  /** Returns the number of the line that was read last, from 1. */
+  long lineNumber() {
+    return lineNumber;
   }
 
-  @Override
-  public int read(char[] target, int offset, int length) {
-    Objects.checkFromIndexSize(offset, length, target.length);
-    int done = 0;
-    for (; done < length && emptyLines > 0; emptyLines--) {
-      target[offset + done++] = '\n';
+  /** Returns the next line that is neither empty nor a comment. */
+  Optional<Line> nextRecordStart() {
+    Optional<Line> next = nextLine();
+    while (next.isPresent() && (next.get().text().isEmpty() || isComment(next.get().text()))) {
+      next = nextLine();
     }
-    while (done < length && (pending.hasRemaining() || lines.hasNext())) {
-      if (!pending.hasRemaining()) {
-        Line line = lines.next();
-        pending = CharBuffer.wrap(line.text() + line.end());
-      }
-      int count = Math.min(length - done, pending.remaining());
-      pending.get(target, offset + done, count);
-      done += count;
-    }
-    return done == 0 && length > 0 ? -1 : done;
+    return next;
   }
 
-  /** Does nothing: the owner of the lines closes them. */
-  @Override
-  public void close() {}
+  Optional<Line> nextLine() {
+    if (unreadFrom < unread.length()) {
+      Matcher line = LINE.matcher(unread).region(unreadFrom, unread.length());
+      var _ = line.lookingAt();
+      unreadFrom = line.end();
+      lineNumber++;
+      return Optional.of(new Line(line.group(1), line.group(2)));
+    } else if (lines.hasNext()) {
+      lineNumber++;
+      return Optional.of(lines.next());
+    }
+    return Optional.empty();
+  }
+
+  /** Has the lines that were read last, with their line breaks, be read again. */
+  void putBack(String text, long firstLine) {
+    if (!text.isEmpty()) {
+      unread = text + unread.substring(unreadFrom);
+      unreadFrom = 0;
+      lineNumber = firstLine - 1;
+    }
+  }
 }

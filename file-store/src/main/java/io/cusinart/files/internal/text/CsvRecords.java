@@ -1,111 +1,152 @@
 package io.cusinart.files.internal.text;
 
-import de.siegmar.fastcsv.reader.CsvParseException;
-import de.siegmar.fastcsv.reader.CsvReader;
-import de.siegmar.fastcsv.reader.CsvRecordHandler;
-import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.services.HealthIssue;
-import io.cusinart.files.CsvOptions;
 import io.cusinart.files.CsvRecord;
-import java.util.Iterator;
+import io.cusinart.files.internal.text.CsvDialect.Quoting;
 import java.util.List;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The records of a CSV table (RFC 4180), which FastCSV parses. Not thread-safe. */
+/** The valid records of a CSV table. The others are skipped or refused. Not thread-safe. */
 final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
 
-  private static final int MAX_FIELDS = 65_536;
-  private static final int MAX_RECORD_CHARS = SplitLines.MAX_LINE_BYTES;
+  private static final Logger LOG = LoggerFactory.getLogger(CsvRecords.class);
+
+  private static final String WITHOUT_QUOTES = "withoutQuotes if quotes are ordinary characters";
 
   private final String name;
-  private final Iterator<de.siegmar.fastcsv.reader.CsvRecord> rows;
+  private final CsvDialect dialect;
+  private final CsvInput input;
+  private final char separator;
+  private final boolean separatorKnown;
+  private final Optional<StrayQuoteCheck> quoteCheck;
   private final List<String> header;
 
   /** The first record, whose number of fields all others must have. */
-  private Optional<CsvRecord> first = Optional.empty();
+  private Optional<CsvRow> first = Optional.empty();
+
+  private Optional<TitleCheck> titleCheck = Optional.empty();
+  private int skipped;
 
   /** Reads the header of a table, whose name is for messages. */
-  CsvRecords(Spliterator<SplitLines.Line> lines, String name, CsvOptions options) {
+  CsvRecords(Spliterator<SplitLines.Line> lines, String name, CsvDialect dialect) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
     this.name = name;
-    var input = new CsvInput(Spliterators.iterator(lines), options.skippedLines());
-    char separator =
-        options.separator().or(input::findSeparator).orElseThrow(() -> ambiguous(name, input));
-    CsvRecordHandler handler =
-        CsvRecordHandler.builder()
-            .maxFields(MAX_FIELDS)
-            .maxFieldSize(MAX_RECORD_CHARS)
-            .maxRecordSize(MAX_RECORD_CHARS)
-            .build();
-    this.rows =
-        CsvReader.builder()
-            .fieldSeparator(separator)
-            .skipEmptyLines(true)
-            .allowUnclosedQuote(false)
-            .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
-            .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
-            .build(handler, input)
-            .iterator();
-    Optional<CsvRecord> names = options.header() ? readRecord(List.of()) : Optional.empty();
+    this.dialect = dialect;
+    this.input = new CsvInput(Spliterators.iterator(lines), dialect);
+    Optional<Character> known = dialect.options().separator().or(this::findSeparator);
+    this.separator = known.orElse(',');
+    this.separatorKnown = known.isPresent();
+    this.quoteCheck =
+        dialect.quoting() == Quoting.CHECKED
+            ? Optional.of(new StrayQuoteCheck(name, separator))
+            : Optional.empty();
+    Optional<CsvRow> names = dialect.options().header() ? readValidRow() : Optional.empty();
     this.header =
         List.copyOf(
             names.stream().flatMap(each -> each.fields().stream()).map(String::strip).toList());
   }
 
-  private static RuntimeFailure ambiguous(String name, CsvInput input) {
-    return new RuntimeFailure.Invalid(
-        "the first record of %s has the separators [%s]; choose one with CsvOptions.withSeparator"
-            .formatted(name, String.join(" ", input.separators().split("")).replace("\t", "tab")));
+  private Optional<Character> findSeparator() {
+    String found = input.separators();
+    if (found.length() > 1) {
+      throw new RuntimeFailure.Invalid(
+          "line %s of %s has the separators [%s]; choose one with CsvFormat.withSeparator, or use withSkippedLines or withComments if the table begins later"
+              .formatted(
+                  input.lineNumber() + 1,
+                  name,
+                  String.join(" ", found.split("")).replace("\t", "tab")));
+    }
+    Optional<Character> only = found.isEmpty() ? Optional.empty() : Optional.of(found.charAt(0));
+    if (only.isPresent() && only.equals(dialect.comment())) {
+      throw new RuntimeFailure.Invalid(
+          "the separator of %s is also the first character of comments; change CsvFormat.withComments or withSeparator"
+              .formatted(name));
+    }
+    return only;
   }
 
   @Override
   public boolean tryAdvance(Consumer<? super CsvRecord> action) {
-    Optional<CsvRecord> next = readRecord(header);
-    next.ifPresent(action);
+    Optional<CsvRow> next = readValidRow();
+    next.ifPresent(row -> action.accept(new CsvRecord(header, row.fields(), row.line())));
     return next.isPresent();
   }
 
-  private Optional<CsvRecord> readRecord(List<String> names) {
-    try {
-      while (rows.hasNext()) {
-        var row = rows.next();
-        List<String> fields = row.getFields();
-        int expected = first.map(each -> each.fields().size()).orElse(fields.size());
-        if (fields.size() == expected) {
-          var found = Optional.of(new CsvRecord(names, fields, row.getStartingLineNumber()));
-          first = first.or(() -> found);
-          return found;
-        } else if (fields.size() > 1 || !CsvInput.isBlank(fields.getFirst())) {
-          throw new RuntimeFailure.Invalid(
-              "line %s of %s has %s fields, but line %s has %s; correct it, or name the separator or the lines before the table in CsvOptions"
-                  .formatted(
-                      row.getStartingLineNumber(),
-                      name,
-                      fields.size(),
-                      first.orElseThrow().line(),
-                      expected));
-        }
+  private Optional<CsvRow> readValidRow() {
+    for (var line = input.nextRecordStart(); line.isPresent(); line = input.nextRecordStart()) {
+      CsvRow row = new CsvRowParser(line.get(), input, separator, dialect.hasQuotes()).parse();
+      if (row.defect().isPresent()) {
+        skipMalformed(row, row.defect().get());
+      } else if (first.isEmpty()) {
+        acceptFirst(row);
+        return first;
+      } else if (row.fields().size() == first.get().fields().size()) {
+        quoteCheck.ifPresent(check -> check.checkValid(row));
+        titleCheck.ifPresent(check -> check.checkValid(row));
+        return Optional.of(row);
+      } else if (row.fields().size() > 1 || !CsvInput.isBlank(row.fields().getFirst())) {
+        skipMismatched(row, first.get());
       }
-      return Optional.empty();
-    } catch (CsvParseException failed) {
-      throw unwrap(failed);
     }
+    titleCheck.ifPresent(check -> check.checkSkipped(skipped));
+    return Optional.empty();
   }
 
-  /** The parser wraps its own errors, and those of the store, in one without details. */
-  private RuntimeException unwrap(CsvParseException failed) {
-    return switch (failed.getCause()) {
-      case CsvParseException inner -> unwrap(inner);
-      case RuntimeException ofStore -> ofStore;
-      case Error fatal -> throw fatal;
-      case null, default ->
-          new RuntimeFailure.Invalid(
-              "%s is not valid CSV: %s; correct it, or read it with lines"
-                  .formatted(name, HealthIssue.oneLine(String.valueOf(failed.getMessage()), 300)));
-    };
+  private void acceptFirst(CsvRow row) {
+    first = Optional.of(row);
+    if (dialect.titleCheck()) {
+      var check = new TitleCheck(name, row, dialect.options().header(), separatorKnown);
+      check.checkFirst();
+      titleCheck = Optional.of(check);
+    }
+    quoteCheck.ifPresent(check -> check.checkFirst(row, separatorKnown));
+  }
+
+  /** The end of such a record is unknown, so all lines after its first one are read again. */
+  private void skipMalformed(CsvRow row, String defect) {
+    String problem = "line %s of %s has %s".formatted(row.line(), name, defect);
+    if (first.isEmpty() && dialect.options().header()) {
+      throw new RuntimeFailure.Invalid(
+          "%s; correct it, or use CsvFormat.%s, or withSkippedLines or withComments if the table begins later"
+              .formatted(problem, WITHOUT_QUOTES));
+    }
+    skip(problem, hasQuote(row) ? WITHOUT_QUOTES : "withSeparator if the separator is wrong");
+    input.putBack(row.laterLines(), row.line() + 1);
+  }
+
+  private void skipMismatched(CsvRow row, CsvRow model) {
+    int width = model.fields().size();
+    if (skipped < dialect.maxSkipped()) {
+      quoteCheck.ifPresent(check -> check.checkInvalid(row, width));
+    }
+    String lines =
+        row.spansLines()
+            ? "the record from line %s to line %s".formatted(row.line(), row.lastLine())
+            : "line " + row.line();
+    skip(
+        "%s of %s has %s fields, but line %s has %s"
+            .formatted(lines, name, row.fields().size(), model.line(), width),
+        (hasQuote(row) || hasQuote(model) ? WITHOUT_QUOTES + ", " : "")
+            + "withSkippedLines for a title, withComments, withSeparator");
+  }
+
+  private boolean hasQuote(CsvRow row) {
+    return dialect.hasQuotes() && row.firstLine().indexOf('"') >= 0;
+  }
+
+  /** Logs an invalid record, or fails with the options that may make it valid. */
+  private void skip(String problem, String options) {
+    if (skipped == dialect.maxSkipped()) {
+      throw new RuntimeFailure.Invalid(
+          "%s; correct it, or use CsvFormat.%s, or withInvalidRecordsSkipped%s"
+              .formatted(problem, options, skipped == 0 ? "" : " with more than " + skipped));
+    }
+    skipped++;
+    LOG.warn("An invalid CSV record was skipped: {}", problem);
   }
 }

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.HealthIssue;
-import io.cusinart.files.CsvOptions;
 import io.cusinart.files.CsvRecord;
 import io.cusinart.files.Split;
 import io.cusinart.files.internal.text.SplitLines.Line;
@@ -47,7 +46,12 @@ public final class SplitText {
   public SplitText(Function<Split, InputStream> store, Split split) {
     this.store = store;
     this.split = split;
-    this.name = "[" + HealthIssue.oneLine(split.bucket() + "/" + split.key(), MAX_NAME_CHARS) + "]";
+    this.name = nameOf(split);
+  }
+
+  /** Returns the name of a split's object for messages. */
+  static String nameOf(Split split) {
+    return "[" + HealthIssue.oneLine(split.bucket() + "/" + split.key(), MAX_NAME_CHARS) + "]";
   }
 
   /** Returns the lines that begin in the split. The stream must be closed. */
@@ -58,10 +62,10 @@ public final class SplitText {
   }
 
   /** Returns the CSV records of the split. The stream must be closed. */
-  public Stream<CsvRecord> records(CsvOptions options) {
+  public Stream<CsvRecord> records(CsvDialect dialect) {
     return stream(() ->
         split.offset() == 0
-            ? new CsvRecords(openFirst(options.charset(), Long.MAX_VALUE), name, options)
+            ? new CsvRecords(openFirst(dialect.options().charset(), Long.MAX_VALUE), name, dialect)
             : Spliterators.<CsvRecord>emptySpliterator());
   }
 

@@ -11,6 +11,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Fuzz;
 import io.cusinart.files.CsvOptions;
 import io.cusinart.files.CsvRecord;
+import io.cusinart.files.internal.text.CsvDialect.Quoting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -22,7 +23,11 @@ import org.junit.jupiter.api.Test;
 final class CsvRecordsTest {
 
   private static List<CsvRecord> recordsOf(byte[] table, CsvOptions options) {
-    return Texts.read(table, table.length / 3 + 1, each -> each.records(options));
+    return recordsOf(table, CsvDialect.of(options));
+  }
+
+  private static List<CsvRecord> recordsOf(byte[] table, CsvDialect dialect) {
+    return Texts.read(table, table.length / 3 + 1, each -> each.records(dialect));
   }
 
   private static List<List<String>> fieldsOf(String table, CsvOptions options) {
@@ -60,8 +65,13 @@ final class CsvRecordsTest {
                 .collect(Collectors.joining(separator, row == 0 ? "" : end, "")));
       }
       byte[] bytes = text.toString().getBytes(round % 5 == 0 ? UTF_16 : UTF_8);
+      // With other separators, a few of these tables could be written without quoting too.
+      CsvDialect dialect =
+          CsvDialect.of(DEFAULT)
+              .withoutTitleCheck()
+              .withQuoting(separator.equals(",") ? Quoting.CHECKED : Quoting.ON);
 
-      assertThat(recordsOf(round % 7 == 0 ? Texts.gzip(bytes) : bytes, DEFAULT))
+      assertThat(recordsOf(round % 7 == 0 ? Texts.gzip(bytes) : bytes, dialect))
           .as("round %s: %s", round, text)
           .extracting(CsvRecord::fields)
           .isEqualTo(rows.subList(1, rows.size()));
@@ -107,5 +117,8 @@ final class CsvRecordsTest {
   void fuzzedTablesGiveRecordsOrAnError() throws InterruptedException {
     Fuzz.of("files-text", RuntimeFailure.Invalid.class, input -> recordsOf(input, DEFAULT))
         .repeatably(3_000);
+    CsvDialect lenient = CsvDialect.of(DEFAULT).withComments('#').withMaxSkipped(2);
+    Fuzz.of("files-text", RuntimeFailure.Invalid.class, input -> recordsOf(input, lenient))
+        .repeatably(1_000);
   }
 }
