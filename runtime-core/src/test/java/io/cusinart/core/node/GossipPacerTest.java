@@ -121,6 +121,18 @@ final class GossipPacerTest {
                 && each.status().equals(MemberStatus.up()));
   }
 
+  /** Waits for gossip and the replies to it, which would otherwise spread the next change. */
+  private static void awaitGossipInFlight(List<Cluster> members) {
+    for (int round = 0; round < 3; round++) {
+      for (Cluster from : members) {
+        for (Cluster to : members) {
+          String core = from.clusterCore().path().toStringWithAddress(to.selfAddress());
+          var _ = from.system().actorSelection(core).resolveOne(SOON).toCompletableFuture().join();
+        }
+      }
+    }
+  }
+
   /** Adds a member, which only the leader knows to be up. Returns the leader. */
   private Cluster addMember(List<Cluster> members) {
     Cluster joining = Cluster.get(startWithoutPacer("n" + members.size()).system());
@@ -137,6 +149,7 @@ final class GossipPacerTest {
               each.state().members().size() == members.size()
                   && each.state().seenBy().size() == members.size());
     }
+    awaitGossipInFlight(members);
     Cluster leader =
         members.stream()
             .filter(each -> each.selfAddress().equals(joining.state().getLeader()))
