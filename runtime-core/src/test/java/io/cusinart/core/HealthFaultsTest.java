@@ -102,10 +102,15 @@ final class HealthFaultsTest {
     assertThat(get("/live").statusCode()).isEqualTo(200);
   }
 
-  private static void run(String... command) throws Exception {
+  private static boolean succeeds(String... command) throws Exception {
     Process process = new ProcessBuilder(command).inheritIO().start();
     assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    assumeTrue(process.exitValue() == 0, "this user may not mount a file system");
+    return process.exitValue() == 0;
+  }
+
+  /** Repeats a command, because a mount is busy while the node's health check writes to it. */
+  private static void run(String... command) {
+    await().atMost(Duration.ofMinutes(1)).until(() -> succeeds(command));
   }
 
   @Test
@@ -126,7 +131,9 @@ final class HealthFaultsTest {
   @EnabledOnOs(OS.LINUX)
   void readyReportsAReadOnlyOrFullDisk() throws Exception {
     Path disk = Files.createDirectory(directory.resolve("disk"));
-    run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", disk.toString());
+    assumeTrue(
+        succeeds("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", disk.toString()),
+        "this user may not mount a file system");
     try {
       start(in(disk.resolve("data")));
       awaitReady();
