@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,7 +49,7 @@ final class KvsBudgetCompatibilityTest {
 
       assertThat(store.asMap().keySet()).containsExactlyInAnyOrderElementsOf(expected.keySet());
       assertThat(expected.keySet())
-          .allMatch(key -> expected.get(key).equals(store.asMap().get(key)));
+          .allMatch(key -> Objects.equals(expected.get(key), store.asMap().get(key)));
     }
   }
 }

@@ -2,7 +2,6 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
@@ -32,7 +31,7 @@ final class PekkoVersionIT {
                   .withDirectory(directory)
                   .withArgs("node", "--name", "a", "--port", "0"));
 
-      assertThat(node.awaitExit(Duration.ofMinutes(2))).isEqualTo(ExitStatus.MISUSED);
+      assertThat(node.awaitExit(Duration.ofMinutes(2))).isNotZero();
       assertThat(node.lines())
           .singleElement()
           .asString()

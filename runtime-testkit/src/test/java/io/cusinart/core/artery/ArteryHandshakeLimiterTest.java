@@ -9,6 +9,7 @@ import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.testkit.certificates.NodeCertificates;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -89,7 +90,7 @@ final class ArteryHandshakeLimiterTest {
     Address server = ((ExtendedActorSystem) start(identity)).provider().getDefaultAddress();
 
     for (int i = 0; i < CONNECTIONS; i++) {
-      sockets.add(new Socket(HOST, server.getPort().orElseThrow()));
+      sockets.add(new Socket(InetAddress.ofLiteral(HOST), server.getPort().orElseThrow()));
     }
     assertThat(isClosedByPeer(sockets.getFirst())).isTrue();
 
