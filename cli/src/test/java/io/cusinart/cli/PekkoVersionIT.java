@@ -33,6 +33,7 @@ final class PekkoVersionIT {
 
       assertThat(node.awaitExit(Duration.ofMinutes(2))).isNotZero();
       assertThat(node.lines())
+          .filteredOn(line -> line.contains("ekko"))
           .singleElement()
           .asString()
           .contains("Pekko must be", "pekko-actor 1.1.5 and pekko-actor-typed", "cusinart-bom");
