@@ -1,5 +1,6 @@
 package io.cusinart.dataflow;
 
+import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.FailedInputException;
 import io.cusinart.dataflow.internal.InputNames;
 import java.util.Spliterator;
@@ -23,14 +24,16 @@ final class InputPosition {
 
   private final Object reader;
   private final Partition partition;
+  private final TaskContext task;
   private long count;
   private @Nullable Object element;
   private boolean inElement;
   private boolean ended;
 
-  InputPosition(Object reader, Partition partition) {
+  InputPosition(Object reader, Partition partition, TaskContext task) {
     this.reader = reader;
     this.partition = partition;
+    this.task = task;
   }
 
   /** Returns the elements of the reader, and follows them. Nothing is read ahead. */
@@ -78,13 +81,13 @@ final class InputPosition {
   private String describe(InputNames<Object, Object> names) {
     Object source = partition.source();
     if (inElement) {
-      return "at " + names.nameElement(source, count, element);
+      return "at " + names.nameElement(source, count, element, task);
     } else if (ended) {
       return "after reading " + names.nameSource(source);
     }
     return count == 0
         ? "in " + names.nameSource(source)
-        : "after reading " + names.nameElement(source, count, element);
+        : "after reading " + names.nameElement(source, count, element, task);
   }
 
   /** Names a source of the program by its {@code toString}. */
@@ -98,7 +101,7 @@ final class InputPosition {
     }
 
     @Override
-    public String nameElement(Object source, long number, Object element) {
+    public String nameElement(Object source, long number, Object element, TaskContext task) {
       return "element %s of %s".formatted(number, nameSource(source));
     }
   }
@@ -111,7 +114,7 @@ final class InputPosition {
     }
 
     @Override
-    public String nameElement(Object source, long number, Object element) {
+    public String nameElement(Object source, long number, Object element, TaskContext task) {
       return "element %s of %s".formatted(number, nameSource(source));
     }
   }

@@ -28,7 +28,7 @@ record Stage<R>(
 
   @Override
   public R execute(Partition partition, TaskContext task) throws Exception {
-    var position = new InputPosition(reader, partition);
+    var position = new InputPosition(reader, partition, task);
     try {
       return run(partition, position, task);
     } catch (Throwable thrown) {

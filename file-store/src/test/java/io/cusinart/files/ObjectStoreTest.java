@@ -153,8 +153,7 @@ final class ObjectStoreTest {
 
     var rest = new Split(B, "bad.csv", table.getFirst().version(), 9, 9, List.of());
     assertThatThrownBy(FileDatasets.lines(engine, List.of(rest)).map(line -> line.charAt(0))::count)
-        .hasMessageContaining(
-            "(at line 2 of those that begin at or after byte 9 of [bucket/bad.csv])");
+        .hasMessageContaining("(at line 4 of [bucket/bad.csv])");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.cusinart.dataflow.internal;
 
+import io.cusinart.api.TaskContext;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -31,6 +32,7 @@ public interface InputNames<S, T> {
    * Returns the name of an element, such as {@code line 3 of [bucket/key]}.
    *
    * @param number its position among the elements of the source, from 1
+   * @param task the failed task, through which the source can be read again
    */
-  String nameElement(S source, long number, T element);
+  String nameElement(S source, long number, T element, TaskContext task);
 }

@@ -1,5 +1,6 @@
 package io.cusinart.files.internal.text;
 
+import io.cusinart.api.TaskContext;
 import io.cusinart.dataflow.internal.InputNames;
 import io.cusinart.files.CsvRecord;
 import io.cusinart.files.Split;
@@ -13,7 +14,7 @@ public record RecordNames() implements InputNames<Split, CsvRecord> {
   }
 
   @Override
-  public String nameElement(Split split, long number, CsvRecord record) {
+  public String nameElement(Split split, long number, CsvRecord record, TaskContext task) {
     return "line %s of %s".formatted(record.line(), SplitText.nameOf(split));
   }
 }
