@@ -2,6 +2,7 @@ package io.cusinart.http.internal;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The memory that a connection or a request holds in the node's budget, and the time for which it
@@ -18,6 +19,7 @@ public final class BufferLease {
   private long bytes;
   private long inactiveNanos;
   private long holdingNanos;
+  private long lagNanos;
   private boolean progressed;
   private boolean closed;
 
@@ -77,7 +79,7 @@ public final class BufferLease {
 
   synchronized ClientActivity activity() {
     return new ClientActivity(
-        closed ? ExchangeState.BUSY : state, bytes, inactiveNanos, holdingNanos);
+        closed ? ExchangeState.BUSY : state, bytes, inactiveNanos, holdingNanos, lagNanos);
   }
 
   synchronized void setState(ExchangeState next) {
@@ -110,6 +112,13 @@ public final class BufferLease {
     }
     progressed = false;
     return activity();
+  }
+
+  /** Compares the bytes that a request has transferred in a tick with those of a fast client. */
+  synchronized void measureLag(long nanos, long transferredBytes) {
+    long waited = state == ExchangeState.WAITING ? nanos : 0;
+    long earned = TimeUnit.SECONDS.toNanos(transferredBytes) / ClientActivity.FAST_RATE;
+    lagNanos = bytes == 0 ? 0 : Math.max(0, lagNanos + waited - earned);
   }
 
   /** Returns whether the client is gone or was disconnected, so that nothing counts any more. */

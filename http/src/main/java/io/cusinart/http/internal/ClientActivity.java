@@ -8,14 +8,19 @@ import java.time.Duration;
  * @param bytes the memory that it holds
  * @param inactiveNanos the time since the client's last progress
  * @param holdingNanos the time for which the server has waited for the client's current buffer
+ * @param lagNanos the time by which the client of a request has fallen behind {@link #FAST_RATE}
  */
-record ClientActivity(ExchangeState state, long bytes, long inactiveNanos, long holdingNanos) {
+record ClientActivity(
+    ExchangeState state, long bytes, long inactiveNanos, long holdingNanos, long lagNanos) {
 
   /** Time without progress after which a client counts as stalled. */
   static final long STALLED_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** Time for one buffer after which a client counts as slow. */
   static final long SLOW_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** The bytes a second at which a client does not lag. */
+  static final long FAST_RATE = 1 << 20;
 
   /** Disconnecting a client that holds less memory would gain too little. */
   private static final int MIN_RECLAIMED_BYTES = 2 << 10;
@@ -49,6 +54,14 @@ record ClientActivity(ExchangeState state, long bytes, long inactiveNanos, long 
       case UNUSED -> inactiveNanos >= SLOW_NANOS;
       case QUIET -> inactiveNanos > settings.idleTimeout().toNanos();
     };
+  }
+
+  /**
+   * Returns whether a client makes progress, but too little to end its request soon. Lagging
+   * clients may keep only a part of the memory and of the places.
+   */
+  boolean isLagging() {
+    return bytes >= MIN_RECLAIMED_BYTES && lagNanos >= STALLED_NANOS;
   }
 
   private boolean isStalledOrSlow() {

@@ -1,6 +1,8 @@
 package io.cusinart.http.internal;
 
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelOption;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -22,6 +24,8 @@ public final class ClientExchange {
   /** The limit on the number of requests covers heads up to this size. */
   private static final int USUAL_HEAD_BYTES = 2 << 10;
 
+  private static final int SMALL_SEND_BUFFER_BYTES = 128 << 10;
+
   private final HttpSession session;
   private final HttpServerRequest request;
   private final Optional<Http2Streams.Stream> stream;
@@ -31,6 +35,7 @@ public final class ClientExchange {
   private ExchangeState state = ExchangeState.BUSY;
   private long receivedBytes;
   private long unsentBytes;
+  private long measuredBytes;
   private int unsentWrites;
   private boolean hasRoom = true;
   private boolean paused;
@@ -164,6 +169,18 @@ public final class ClientExchange {
     }
   }
 
+  /**
+   * Limits the output that the kernel holds for this connection from now on. It would otherwise
+   * take megabytes for each slow client, which then looks fast while the node fills that buffer.
+   */
+  public void limitSendBuffer() {
+    try {
+      session.channel().config().setOption(ChannelOption.SO_SNDBUF, SMALL_SEND_BUFFER_BYTES);
+    } catch (ChannelException _) {
+      // The client is gone.
+    }
+  }
+
   /** Drops the rest of the body, so that its sender gets to read the reply. */
   public void discardInput() {
     if (!discarding && !request.isEnded()) {
@@ -244,6 +261,9 @@ public final class ClientExchange {
     // Covers handlers that write to the response directly.
     publishState();
     finishIfComplete();
+    long transferredBytes = receivedBytes + request.response().bytesWritten();
+    lease.measureLag(nanos, transferredBytes - measuredBytes);
+    measuredBytes = transferredBytes;
     if (lease.tick(nanos).isOverdue(port().settings())) {
       abort();
     }

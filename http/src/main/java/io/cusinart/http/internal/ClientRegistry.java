@@ -1,5 +1,6 @@
 package io.cusinart.http.internal;
 
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MemoryBudget;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -30,6 +31,11 @@ final class ClientRegistry {
   private static final long SCAN_INTERVAL_NANOS = Duration.ofMillis(50).toNanos();
   private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
+  private static final String CHECK = "clients";
+
+  /** The time for which the health check reports that memory was short. */
+  private static final long WARNING_NANOS = Duration.ofSeconds(10).toNanos();
+
   /** Connections that each port may have, even if the others have used up the descriptors. */
   private static final int MIN_CONNECTIONS = 16;
 
@@ -51,6 +57,7 @@ final class ClientRegistry {
   private long nextScanNanos = System.nanoTime();
   private long newestFirstUntilNanos = System.nanoTime();
   private long nextLogNanos = System.nanoTime();
+  private long warnUntilNanos = System.nanoTime();
 
   ClientRegistry(MemoryBudget budget, long maxConnections) {
     this.budget = budget;
@@ -63,8 +70,20 @@ final class ClientRegistry {
         .orElseGet(() -> {
           var created = new ClientRegistry(node.memory(), FileDescriptors.forClients());
           var _ = node.provide(ClientRegistry.class, created);
+          var _ = node.addHealthCheck(CHECK, created::findIssue);
           return created;
         });
+  }
+
+  /** Returns a warning if a client was recently disconnected or refused for lack of memory. */
+  synchronized Optional<HealthIssue> findIssue() {
+    return System.nanoTime() - warnUntilNanos >= 0
+        ? Optional.empty()
+        : Optional.of(
+            HealthIssue.warns(
+                CHECK,
+                "the memory for requests and replies is short, so slow clients are disconnected and"
+                    + " transfers wait; use more nodes, or raise the heap (`up --heap` or -Xmx)"));
   }
 
   MemoryBudget.Buffers accountOf(String service) {
@@ -126,16 +145,34 @@ final class ClientRegistry {
         .map(Ranked::item);
   }
 
-  /** Ends the request of a port that has waited longest for its client, if one may be ended. */
+  /**
+   * Ends the request of a port that has waited longest for its client, if one may be ended, or else
+   * the one that has lagged for the shortest time.
+   */
   synchronized boolean revokeIdlestRequest(ClientPort port) {
     Optional<BufferLease> idlest =
         findIdlest(
-            connectionsOf(port).flatMap(ClientConnection::requestLeases), port::dispensableNanos);
+                connectionsOf(port).flatMap(ClientConnection::requestLeases),
+                port::dispensableNanos)
+            .or(() -> findLagging(connectionsOf(port)).stream().findFirst().map(Candidate::lease));
     idlest.ifPresent(each -> {
       each.revoke();
       report("a port has no place for requests");
     });
     return idlest.isPresent();
+  }
+
+  /**
+   * Returns the lagging requests, beginning with the shortest lag. Ending them in this order loses
+   * the least work, and lets the older transfers finish.
+   */
+  private static List<Candidate> findLagging(Stream<ClientConnection> among) {
+    return among
+        .flatMap(ClientConnection::leases)
+        .map(each -> new Candidate(each, each.activity()))
+        .filter(each -> each.activity().isLagging())
+        .sorted(Comparator.comparingLong(each -> each.activity().lagNanos()))
+        .toList();
   }
 
   /** Returns whether a lease may have the size that it has just reached, after making room. */
@@ -163,7 +200,7 @@ final class ClientRegistry {
         || limits.isAlone(leaseBytes, port.account().usedBytes() + uncountedBytes);
   }
 
-  /** Revokes the leases of stalled and slow clients until this much memory is released. */
+  /** Revokes the leases of stalled, slow and lagging clients to release this much memory. */
   private synchronized void reclaim(long bytes, MemoryLimits limits) {
     if (System.nanoTime() - nextScanNanos < 0) {
       return;
@@ -177,16 +214,29 @@ final class ClientRegistry {
             .sorted(Comparator.comparingDouble(each -> -each.activity().cost()))
             .toList();
     // Releases a little more than is needed, so that not every reservation causes a scan.
-    long released = -limits.limitBytes() / 32;
-    for (int i = 0; i < candidates.size() && released < bytes; i++) {
-      released += candidates.get(i).activity().bytes();
-      candidates.get(i).lease().revoke();
-      newestFirstUntilNanos = System.nanoTime() + 2 * ClientActivity.STALLED_NANOS;
-      report("the memory for requests and replies is short");
+    long released = revoke(candidates, bytes + limits.limitBytes() / 32);
+    if (released < bytes) {
+      List<Candidate> lagging = findLagging(all());
+      long held = lagging.stream().mapToLong(each -> each.activity().bytes()).sum();
+      long wanted = bytes - released + limits.limitBytes() / 128;
+      released += revoke(lagging, Math.min(wanted, held - limits.forLagging()));
     }
     if (released < bytes) {
       nextScanNanos = System.nanoTime() + SCAN_INTERVAL_NANOS;
     }
+  }
+
+  /** Revokes the first leases that together hold this much memory. Returns what they have held. */
+  private long revoke(List<Candidate> candidates, long bytes) {
+    long released = 0;
+    for (int i = 0; i < candidates.size() && released < bytes; i++) {
+      released += candidates.get(i).activity().bytes();
+      candidates.get(i).lease().revoke();
+      newestFirstUntilNanos = System.nanoTime() + 2 * ClientActivity.STALLED_NANOS;
+      warnUntilNanos = System.nanoTime() + WARNING_NANOS;
+      report("the memory for requests and replies is short");
+    }
+    return released;
   }
 
   private void report(String reason) {
@@ -263,6 +313,9 @@ final class ClientRegistry {
           || (waitingBytes > 0 && !fits)) {
         waiters.remove(waiter);
         completions.add(() -> waiter.result().complete(false));
+        if (!waiter.lease().isClosed()) {
+          warnUntilNanos = System.nanoTime() + WARNING_NANOS;
+        }
       } else {
         waitingBytes += held;
       }

@@ -19,6 +19,11 @@ record MemoryLimits(long limitBytes) {
     return limitBytes / 4 * 3;
   }
 
+  /** Returns the memory that lagging clients may keep, which leaves room for new transfers. */
+  long forLagging() {
+    return limitBytes / 8 * 5;
+  }
+
   /** Returns the memory that requests may hold while they wait for more. */
   long forWaiting() {
     return limitBytes / 4;

@@ -161,6 +161,52 @@ final class ClientPortTest {
     assertThat(slow.isOpen()).isFalse();
   }
 
+  /** Adds a transfer of 1 MiB that has run at this rate, and that has never stalled. */
+  private Client transferring(int seconds, long bytesPerSecond) {
+    Client client = holding(log, WAITING, MIB);
+    client.lease().measureLag(TimeUnit.SECONDS.toNanos(seconds), seconds * bytesPerSecond);
+    return client;
+  }
+
+  @Test
+  void newestLaggingTransfersMakeRoomForAnother() {
+    Client fast = transferring(3, 2 * MIB);
+    List<Client> lagging =
+        IntStream.range(0, 23).mapToObj(each -> transferring(30 - each, 100_000)).toList();
+    assertThat(registry.findIssue()).isEmpty();
+
+    assertThat(connect(log, BUSY, 100).lease().acquire(MIB, Duration.ofDays(1)))
+        .isCompletedWithValue(true);
+
+    assertThat(fast.isOpen()).isTrue();
+    assertThat(lagging.subList(0, 21)).allMatch(Client::isOpen);
+    assertThat(lagging.getLast().isOpen()).isFalse();
+    assertThat(registry.findIssue().orElseThrow().text()).contains("slow clients", "-Xmx");
+  }
+
+  @Test
+  void laggingTransfersKeepTheirShareSoThatTheyFinish() {
+    IntStream.range(0, 20).forEach(_ -> transferring(30, 100_000));
+    holding(log, BUSY, 4 * MIB);
+
+    assertThat(connect(log, BUSY, 100).lease().acquire(MIB, Duration.ZERO).join()).isFalse();
+
+    assertThat(clients).allMatch(Client::isOpen);
+    assertThat(registry.findIssue()).isPresent();
+  }
+
+  @Test
+  void fullPortEndsItsNewestLaggingRequestIfNoneHasStalled() {
+    Client fast = transferring(3, 2 * MIB);
+    assertThat(log.revokeIdlestRequest()).isFalse();
+    Client older = transferring(30, 100_000);
+    Client newer = transferring(3, 100_000);
+
+    assertThat(log.revokeIdlestRequest()).isTrue();
+
+    assertThat(List.of(fast, older, newer)).map(Client::isOpen).containsExactly(true, true, false);
+  }
+
   @Test
   void fullBudgetAdmitsShortRequestsAndOneLargeOneOfEachPort() {
     holding(kvs, BUSY, kvs.limitBytes());
