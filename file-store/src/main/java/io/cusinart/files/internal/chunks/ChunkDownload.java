@@ -35,6 +35,7 @@ public final class ChunkDownload {
   private final DirectoryClient directory;
   private final ChunkId id;
   private final int end;
+  private final int blockBytes;
   private final Deque<CompletableFuture<Answer>> ahead = new ArrayDeque<>();
   private List<String> holders;
   private List<PeerId> sources;
@@ -44,6 +45,18 @@ public final class ChunkDownload {
   /** Prepares to read the bytes from {@code from} to before {@code to}. */
   public ChunkDownload(
       ChunkPeers peers, DirectoryClient directory, ChunkLocation chunk, int from, int to) {
+    this(peers, directory, chunk, from, to, ChunkStore.BLOCK_BYTES);
+  }
+
+  /** Prepares to read in blocks of this size. Blocks below the usual size are not read ahead. */
+  public ChunkDownload(
+      ChunkPeers peers,
+      DirectoryClient directory,
+      ChunkLocation chunk,
+      int from,
+      int to,
+      int blockBytes) {
+    this.blockBytes = blockBytes;
     this.peers = peers;
     this.directory = directory;
     this.id = chunk.id();
@@ -100,7 +113,8 @@ public final class ChunkDownload {
     if (ahead.isEmpty()) {
       requested = position;
     }
-    int window = peers.isSelf(source) ? 1 : MAX_BLOCKS_IN_FLIGHT;
+    int window =
+        peers.isSelf(source) || blockBytes < ChunkStore.BLOCK_BYTES ? 1 : MAX_BLOCKS_IN_FLIGHT;
     while (ahead.size() < window && requested < end) {
       int length = lengthAt(requested);
       ahead.add(
@@ -110,7 +124,7 @@ public final class ChunkDownload {
   }
 
   private int lengthAt(int offset) {
-    return Math.min(end - offset, ChunkStore.BLOCK_BYTES - offset % ChunkStore.BLOCK_BYTES);
+    return Math.min(end - offset, blockBytes - offset % blockBytes);
   }
 
   private RuntimeFailure failure(Map<String, Answer> failures) {

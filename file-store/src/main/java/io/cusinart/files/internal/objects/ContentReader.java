@@ -2,6 +2,7 @@ package io.cusinart.files.internal.objects;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.files.internal.chunks.ChunkDownload;
+import io.cusinart.files.internal.chunks.ChunkStore;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.LocatedObject;
 import java.io.InputStream;
@@ -22,6 +23,7 @@ public final class ContentReader extends InputStream {
   private final long from;
   private final long to;
   private long chunkOffset;
+  private int blockBytes = ChunkStore.BLOCK_BYTES;
   private @Nullable ChunkDownload download;
   private ByteBuffer block = ByteBuffer.allocate(0);
   private volatile boolean closed;
@@ -34,6 +36,11 @@ public final class ContentReader extends InputStream {
     this.from = from;
     this.to = to;
     object.chunks().forEach(each -> lease.add(each.id()));
+  }
+
+  /** Sets the size of the blocks before the first read: one frame, or the usual size. */
+  public void setBlockBytes(int bytes) {
+    blockBytes = bytes;
   }
 
   /** Returns the next block, which is empty at the end. Must not be mixed with other reads. */
@@ -49,7 +56,7 @@ public final class ContentReader extends InputStream {
       ChunkLocation chunk = chunks.next();
       int first = Math.clamp(from - chunkOffset, 0, chunk.length());
       int end = Math.clamp(to - chunkOffset, 0, chunk.length());
-      current = new ChunkDownload(store.peers(), store.directory(), chunk, first, end);
+      current = new ChunkDownload(store.peers(), store.directory(), chunk, first, end, blockBytes);
       download = current;
       chunkOffset += chunk.length();
     }

@@ -43,6 +43,7 @@ public final class ContentWriter extends OutputStream {
   private final List<ChunkLocation> chunks = new ArrayList<>();
   private @Nullable ChunkUpload upload;
   private byte[] block = {};
+  private int blockBytes = ChunkStore.BLOCK_BYTES;
   private int filled;
 
   /** True after the end, and after a failure, which may have lost bytes. */
@@ -56,6 +57,11 @@ public final class ContentWriter extends OutputStream {
     this.lease = store.leases().open();
   }
 
+  /** Sets the size of the blocks before the first write: one frame, or the usual size. */
+  public void setBlockBytes(int bytes) {
+    blockBytes = bytes;
+  }
+
   @Override
   public void write(int value) {
     write(new byte[] {(byte) value}, 0, 1);
@@ -67,13 +73,13 @@ public final class ContentWriter extends OutputStream {
     requireOpen();
     md5.update(bytes, offset, length);
     for (int done = 0; done < length; ) {
-      if (filled == ChunkStore.BLOCK_BYTES) {
+      if (filled == blockBytes) {
         sendOrEnd();
       }
-      int count = Math.min(length - done, ChunkStore.BLOCK_BYTES - filled);
+      int count = Math.min(length - done, blockBytes - filled);
       if (filled + count > block.length) {
         boolean small = upload == null && filled + count <= FIRST_BUFFER_BYTES;
-        block = Arrays.copyOf(block, small ? FIRST_BUFFER_BYTES : ChunkStore.BLOCK_BYTES);
+        block = Arrays.copyOf(block, small ? FIRST_BUFFER_BYTES : blockBytes);
       }
       System.arraycopy(bytes, offset + done, block, filled, count);
       filled += count;

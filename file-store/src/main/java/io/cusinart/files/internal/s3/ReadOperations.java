@@ -58,6 +58,7 @@ record ReadOperations(FileStore store) {
   /** The status line leaves with the first block, so that an early failure is still an error. */
   private void sendContent(LocatedObject object, ByteRange range, S3Exchange reply) {
     try (ContentReader reader = store.read(object, range.from(), range.to())) {
+      reader.setBlockBytes(reply.blockBytes());
       byte[] block = reader.nextBlock();
       for (long left = range.length(); block.length < left; block = reader.nextBlock()) {
         if (block.length == 0) {

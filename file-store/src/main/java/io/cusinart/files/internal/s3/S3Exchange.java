@@ -9,6 +9,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,6 +29,10 @@ final class S3Exchange implements AutoCloseable {
   /** The share of the budget in use up to which a download reads its next block ahead. */
   private static final double LIGHT_LOAD = 0.125;
 
+  /** The share of the budget in use from which a new transfer uses blocks of one frame. */
+  private static final double HEAVY_LOAD = 0.25;
+
+  private static final int LONG_DOWNLOAD_BYTES = 1 << 20;
   private static final int SMALL_OBJECT_BYTES = 16 << 10;
   private static final int MAX_DOCUMENT_BYTES = 4 << 20;
   private static final byte[] END = {};
@@ -41,6 +46,7 @@ final class S3Exchange implements AutoCloseable {
   private volatile boolean gone;
   private boolean reading;
   private boolean begun;
+  private int blockBytes;
   private long reservedBytes;
   private CompletableFuture<Boolean> lastWrite = CompletableFuture.completedFuture(true);
 
@@ -88,6 +94,36 @@ final class S3Exchange implements AutoCloseable {
     return request.headers().contains("expect", "100-continue", true);
   }
 
+  /**
+   * Refuses a request of HTTP/1 that states neither a length nor chunks. The protocol gives it an
+   * empty body, whatever its sender has written after the head.
+   */
+  void requireFramedBody() {
+    if (request.version() != HttpVersion.HTTP_2
+        && !request.headers().contains("content-length")
+        && !isChunked()) {
+      throw new S3Exception(
+          411,
+          "MissingContentLength",
+          "an upload needs the header Content-Length, also if it is empty; nothing was stored");
+    }
+  }
+
+  private boolean isChunked() {
+    return request.headers().getAll("transfer-encoding").stream()
+        .flatMap(each -> Arrays.stream(each.split(",", -1)))
+        .anyMatch(each -> each.strip().equalsIgnoreCase("chunked"));
+  }
+
+  /** Returns the size of this transfer's blocks, which the first call chooses by the load. */
+  int blockBytes() {
+    if (blockBytes == 0) {
+      boolean heavy = exchange.port().load() >= HEAVY_LOAD;
+      blockBytes = heavy ? ChunkStore.FRAME_BYTES : ChunkStore.BLOCK_BYTES;
+    }
+    return blockBytes;
+  }
+
   /** Returns the next bytes of the body; none at its end. */
   byte[] read() {
     if (!reading) {
@@ -117,7 +153,7 @@ final class S3Exchange implements AutoCloseable {
   private long memoryOfBody(long length) {
     return switch (method()) {
       case "POST" -> 2 * Math.min(length, MAX_DOCUMENT_BYTES);
-      case "PUT" -> length <= SMALL_OBJECT_BYTES ? length : ChunkStore.BLOCK_BYTES;
+      case "PUT" -> length <= SMALL_OBJECT_BYTES ? length : blockBytes();
       default -> 0;
     };
   }
@@ -173,7 +209,12 @@ final class S3Exchange implements AutoCloseable {
   /** Begins a reply whose body follows in {@link #write}. Waits for the memory of its blocks. */
   void begin(int status, long length) {
     if (!method().equals("HEAD")) {
-      reserve(Math.min(length, (long) blocksPerDownload * ChunkStore.BLOCK_BYTES), length);
+      boolean small = blockBytes() < ChunkStore.BLOCK_BYTES;
+      reserve(Math.min(length, (small ? 1L : blocksPerDownload) * blockBytes()), length);
+      // In HTTP/2, the other streams of the connection would be slowed too.
+      if (small && length > LONG_DOWNLOAD_BYTES && request.version() != HttpVersion.HTTP_2) {
+        exchange.execute(exchange::limitSendBuffer);
+      }
     }
     response.setStatusCode(status);
     header("Content-Length", length);

@@ -125,6 +125,7 @@ public final class S3Server implements AutoCloseable {
 
   private void serve(S3Exchange exchange, long arrivedNanos) {
     try {
+      refusePreflight(exchange);
       S3Request request = SignatureV2.addressAsSigned(exchange.parse(), keys::secretOf);
       var body = new VerifiedBody(request, authenticate(request), exchange::read);
       router.route(new S3Call(request, body, exchange));
@@ -145,6 +146,20 @@ public final class S3Server implements AutoCloseable {
           new S3Exception(500, "InternalError", "the request has failed; see the node's log"));
     }
     timerOf(exchange.method()).recordNanos(System.nanoTime() - arrivedNanos);
+  }
+
+  /**
+   * Comes before the signature, which a browser's preflight request lacks or has for another
+   * method.
+   */
+  private static void refusePreflight(S3Exchange exchange) {
+    if (exchange.method().equals("OPTIONS")) {
+      throw new S3Exception(
+          403,
+          "AccessForbidden",
+          "this store does not support CORS, so scripts of other origins cannot use it; serve it"
+              + " under the page's origin, or through a proxy that adds the CORS headers");
+    }
   }
 
   /** Returns the signature if it has version 4. */

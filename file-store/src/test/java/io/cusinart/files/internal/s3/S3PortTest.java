@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.Fuzz;
 import io.cusinart.core.node.Extensions;
+import io.cusinart.core.services.MemoryBudget;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
@@ -17,6 +18,7 @@ import io.cusinart.files.FilesSettings;
 import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectStores;
+import io.cusinart.files.internal.chunks.ChunkStore;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,6 +29,8 @@ import java.net.URL;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,10 +72,14 @@ final class S3PortTest {
   }
 
   private Socket open(RequestText request) throws IOException {
+    return open(request.toHttp());
+  }
+
+  private Socket open(String http) throws IOException {
     InetSocketAddress address = requireNonNull(node.serviceAddresses().get("files"));
     var socket = new Socket(address.getAddress(), address.getPort());
     socket.setSoTimeout(90_000);
-    socket.getOutputStream().write(request.toHttp().getBytes(ISO_8859_1));
+    socket.getOutputStream().write(http.getBytes(ISO_8859_1));
     return socket;
   }
 
@@ -259,6 +267,62 @@ final class S3PortTest {
         var reply = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
         assertThat(reply.readLine()).startsWith("HTTP/1.1 404");
       }
+    }
+  }
+
+  @Test
+  void anUploadWithoutALengthReplacesNothing() throws IOException {
+    store.createBucket("lengths");
+    store.put("lengths", "k", "old".getBytes(UTF_8));
+    String upload = send("POST /lengths/k?uploads").replaceAll("(?s).*<UploadId>(.*?)<.*", "$1");
+    for (String target : List.of("/lengths/k", "/lengths/k?partNumber=1&uploadId=" + upload)) {
+      for (String version : List.of("HTTP/1.0", "HTTP/1.1")) {
+        String http = RequestText.parse("PUT " + target).signed(KEY, SECRET).toHttp();
+        try (Socket socket =
+            open(http.replace("content-length: 0\r\n", "").replace("HTTP/1.1", version))) {
+          assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+              .startsWith(version + " 411")
+              .contains("MissingContentLength");
+        }
+      }
+    }
+    assertThat(send("GET /lengths/k")).endsWith("\r\nold");
+    assertThat(send("PUT /lengths/k\ntransfer-encoding:chunked\n\n1\r\nx\r\n0\r\n\r\n"))
+        .startsWith(OK);
+    assertThat(send("DELETE /lengths/k?uploadId=" + upload)).startsWith(OK);
+  }
+
+  @Test
+  void aPreflightRequestIsToldThatThereIsNoCors() throws IOException {
+    String head = "\nhost:localhost\norigin:http://localhost:9\naccess-control-request-method:PUT";
+    for (String target : List.of("/pics/a", "/pics/a?AWSAccessKeyId=k&Expires=1&Signature=s")) {
+      assertThat(sendAsItIs(RequestText.parse("OPTIONS " + target + head)))
+          .startsWith("HTTP/1.1 403")
+          .contains("AccessForbidden", "does not support CORS");
+    }
+  }
+
+  @Test
+  void transfersUseSmallBlocksWhileMemoryIsInDemand() throws IOException {
+    store.createBucket("crowded");
+    String content =
+        IntStream.range(0, 150_000).mapToObj(Integer::toString).collect(Collectors.joining());
+    MemoryBudget.Buffers account = node.services().memory().buffers("files");
+    long others = account.limitBytes() / 2;
+    account.reserve(others);
+    String head = "PUT /crowded/k\nexpect:100-continue\ncontent-length:" + content.length();
+    try (Socket socket = open(RequestText.parse(head).signed(KEY, SECRET))) {
+      var reply = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      assertThat(reply.readLine()).startsWith("HTTP/1.1 100");
+      assertThat(account.usedBytes() - others).isLessThan(ChunkStore.BLOCK_BYTES);
+      socket.getOutputStream().write(content.getBytes(UTF_8));
+
+      assertThat(reply.lines()).anyMatch(each -> each.startsWith(OK));
+      assertThat(send("GET /crowded/k")).endsWith("\r\n" + content);
+      assertThat(send("GET /crowded/k\nrange:bytes=70000-"))
+          .endsWith("\r\n" + content.substring(70_000));
+    } finally {
+      account.release(others);
     }
   }
 
