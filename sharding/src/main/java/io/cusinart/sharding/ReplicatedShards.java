@@ -2,6 +2,7 @@ package io.cusinart.sharding;
 
 import io.cusinart.api.RuntimeFailure;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -46,6 +47,17 @@ public interface ReplicatedShards extends AutoCloseable {
   default CompletionStage<byte[]> watch(int shard, byte[] query, Duration wait) {
     return CompletableFuture.failedStage(
         new RuntimeFailure.Unavailable("these shards have no watches", wait));
+  }
+
+  /**
+   * Returns the reason why no further data should be stored in a shard: the disk of a replica has
+   * reached its reserve, and the replicas with space are not a majority. The shards refuse nothing
+   * themselves. A service that then sends only deletions stays available, whereas a replica stops
+   * when its disk is full. Nodes learn of a shortage at different times, so a state machine must
+   * not depend on it in {@link ReplicatedStateMachine#apply}.
+   */
+  default Optional<String> findDiskShortage(int shard) {
+    return Optional.empty();
   }
 
   /**

@@ -78,6 +78,9 @@ public final class Entities implements AutoCloseable {
             host,
             memory,
             () -> opened.thenCompose(all -> all.supports(StoreOperation.VERSION)),
+            key ->
+                Optional.ofNullable(opened.getNow(null))
+                    .flatMap(all -> all.findDiskShortage(EntityCatalog.shardOf(all, key))),
             settings.keyRetention(),
             node.scheduler()::execute);
     this.shards =

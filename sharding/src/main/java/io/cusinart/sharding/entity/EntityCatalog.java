@@ -48,6 +48,10 @@ final class EntityCatalog {
   }
 
   private int shardOf(String key) {
+    return shardOf(shards, key);
+  }
+
+  static int shardOf(ReplicatedShards shards, String key) {
     return shards.shardOf(EntityDefinition.idOf(key).getBytes(UTF_8));
   }
 

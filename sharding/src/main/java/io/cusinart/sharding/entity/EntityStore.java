@@ -6,6 +6,7 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
+import io.cusinart.sharding.entity.StoreCommand.Update;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreOperation.Count;
 import io.cusinart.sharding.entity.StoreOperation.Counts;
@@ -15,6 +16,7 @@ import io.cusinart.sharding.entity.StoreOperation.KeyedRequest;
 import io.cusinart.sharding.entity.StoreOperation.ListIds;
 import io.cusinart.sharding.entity.StoreOperation.Page;
 import io.cusinart.sharding.entity.StoreOperation.Refusal;
+import io.cusinart.sharding.entity.StoreOperation.Restore;
 import io.cusinart.sharding.entity.StoreReply.Replied;
 import io.cusinart.sharding.entity.StoreReply.State;
 import java.io.IOException;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -50,11 +53,13 @@ final class EntityStore implements PassiveStateMachine {
    * The parts of a node that its leaders use.
    *
    * @param upgraded returns true once all replicas can apply a {@link StoreOperation}
+   * @param diskShortage returns the reason if the shard of a key has no disk space for states
    */
   record Context(
       EntityHost host,
       EntityMemory memory,
       Supplier<CompletionStage<Boolean>> upgraded,
+      Function<String, Optional<String>> diskShortage,
       Duration keyRetention,
       Executor threads) {}
 
@@ -123,13 +128,16 @@ final class EntityStore implements PassiveStateMachine {
         : CompletableFuture.completedStage(entry);
   }
 
-  /** Proposes an entry, or its refusal if the shard has no memory for it. */
+  /** Proposes an entry, or its refusal if the shard has no memory or disk space for it. */
   private CompletionStage<Void> propose(
       StoreCommand entry, StoreCommand request, Proposer proposer) {
-    long growth = Math.max(0, table.growthOf(entry));
+    long change = table.growthOf(entry);
+    long growth = Math.max(0, change);
     long used = reservedBytes.getAndAdd(growth) + table.sizeBytes();
     Optional<Refusal> refusal =
-        growth == 0 ? Optional.empty() : context.memory().check(entry.key(), used, growth);
+        checkDisk(entry, change)
+            .or(() ->
+                growth == 0 ? Optional.empty() : context.memory().check(entry.key(), used, growth));
     if (refusal.isEmpty()) {
       return proposer
           .propose(entry.encode())
@@ -143,6 +151,28 @@ final class EntityStore implements PassiveStateMachine {
             ? new Save(request.key(), Long.MAX_VALUE, new byte[0])
             : refusal.get();
     return proposer.propose(refused.encode()).thenRun(() -> {});
+  }
+
+  /** A state takes space in the log even if it replaces one of the same size. */
+  private Optional<Refusal> checkDisk(StoreCommand entry, long growth) {
+    if (growth < 0 || (growth == 0 && !storesState(entry))) {
+      return Optional.empty();
+    }
+    String key = entry instanceof Restore(var items) ? items.getFirst().key() : entry.key();
+    return context
+        .diskShortage()
+        .apply(key)
+        .map(reason -> new Refusal("[%s] cannot be stored: %s".formatted(key, reason), false));
+  }
+
+  private static boolean storesState(StoreCommand entry) {
+    return switch (entry) {
+      case Save save -> save.state().length > 0;
+      case Update update -> update.state().length > 0;
+      case Commit commit -> commit.state().length > 0;
+      case Restore restore -> !restore.items().isEmpty();
+      default -> false;
+    };
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.cusinart.sharding.internal.directory.PartitionTable;
 import io.cusinart.sharding.internal.replica.LocalReplicas;
 import io.cusinart.sharding.internal.replica.ReplicaStatus;
 import io.cusinart.sharding.internal.replica.ShardReplica;
+import io.cusinart.sharding.internal.storage.DiskReserve;
 import io.cusinart.sharding.internal.storage.ReplicaDisk;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,16 +49,23 @@ final class LocalCondition {
         damaged.add(shard);
       }
     }
-    long free = disk.directory().map(each -> each.toFile().getUsableSpace()).orElse(Long.MAX_VALUE);
+    DiskReserve reserve = disk.measureReserve();
     return new MemberCondition(
         removing,
         content,
         disk.isVolatile() ? heapBytes / 2 : heapBytes,
-        round(free),
+        round(reserve.freeBytes()),
         sizes,
         damaged,
         copiedBytes >> COPIED_UNIT_BITS << COPIED_UNIT_BITS,
-        memoryOf(disk.memory().report(), disk.service()));
+        memoryOf(disk.memory().report(), disk.service()),
+        reserve.reservedBytes());
+  }
+
+  /** Returns whether the disk has reached or left its reserve since a condition was measured. */
+  static boolean hasCrossedReserve(ReplicaDisk disk, MemberCondition reported) {
+    DiskReserve now = disk.measureReserve();
+    return (round(now.freeBytes()) < now.reservedBytes()) != reported.lacksDiskSpace();
   }
 
   private static MemberCondition.Memory memoryOf(MemoryReport report, String service) {

@@ -144,6 +144,11 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
   }
 
   @Override
+  public Optional<String> findDiskShortage(int shard) {
+    return node.shortages().find(Objects.checkIndex(shard, count()));
+  }
+
+  @Override
   public int commonVersion() {
     return node.versions().common();
   }

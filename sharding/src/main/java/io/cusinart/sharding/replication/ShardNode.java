@@ -83,6 +83,7 @@ final class ShardNode {
   private final ShardHandover handover;
   private final CatchUp catchUp;
   private final EmptyStore emptyStore;
+  private final DiskShortages shortages;
   private final List<ShardClient> clients;
   private final CompletableFuture<Optional<ShardTable>> replaced = new CompletableFuture<>();
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
@@ -141,6 +142,7 @@ final class ShardNode {
     this.catchUp =
         new CatchUp(settings.space().shards(), directory, assignment, inspector, replicas, router);
     this.emptyStore = new EmptyStore(agreement, directory, router, node.scheduler().nanoTime());
+    this.shortages = new DiskShortages(directory);
     this.clients =
         IntStream.range(0, settings.space().shards())
             .mapToObj(shard -> new ShardClient(shard, router, node.scheduler(), settings.timeout()))
@@ -211,6 +213,10 @@ final class ShardNode {
     return versions;
   }
 
+  DiskShortages shortages() {
+    return shortages;
+  }
+
   ShardClient clientOf(int shard) {
     return clients.get(shard);
   }
@@ -257,10 +263,11 @@ final class ShardNode {
       }
       clients.forEach(each -> each.tick(now));
       boolean regular = probeDiskIfDue(now);
-      if (regular || closing.get() || (quick && pacer.mayStep(now))) {
+      if (regular || closing.get() || (quick && pacer.mayStep(now)) || hasCrossedReserve()) {
         takeStep(now, regular);
         pacer.onStep(now, node.scheduler().nanoTime());
       }
+      shortages.update();
     } catch (RuntimeException failed) {
       if (!closed) {
         LOG.warn(
@@ -269,6 +276,14 @@ final class ShardNode {
     } finally {
       var _ = node.scheduler().after(quick ? QUICK_TICK : TICK, this::tick);
     }
+  }
+
+  /** Writers could use up the whole reserve before the next regular step. */
+  private boolean hasCrossedReserve() {
+    return directory
+        .conditionOf(directory.self())
+        .filter(reported -> LocalCondition.hasCrossedReserve(context.disk(), reported))
+        .isPresent();
   }
 
   private boolean probeDiskIfDue(long now) {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ final class EntityStoreTest {
             new EntityHost(),
             new EntityMemory(node, settings),
             () -> CompletableFuture.completedStage(upgraded),
+            _ -> Optional.empty(),
             settings.keyRetention(),
             node.scheduler()::execute));
   }

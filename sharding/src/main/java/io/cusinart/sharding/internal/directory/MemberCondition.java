@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param damaged shards of which it has lost entries by which it still votes
  * @param copiedBytes the size of the files that it has copied from others since it started
  * @param memory its memory budget; null from earlier releases
+ * @param reservedDiskBytes the free space that new data must leave; 0 from earlier releases
  */
 public record MemberCondition(
     boolean removing,
@@ -21,7 +22,8 @@ public record MemberCondition(
     List<Long> shardBytes,
     List<Integer> damaged,
     long copiedBytes,
-    @Nullable Memory memory) {
+    @Nullable Memory memory,
+    long reservedDiskBytes) {
 
   /**
    * The memory budget of a member.
@@ -39,7 +41,7 @@ public record MemberCondition(
       long freeDiskBytes,
       List<Long> shardBytes,
       List<Integer> damaged) {
-    this(removing, content, heapBytes, freeDiskBytes, shardBytes, damaged, 0, null);
+    this(removing, content, heapBytes, freeDiskBytes, shardBytes, damaged, 0, null, 0);
   }
 
   /** The content of some replicas. That of several together is the greatest. */
@@ -65,7 +67,18 @@ public record MemberCondition(
     return removing == other.removing
         && content == other.content
         && shardBytes.size() == other.shardBytes.size()
-        && damaged.equals(other.damaged);
+        && damaged.equals(other.damaged)
+        && lacksDiskSpace() == other.lacksDiskSpace();
+  }
+
+  /** Returns the free space beyond the reserve, which is negative if the reserve is in use. */
+  public long spareDiskBytes() {
+    return freeDiskBytes - reservedDiskBytes;
+  }
+
+  /** Returns whether the disk has reached its reserve. */
+  public boolean lacksDiskSpace() {
+    return spareDiskBytes() < 0;
   }
 
   public long bytesOf(int shard) {

@@ -65,11 +65,17 @@ final class ShardedResultStore implements ResultStore {
     if (problem.isPresent()) {
       return CompletableFuture.failedStage(new RuntimeFailure.Invalid(problem.get()));
     }
+    int shard = shards.shardOf(key.getBytes(UTF_8));
+    Optional<String> shortage = shards.findDiskShortage(shard);
+    if (shortage.isPresent()) {
+      var full = new RuntimeFailure.Invalid("the result store is full: " + shortage.get());
+      return find(key).thenApply(present -> present.orElseThrow(() -> full));
+    }
     Allowance allowance = memory.allowanceOf(SERVICE);
     long limitBytes = Math.min(shardLimitBytes(), allowance.shardBytes());
     var put = new ResultTable.Put(key, result, Math.max(1, timeToLive.toMillis()), limitBytes);
     return shards
-        .execute(shards.shardOf(key.getBytes(UTF_8)), put.encode())
+        .execute(shard, put.encode())
         .handleAsync(
             (reply, failure) -> {
               if (failure != null) {

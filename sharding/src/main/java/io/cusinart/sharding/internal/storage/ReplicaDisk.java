@@ -42,6 +42,7 @@ public final class ReplicaDisk {
   private final AppendLog logsBarrier;
   private final AppendLog snapshotsBarrier;
   private final Scheduler scheduler;
+  private final long minFreeBytes;
   private final SnapshotAdmission admission = new SnapshotAdmission();
   private volatile Optional<RuntimeFailure> failure = Optional.empty();
   private volatile boolean written;
@@ -57,6 +58,9 @@ public final class ReplicaDisk {
     this.logsBarrier = logs.log(BARRIER);
     this.snapshotsBarrier = snapshots.log(BARRIER);
     this.scheduler = node.scheduler();
+    String setting = "cusinart." + name + ".min-free-space";
+    boolean configured = directoryOf(logs).isPresent() && node.config().hasPath(setting);
+    this.minFreeBytes = configured ? node.config().getBytes(setting) : 0;
   }
 
   public String service() {
@@ -119,6 +123,14 @@ public final class ReplicaDisk {
     } catch (IOException | UncheckedIOException | UnsupportedOperationException _) {
       return ""; // Counts as a copy if the origin was known before.
     }
+  }
+
+  /** Measures the free space and the service's reserve. Blocks briefly. */
+  public DiskReserve measureReserve() {
+    return directory()
+        .flatMap(DiskSpace::at)
+        .map(space -> DiskReserve.of(space, minFreeBytes))
+        .orElse(DiskReserve.NONE);
   }
 
   /** Returns whether a replica may begin a snapshot of this size, which is negative if unknown. */
