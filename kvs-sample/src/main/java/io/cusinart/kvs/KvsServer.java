@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -47,6 +48,7 @@ public final class KvsServer implements AutoCloseable {
   private static final long LOG_BYTES = Math.min(192L << 20, Runtime.getRuntime().maxMemory() / 14);
 
   private static final String MEMORY_CHECK = "kvs";
+  private static final String DISK_CHECK = "kvs-disk";
 
   private final ReplicatedShards shards;
   private final KvsClient client;
@@ -132,6 +134,8 @@ public final class KvsServer implements AutoCloseable {
     server.registrations.addAll(replicas.register(node.metrics()));
     server.registrations.add(
         node.addHealthCheck(MEMORY_CHECK, () -> checkMemory(server.client.store(), replicas)));
+    server.registrations.add(
+        node.addHealthCheck(DISK_CHECK, () -> checkDisks(server.client.store())));
     return server;
   }
 
@@ -144,6 +148,14 @@ public final class KvsServer implements AutoCloseable {
 
   void setMaxConnections(int limit) {
     server.setMaxConnections(limit);
+  }
+
+  private static Optional<HealthIssue> checkDisks(StoreClient store) {
+    return IntStream.range(0, store.count())
+        .mapToObj(store::findDiskShortage)
+        .flatMap(Optional::stream)
+        .findFirst()
+        .map(text -> HealthIssue.warns(DISK_CHECK, "the key-value store refuses writes: " + text));
   }
 
   /** Queries the leaders only if a local replica is nearly full. */

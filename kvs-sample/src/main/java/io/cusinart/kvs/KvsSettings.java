@@ -23,6 +23,8 @@ public record KvsSettings(
   private static final String ROOT = "cusinart.kvs";
   private static final long MIN_MEMORY_BYTES = 1L << 20;
   private static final long MAX_MEMORY_BYTES = 1L << 40;
+  private static final long MIN_RESERVE_BYTES = 32L << 20;
+  private static final long MAX_RESERVE_BYTES = 1L << 50;
 
   /**
    * The port for clients.
@@ -128,6 +130,18 @@ public record KvsSettings(
     }
   }
 
+  /**
+   * The reserve belongs to the node's disk, so the shards read it from the node's configuration.
+   */
+  private static void checkReserve(Config kvs) {
+    long bytes = kvs.hasPath("min-free-space") ? kvs.getBytes("min-free-space") : 0;
+    if (bytes != 0 && (bytes < MIN_RESERVE_BYTES || bytes > MAX_RESERVE_BYTES)) {
+      throw new IllegalArgumentException(
+          "%s.min-free-space must be 0 or %s to %s but is %s"
+              .formatted(ROOT, MIN_RESERVE_BYTES, MAX_RESERVE_BYTES, bytes));
+    }
+  }
+
   /** Returns the settings that the configuration of this JVM contains. */
   public static KvsSettings defaults() {
     return from(ReferenceConf.load("cusinart"));
@@ -136,6 +150,7 @@ public record KvsSettings(
   /** Reads the settings from a configuration. */
   public static KvsSettings from(Config config) {
     Config kvs = config.getConfig(ROOT);
+    checkReserve(kvs);
     return new KvsSettings(
         new Access(
             kvs.getString("host"),

@@ -154,9 +154,17 @@ public final class StoreClient {
 
   /** Returns the message for a write that was refused because this shard is full. */
   public String describeFull(int shard) {
-    return findShortage()
-        .map(each -> "the store has reached its limit in shard " + shard + ": " + each.describe())
+    return findDiskShortage(shard)
+        .or(() -> findShortage().map(Allowance::describe))
+        .map(reason -> "the store has reached its limit in shard " + shard + ": " + reason)
         .orElseGet(() -> StoreMemory.refusal(shard, limits.storeBytes(), count()));
+  }
+
+  /** Returns the reason if a shard stores no values because disks have reached their reserve. */
+  public Optional<String> findDiskShortage(int shard) {
+    return shards
+        .findDiskShortage(shard)
+        .map(reason -> reason + " (the reserve is cusinart.kvs.min-free-space)");
   }
 
   /** Returns the warning for a shard that is nearly full, if there is one. */
@@ -216,12 +224,7 @@ public final class StoreClient {
       if (closed) {
         throw new RuntimeFailure.Invalid("the client of the store is closed");
       }
-      shards
-          .supports(StoreStateMachine.VERSION)
-          .thenCompose(upgraded ->
-              upgraded
-                  ? request(shard, batch, StoreStateMachine.VERSION)
-                  : requestDuringUpgrade(shard, batch))
+      requestWithinReserve(shard, batch)
           .whenComplete((result, failure) -> {
             if (failure == null) {
               reply.complete(result);
@@ -233,6 +236,21 @@ public final class StoreClient {
       reply.completeExceptionally(refused);
     }
     return reply.whenCompleteAsync((_, _) -> underWay.remove(token), callbacks);
+  }
+
+  private CompletionStage<BatchReply> requestWithinReserve(int shard, StoreBatch batch) {
+    return batch.readOnly() || shards.findDiskShortage(shard).isEmpty()
+        ? requestInCommonVersion(shard, batch)
+        : FullDiskBatch.send(batch, allowed -> requestInCommonVersion(shard, allowed));
+  }
+
+  private CompletionStage<BatchReply> requestInCommonVersion(int shard, StoreBatch batch) {
+    return shards
+        .supports(StoreStateMachine.VERSION)
+        .thenCompose(upgraded ->
+            upgraded
+                ? request(shard, batch, StoreStateMachine.VERSION)
+                : requestDuringUpgrade(shard, batch));
   }
 
   /**
