@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class SnapshotAdmission {
 
-  /** Files grow by whole segments, and must leave a reserve. */
-  private static final long MARGIN_BYTES = 10L << 20;
+  /** Snapshots grow by whole segments, and must leave the log's reserve and its next segment. */
+  private static final long MARGIN_BYTES = 18L << 20;
 
   /** The time for which an admitted snapshot may not yet show in the free space. */
   private static final long PENDING_NANOS = TimeUnit.SECONDS.toNanos(2);

@@ -18,4 +18,9 @@ final class SnapshotAdmissionTest {
     assertThat(admission.admit(1_000, 0, 2)).isTrue();
     assertThat(admission.admit(30 * MIB, 50 * MIB, Duration.ofSeconds(3).toNanos())).isTrue();
   }
+
+  @Test
+  void snapshotLeavesSpaceForTheLogOfDeletions() {
+    assertThat(new SnapshotAdmission().admit(20 * MIB, 31 * MIB, 0)).isFalse();
+  }
 }
