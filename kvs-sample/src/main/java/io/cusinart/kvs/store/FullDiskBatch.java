@@ -3,39 +3,39 @@ package io.cusinart.kvs.store;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.Optional;
 
 /**
- * Carries out a batch while the disks of its shard are full. Operations that store a value are
- * refused before they are sent: a command takes space in the log even if the replicas refuse it, or
- * if it replaces a value. Stateless.
+ * A batch for a shard whose disks are full. Operations that store a value are refused before they
+ * are sent: a command takes space in the log even if the replicas refuse it, or if it replaces a
+ * value. Immutable.
  */
-final class FullDiskBatch {
+record FullDiskBatch(StoreBatch batch) {
 
-  private FullDiskBatch() {}
-
-  /** Sends the operations that store no value. An atomic batch is sent whole or not at all. */
-  static CompletionStage<BatchReply> send(
-      StoreBatch batch, Function<StoreBatch, CompletionStage<BatchReply>> sender) {
+  /** Returns the operations that may be sent. An atomic batch is sent whole or not at all. */
+  Optional<StoreBatch> allowedPart() {
     List<Operation> allowed =
         batch.operations().stream().filter(each -> !storesValue(each)).toList();
     if (allowed.size() == batch.operations().size()) {
-      return sender.apply(batch);
-    } else if (batch.atomic()) {
-      return CompletableFuture.completedStage(BatchReply.of(BatchReply.Status.FULL));
-    } else if (allowed.isEmpty()) {
-      return CompletableFuture.completedStage(withRefusals(batch, List.of()));
+      return Optional.of(batch);
     }
-    return sender
-        .apply(new StoreBatch(allowed, batch.watched(), false, batch.limits()))
-        .thenApply(
-            reply -> reply.results().isEmpty() ? reply : withRefusals(batch, reply.results()));
+    return batch.atomic() || allowed.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new StoreBatch(allowed, batch.watched(), false, batch.limits()));
+  }
+
+  /** Returns the reply to the whole batch if no part of it is allowed. */
+  BatchReply refusal() {
+    return batch.atomic() ? BatchReply.of(BatchReply.Status.FULL) : withRefusals(List.of());
+  }
+
+  /** Returns the reply to the whole batch, given the reply to its allowed part. */
+  BatchReply completeReply(BatchReply ofAllowed) {
+    return ofAllowed.results().isEmpty() ? ofAllowed : withRefusals(ofAllowed.results());
   }
 
   /** Puts the refusals between the results, and ends where a large reply has ended early. */
-  private static BatchReply withRefusals(StoreBatch batch, List<OperationResult> ofAllowed) {
+  private BatchReply withRefusals(List<OperationResult> ofAllowed) {
     var results = new ArrayList<OperationResult>();
     Iterator<OperationResult> remaining = ofAllowed.iterator();
     for (Operation each : batch.operations()) {

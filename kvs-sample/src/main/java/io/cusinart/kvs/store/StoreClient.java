@@ -239,9 +239,14 @@ public final class StoreClient {
   }
 
   private CompletionStage<BatchReply> requestWithinReserve(int shard, StoreBatch batch) {
-    return batch.readOnly() || shards.findDiskShortage(shard).isEmpty()
-        ? requestInCommonVersion(shard, batch)
-        : FullDiskBatch.send(batch, allowed -> requestInCommonVersion(shard, allowed));
+    if (batch.readOnly() || shards.findDiskShortage(shard).isEmpty()) {
+      return requestInCommonVersion(shard, batch);
+    }
+    var limited = new FullDiskBatch(batch);
+    return limited
+        .allowedPart()
+        .map(part -> requestInCommonVersion(shard, part).thenApply(limited::completeReply))
+        .orElseGet(() -> CompletableFuture.completedStage(limited.refusal()));
   }
 
   private CompletionStage<BatchReply> requestInCommonVersion(int shard, StoreBatch batch) {

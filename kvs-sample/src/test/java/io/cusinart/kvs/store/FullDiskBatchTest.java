@@ -8,7 +8,6 @@ import io.cusinart.kvs.store.Operation.Condition;
 import io.cusinart.kvs.store.Operation.Lifetime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class FullDiskBatchTest {
@@ -32,15 +31,14 @@ final class FullDiskBatchTest {
   }
 
   private List<OperationResult.Status> sendToFullDisk(Operation... operations) {
+    var limited = new FullDiskBatch(batchOf(operations));
+    limited.allowedPart().ifPresent(part -> sent.addAll(part.operations()));
     BatchReply reply =
-        FullDiskBatch.send(
-                batchOf(operations),
-                allowed -> {
-                  sent.addAll(allowed.operations());
-                  return CompletableFuture.completedStage(apply(allowed));
-                })
-            .toCompletableFuture()
-            .join();
+        limited
+            .allowedPart()
+            .map(this::apply)
+            .map(limited::completeReply)
+            .orElseGet(limited::refusal);
     return reply.results().stream().map(OperationResult::status).toList();
   }
 

@@ -58,8 +58,7 @@ final class LocalCondition {
         sizes,
         damaged,
         copiedBytes >> COPIED_UNIT_BITS << COPIED_UNIT_BITS,
-        memoryOf(disk.memory().report(), disk.service()),
-        reserve.reservedBytes());
+        memoryOf(disk.memory().report(), disk.service(), reserve));
   }
 
   /** Returns whether the disk has reached or left its reserve since a condition was measured. */
@@ -68,11 +67,13 @@ final class LocalCondition {
     return (round(now.freeBytes()) < now.reservedBytes()) != reported.lacksDiskSpace();
   }
 
-  private static MemberCondition.Memory memoryOf(MemoryReport report, String service) {
+  private static MemberCondition.Memory memoryOf(
+      MemoryReport report, String service, DiskReserve reserve) {
     Optional<MemoryReport.Usage> own = report.usageOf(service);
     return new MemberCondition.Memory(
         round(report.storedBytes() - own.map(MemoryReport.Usage::storedBytes).orElse(0L)),
-        own.filter(each -> each.ownLimitBytes() > 0).isPresent() ? report.limitBytes() : 0);
+        own.filter(each -> each.ownLimitBytes() > 0).isPresent() ? report.limitBytes() : 0,
+        reserve.reservedBytes());
   }
 
   private static Content contentOf(@Nullable ShardReplica replica) {

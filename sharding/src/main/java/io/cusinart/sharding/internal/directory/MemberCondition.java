@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param shardBytes the approximate size of its replica of each shard
  * @param damaged shards of which it has lost entries by which it still votes
  * @param copiedBytes the size of the files that it has copied from others since it started
- * @param memory its memory budget; null from earlier releases
- * @param reservedDiskBytes the free space that new data must leave; 0 from earlier releases
+ * @param memory its limits for stored data; null from earlier releases
  */
 public record MemberCondition(
     boolean removing,
@@ -22,16 +21,16 @@ public record MemberCondition(
     List<Long> shardBytes,
     List<Integer> damaged,
     long copiedBytes,
-    @Nullable Memory memory,
-    long reservedDiskBytes) {
+    @Nullable Memory memory) {
 
   /**
-   * The memory budget of a member.
+   * The limits of a member for stored data, in its heap and on its disk.
    *
    * @param otherBytes the data that its other services store in the heap
    * @param limitBytes the size of all data at which this service refuses writes; 0 if it never does
+   * @param reservedDiskBytes the free space that new data must leave; 0 from earlier releases
    */
-  public record Memory(long otherBytes, long limitBytes) {}
+  public record Memory(long otherBytes, long limitBytes, long reservedDiskBytes) {}
 
   /** Creates the condition of a member that has copied no files. */
   public MemberCondition(
@@ -41,7 +40,7 @@ public record MemberCondition(
       long freeDiskBytes,
       List<Long> shardBytes,
       List<Integer> damaged) {
-    this(removing, content, heapBytes, freeDiskBytes, shardBytes, damaged, 0, null, 0);
+    this(removing, content, heapBytes, freeDiskBytes, shardBytes, damaged, 0, null);
   }
 
   /** The content of some replicas. That of several together is the greatest. */
@@ -71,9 +70,14 @@ public record MemberCondition(
         && lacksDiskSpace() == other.lacksDiskSpace();
   }
 
+  /** Returns the free space that new data must leave. */
+  public long reservedDiskBytes() {
+    return memory == null ? 0 : memory.reservedDiskBytes();
+  }
+
   /** Returns the free space beyond the reserve, which is negative if the reserve is in use. */
   public long spareDiskBytes() {
-    return freeDiskBytes - reservedDiskBytes;
+    return freeDiskBytes - reservedDiskBytes();
   }
 
   /** Returns whether the disk has reached its reserve. */
