@@ -61,7 +61,7 @@ record ClientActivity(
    * clients may keep only a part of the memory and of the places.
    */
   boolean isLagging() {
-    return bytes >= MIN_RECLAIMED_BYTES && lagNanos >= STALLED_NANOS;
+    return state != ExchangeState.BUSY && bytes >= MIN_RECLAIMED_BYTES && lagNanos >= STALLED_NANOS;
   }
 
   private boolean isStalledOrSlow() {

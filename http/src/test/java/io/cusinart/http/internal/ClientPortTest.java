@@ -198,6 +198,8 @@ final class ClientPortTest {
   @Test
   void fullPortEndsItsNewestLaggingRequestIfNoneHasStalled() {
     Client fast = transferring(3, 2 * MIB);
+    Client committing = transferring(3, 100_000);
+    committing.connection().setState(BUSY);
     assertThat(log.revokeIdlestRequest()).isFalse();
     Client older = transferring(30, 100_000);
     Client newer = transferring(3, 100_000);
