@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The store on a node whose disk has reached its reserve. */
 @Tag("cluster")
+@Tag("slow")
 final class KvsDiskTest {
 
   private static final String FULL = "the disk of node a has less than";

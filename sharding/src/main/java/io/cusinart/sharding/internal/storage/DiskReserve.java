@@ -14,7 +14,7 @@ public record DiskReserve(long freeBytes, long reservedBytes) {
   /** Holds a further file for the logs and one for the snapshots, and the writes under way. */
   private static final long MIN_BYTES = 32L << 20;
 
-  /** These two keep the reserve below what chunks and the commit log leave free. */
+  /** On usual disks, these two keep the reserve below what chunks and the commit log leave. */
   private static final long MAX_BYTES = 128L << 20;
 
   private static final int DISK_PARTS = 32;
