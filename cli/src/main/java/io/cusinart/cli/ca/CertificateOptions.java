@@ -107,6 +107,27 @@ final class CertificateOptions {
         Duration.ofDays(CaCommand.requireDays(days, MAX_DAYS)));
   }
 
+  /**
+   * Checks that a user's certificate would not replace that of a machine. A user may have the role
+   * {@code node} too, but then the options must say so.
+   *
+   * @throws RuntimeFailure.Invalid if it would
+   */
+  void requireNoMachine(NodeId name) {
+    if (profile().stream()
+        .flatMap(each -> each.nodes().stream())
+        .anyMatch(node -> node.name().equals(name.value()))) {
+      throw new RuntimeFailure.Invalid(
+          "%s is a worker of the cluster; give the user another name".formatted(name));
+    }
+    if (issuedTo(name).filter(each -> each.roles().contains(Role.NODE.word())).isPresent()
+        && roles.stream().map(CertificateOptions::role).noneMatch(Role.NODE::equals)) {
+      throw new RuntimeFailure.Invalid(
+          "%s has a machine's certificate, with the role node; give the user another name, or list all roles with --role to renew a user who has that role"
+              .formatted(name));
+    }
+  }
+
   /** Returns the name with the roles and hosts of its certificate, for messages. */
   String describe(NodeId name) {
     return issuedTo(name)

@@ -85,6 +85,9 @@ public final class InviteCommand implements Callable<Integer> {
           spec.commandLine(),
           "give --host with the address of the new machine, or --user to invite a user");
     }
+    if (user) {
+      certificate.requireNoMachine(id);
+    }
     Path file = output == null ? Path.of(name + ".invitation") : output;
     requireWritable(file);
     Invitation invitation = issue(id);

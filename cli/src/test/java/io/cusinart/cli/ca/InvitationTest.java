@@ -17,6 +17,7 @@ import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +94,30 @@ final class InvitationTest {
     assertThat(join(file).settingsFile()).usingCharset(UTF_8).hasContent(SHARED);
     assertThat(InvitedNode.in(directory.resolve("data")).map(InvitationTest::settingsOf))
         .contains(settings);
+  }
+
+  @Test
+  void aUserCannotTakeTheNameOfAMachine() throws IOException {
+    Path file = inviteWorker("ours", "di");
+    Path key = directory.resolve("ours/di/key.pem");
+    String before = Files.readString(key);
+    var errors = new StringWriter();
+    String[] options = {
+      "di",
+      "--user",
+      "--force",
+      "--seed=a:1",
+      "--dir=" + directory.resolve("ours"),
+      "--output=" + file
+    };
+
+    assertThat(
+            new CommandLine(new InviteCommand()).setErr(new PrintWriter(errors)).execute(options))
+        .isEqualTo(1);
+    assertThat(errors.toString()).contains("give the user another name");
+    assertThat(key).hasContent(before);
+    assertThat(invite("ours", "eve", "--user", "--role", "node")).exists();
+    assertThat(invite("ours", "eve", "--user", "--role", "node", "--force")).exists();
   }
 
   @Test
