@@ -2,6 +2,7 @@ package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.internal.files.DiskReserve;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;
@@ -58,7 +59,11 @@ public final class BuildLoader {
   /** Creates a loader without builds. */
   public BuildLoader(Worker worker, CodeSettings settings) {
     this.worker = worker;
-    this.store = new CodeStore(worker.directory(), settings.maxStoreBytes());
+    this.store =
+        new CodeStore(
+            worker.directory(),
+            settings.maxStoreBytes(),
+            DiskReserve.from(worker.kernel().config()));
   }
 
   /** Tests if the worker's own class path has a file of this name. */

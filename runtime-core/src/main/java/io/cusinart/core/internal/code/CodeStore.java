@@ -1,8 +1,10 @@
 package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.internal.files.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,12 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The files of shipped builds on a worker's disk, named by their hash. A file gets its name only
  * after its hash was checked, and a file of an earlier run is checked again before its first use.
- * The least recently used files are deleted when the store is full. Thread-safe; methods block.
+ * The least recently used files are deleted when the store or the disk is full. Thread-safe;
+ * methods block.
  */
 final class CodeStore {
-  /** Space that is left on the disk for the data of services. */
-  private static final long DISK_RESERVE_BYTES = 16L << 20;
-
   private static final String JAR = ".jar";
 
   /** The source of a file's content. */
@@ -41,6 +41,7 @@ final class CodeStore {
 
   private final Optional<Path> configured;
   private final long maxBytes;
+  private final DiskReserve reserve;
   private final Set<String> verified = ConcurrentHashMap.newKeySet();
 
   // Guarded by this object.
@@ -48,9 +49,10 @@ final class CodeStore {
   private @Nullable Path directory;
 
   /** Creates a store in a directory, or else in a temporary one. Creates no file yet. */
-  CodeStore(Optional<Path> directory, long maxBytes) {
+  CodeStore(Optional<Path> directory, long maxBytes, DiskReserve reserve) {
     this.configured = directory;
     this.maxBytes = maxBytes;
+    this.reserve = reserve;
   }
 
   /**
@@ -136,7 +138,9 @@ final class CodeStore {
               .formatted(total, CodeSettings.MAX_STORE_BYTES, maxBytes));
     }
     var unused = new HashMap<Path, Long>();
-    for (Path file : list(Files.createDirectories(directory()))) {
+    long room = reserve.roomOn(DiskReserve.spaceAt(Files.createDirectories(directory())));
+    for (Path file : list(directory())) {
+      room += file.toFile().length();
       if (file.toString().endsWith(JAR) && !sizes.containsKey(String.valueOf(file.getFileName()))) {
         unused.put(file, file.toFile().lastModified());
       }
@@ -144,7 +148,7 @@ final class CodeStore {
     for (Path file :
         unused.keySet().stream().sorted(Comparator.comparing(unused::get).reversed()).toList()) {
       total += Files.size(file);
-      if (total > maxBytes) {
+      if (total > Math.min(maxBytes, room)) {
         Files.delete(file);
         verified.remove(String.valueOf(file.getFileName()).replace(JAR, ""));
       }
@@ -162,12 +166,7 @@ final class CodeStore {
   }
 
   private void fetch(CodeFile file, Path path, Source source) throws IOException {
-    long usable = Files.getFileStore(directory()).getUsableSpace();
-    if (usable < file.size() + DISK_RESERVE_BYTES) {
-      throw new IOException(
-          "%s needs %s bytes and a reserve of %s, but the disk has %s left"
-              .formatted(file.name(), file.size(), DISK_RESERVE_BYTES, usable));
-    }
+    requireSpace(file, file.size());
     Path part = Files.createTempFile(directory(), "transfer-", ".part");
     try {
       if (!copy(file, source, part).equals(file.hash())) {
@@ -182,8 +181,17 @@ final class CodeStore {
     }
   }
 
+  private void requireSpace(CodeFile file, long bytes) throws IOException {
+    DiskSpace disk = DiskReserve.spaceAt(directory());
+    if (reserve.roomOn(disk) < bytes) {
+      throw new IOException(
+          "%s needs %s bytes and a reserve of %s for services, but the disk has %s left"
+              .formatted(file.name(), bytes, reserve.bytesOn(disk.total()), disk.usable()));
+    }
+  }
+
   /** Copies a file from its source, and returns the hash of the bytes received. */
-  private static String copy(CodeFile file, Source source, Path target) throws IOException {
+  private String copy(CodeFile file, Source source, Path target) throws IOException {
     MessageDigest digest = CodeFile.newDigest();
     try (var out = new DigestOutputStream(Files.newOutputStream(target), digest)) {
       long offset = 0;
@@ -192,6 +200,8 @@ final class CodeStore {
         if (chunk.length == 0) {
           break;
         }
+        // Other transfers use the disk at the same time.
+        requireSpace(file, file.size() - offset);
         out.write(chunk);
         offset += chunk.length;
       }

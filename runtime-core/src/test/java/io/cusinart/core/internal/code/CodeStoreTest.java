@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.internal.files.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class CodeStoreTest {
   private final Map<String, byte[]> contents = new HashMap<>();
   private final List<String> fetched = new ArrayList<>();
+
+  private static CodeStore open(Path directory, long maxBytes) {
+    return new CodeStore(Optional.of(directory), maxBytes, DiskReserve.DEFAULT);
+  }
 
   private CodeFile file(String name, int size) {
     byte[] bytes = new byte[size];
@@ -43,21 +48,21 @@ final class CodeStoreTest {
   @Test
   void aFileIsFetchedOnceAndAgainIfItWasDamaged(@TempDir Path directory) throws IOException {
     List<CodeFile> files = List.of(file("a", 100));
-    Path path = new CodeStore(Optional.of(directory), 1_000).acquire(files, this::read).getFirst();
+    Path path = open(directory, 1_000).acquire(files, this::read).getFirst();
     Files.createFile(directory.resolve("transfer-1.part"));
 
-    var _ = new CodeStore(Optional.of(directory), 1_000).acquire(files, this::read);
+    var _ = open(directory, 1_000).acquire(files, this::read);
     assertThat(fetched).containsExactly("a");
     assertThat(directory.toFile().list()).hasSize(1);
 
     Files.write(path, new byte[100]);
-    var _ = new CodeStore(Optional.of(directory), 1_000).acquire(files, this::read);
+    var _ = open(directory, 1_000).acquire(files, this::read);
     assertThat(path).hasBinaryContent(contents.get("a"));
   }
 
   @Test
   void aTransferThatEndsOrDiffersAtAnyByteLeavesNoFile(@TempDir Path directory) {
-    var store = new CodeStore(Optional.of(directory), 1_000);
+    var store = open(directory, 1_000);
     for (int position = 0; position < 35; position++) {
       List<CodeFile> files = List.of(file("a", 35));
       byte[] whole = requireNonNull(contents.get("a"));
@@ -75,7 +80,7 @@ final class CodeStoreTest {
 
   @Test
   void onlyFilesThatAreNotInUseAreDeleted(@TempDir Path directory) {
-    var store = new CodeStore(Optional.of(directory), 250);
+    var store = open(directory, 250);
     List<CodeFile> unused = List.of(file("a", 100));
     Path first = store.acquire(unused, this::read).getFirst();
     Path second = store.acquire(List.of(file("b", 100)), this::read).getFirst();
@@ -94,13 +99,24 @@ final class CodeStoreTest {
   void aFileThatDoesNotFitOnTheDiskIsNotFetched(@TempDir Path directory) throws IOException {
     long size = 1L << 40;
     assumeTrue(Files.getFileStore(directory).getUsableSpace() < size / 2);
-    var store = new CodeStore(Optional.of(directory), Long.MAX_VALUE);
+    var store = open(directory, Long.MAX_VALUE);
 
     assertThatThrownBy(
             () -> store.acquire(List.of(new CodeFile("huge", "0".repeat(64), size)), this::read))
         .isInstanceOf(TaskRefusedException.class)
         .hasMessageContaining("free disk space");
     assertThat(fetched).isEmpty();
+  }
+
+  @Test
+  void theReserveOfServicesIsNotUsedAndUnusedFilesGiveWayToIt(@TempDir Path directory) {
+    Path unused = open(directory, 1_000).acquire(List.of(file("a", 100)), this::read).getFirst();
+    var nearlyAll = new DiskReserve(DiskReserve.spaceAt(directory).total() - 1);
+    var store = new CodeStore(Optional.of(directory), 1_000, nearlyAll);
+
+    assertThatThrownBy(() -> store.acquire(List.of(file("b", 100)), this::read))
+        .hasMessageContaining("for services");
+    assertThat(unused).doesNotExist();
   }
 
   @Test
