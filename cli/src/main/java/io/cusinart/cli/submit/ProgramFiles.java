@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.driver.ProgramLaunch;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.internal.code.PackedBuild;
+import io.cusinart.core.internal.code.SecretFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -15,11 +16,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -33,6 +37,7 @@ final class ProgramFiles {
   private final Map<String, Path> pathsByHash = new HashMap<>();
   private final List<CodeFile> jars = new ArrayList<>();
   private final Map<String, CodeFile> files = new LinkedHashMap<>();
+  private final Set<Path> secrets = new TreeSet<>();
 
   ProgramFiles(Consumer<String> notices) {
     this.notices = notices;
@@ -41,21 +46,43 @@ final class ProgramFiles {
   /** Adds a class path, whose folders are packed into an empty directory. */
   void addClassPath(List<Path> classPath, Path scratch) throws IOException {
     PackedBuild build = PackedBuild.of(classPath, MAX_FOLDER_BYTES, scratch);
-    if (!build.privateKeys().isEmpty()) {
+    if (!build.secrets().isEmpty()) {
       notices.accept(
-          "private keys on the class path are not uploaded: %s; pass those that main needs with --file"
-              .formatted(build.privateKeys()));
+          "private keys, invitations, authorities and profiles on the class path are not uploaded: %s; pass those that main needs with --file"
+              .formatted(build.secrets()));
     }
     for (Path jar : build.jars()) {
       jars.add(describe(String.valueOf(jar.getFileName()), jar));
     }
   }
 
+  /** Adds the values of {@code --file}, and reports the secrets that were left out. */
+  void addFiles(List<Path> given, Path workingDirectory) throws IOException {
+    for (Path each : given) {
+      addFile(each, workingDirectory);
+    }
+    given.stream()
+        .map(each -> workingDirectory.resolve(each).normalize())
+        .filter(Files::isRegularFile)
+        .forEach(secrets::remove);
+    if (!secrets.isEmpty()) {
+      notices.accept(
+          "--file leaves out private keys, invitations, authorities, profiles and the data of nodes: %s; if main needs such a file, name it with a --file of its own"
+              .formatted(
+                  secrets.stream()
+                      .map(each ->
+                          each.startsWith(workingDirectory) && !each.equals(workingDirectory)
+                              ? workingDirectory.relativize(each)
+                              : each)
+                      .toList()));
+    }
+  }
+
   /**
-   * Adds a file, or a folder with its contents. Below the working directory it keeps its relative
-   * path, and otherwise only its name.
+   * Adds a file, or a folder with its contents except for secrets. Below the working directory it
+   * keeps its relative path, and otherwise only its name.
    */
-  void addFile(Path given, Path workingDirectory) throws IOException {
+  private void addFile(Path given, Path workingDirectory) throws IOException {
     Path source = workingDirectory.resolve(given).normalize();
     boolean inside = source.startsWith(workingDirectory);
     Path base = inside ? workingDirectory : Objects.requireNonNullElse(source.getParent(), source);
@@ -64,8 +91,14 @@ final class ProgramFiles {
           "main finds %s as %s in its working directory".formatted(given, base.relativize(source)));
     }
     try (Stream<Path> found = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
-      List<Path> all =
-          found.filter(Files::isRegularFile).limit(ProgramLaunch.MAX_FILES + 1).toList();
+      var search = new SecretFiles(source);
+      var all = new ArrayList<Path>();
+      Iterator<Path> regular = found.filter(Files::isRegularFile).iterator();
+      while (regular.hasNext() && all.size() <= ProgramLaunch.MAX_FILES) {
+        Path each = regular.next();
+        Optional<Path> secret = each.equals(source) ? Optional.empty() : search.find(each);
+        secret.ifPresentOrElse(secrets::add, () -> all.add(each));
+      }
       if (all.size() > ProgramLaunch.MAX_FILES) {
         throw new IllegalArgumentException(
             "--file %s has more than %s files; pack them into an archive"

@@ -187,9 +187,7 @@ public final class SubmitCommand implements Callable<Integer> {
       var contents = new ProgramFiles(remote::notice);
       contents.addClassPath(
           classPath, TemporaryDirectory.deleteOnExit(TemporaryDirectory.create()));
-      for (Path each : files) {
-        contents.addFile(each, Path.of("").toAbsolutePath());
-      }
+      contents.addFiles(files, Path.of("").toAbsolutePath());
       return OptionalInt.of(
           remote.run(file, launchOf(main, contents), contents, obstacle, placement.detaches()));
     }

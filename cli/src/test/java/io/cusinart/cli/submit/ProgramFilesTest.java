@@ -1,15 +1,22 @@
 package io.cusinart.cli.submit;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.internal.code.CodeFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,11 +28,64 @@ final class ProgramFilesTest {
   private final List<String> notices = new ArrayList<>();
   private final ProgramFiles files = new ProgramFiles(notices::add);
 
-  private void add(String created, String given) throws IOException {
-    Path file = directory.resolve(created);
+  private void write(String name, byte[] content) throws IOException {
+    Path file = directory.resolve(name);
     Files.createDirectories(requireNonNull(file.getParent()));
-    Files.writeString(file, created);
-    files.addFile(Path.of(given), directory.resolve("work"));
+    Files.write(file, content);
+  }
+
+  private void add(String created, String... given) throws IOException {
+    write(created, created.getBytes(UTF_8));
+    files.addFiles(Stream.of(given).map(Path::of).toList(), directory.resolve("work"));
+  }
+
+  @Test
+  void aFolderLeavesOutSecretsUnlessTheyAreNamed() throws Exception {
+    byte[] pem = "-----BEGIN OPENSSH PRIVATE KEY-----".getBytes(UTF_8);
+    for (String name :
+        List.of("named", "id", "ca/authority-key.pem", "shop/tls/key.pem", "data/a/node.lock")) {
+      write("work/" + name, pem);
+    }
+    for (String name :
+        List.of("ca/a/certificate.pem", "shop/profile.json", "data/a/keys", "in/profile.json")) {
+      write("work/" + name, "{}".getBytes(UTF_8));
+    }
+    write("work/eve.txt", "Hi!\n-----BEGIN CUSINART INVITATION-----".getBytes(UTF_16));
+    write(
+        "work/der", KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded());
+    add("work/input.csv", ".", "named");
+
+    assertThat(files.files())
+        .extracting(CodeFile::name)
+        .containsExactlyInAnyOrder("input.csv", "named", "in/profile.json");
+    assertThat(notices).singleElement().asString().contains("[ca, data/a, der, eve.txt, id, shop]");
+  }
+
+  @Test
+  void anAuthorityInTheFolderItselfHidesOnlyItsKey() throws IOException {
+    write("work/authority-key.pem", "-----BEGIN PRIVATE KEY-----".getBytes(UTF_8));
+    add("work/input.csv", ".");
+
+    assertThat(files.files()).extracting(CodeFile::name).containsExactly("input.csv");
+  }
+
+  @Test
+  void aKeyStoreIsLeftOutOnlyIfItHasAKey() throws Exception {
+    char[] password = "password".toCharArray();
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    var bytes = new ByteArrayOutputStream();
+    store.store(bytes, password);
+    write("work/trust.p12", bytes.toByteArray());
+    store.setKeyEntry("key", new SecretKeySpec(new byte[16], "AES"), password, null);
+    bytes.reset();
+    store.store(bytes, password);
+    write("work/key.p12", bytes.toByteArray());
+    add("work/input.csv", ".");
+
+    assertThat(files.files())
+        .extracting(CodeFile::name)
+        .containsExactlyInAnyOrder("input.csv", "trust.p12");
   }
 
   @Test

@@ -1,13 +1,10 @@
 package io.cusinart.core.internal.code;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.cusinart.core.serialization.Payload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.TreeSet;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -29,20 +26,14 @@ import java.util.zip.ZipFile;
  * @param sources the entry in which each key of the digest was found first
  * @param entries the entries to ship, which are all but those of the runtime; folders with their
  *     packed contents
- * @param privateKeys the files of folders that were left out because they hold a private key
+ * @param secrets the {@link SecretFiles} of folders, which were left out
  */
 record BuildScan(
     BuildDigest digest,
     String sample,
     Map<String, Path> sources,
     Map<Path, Optional<Payload>> entries,
-    List<Path> privateKeys) {
-
-  private static final Pattern PRIVATE_KEY =
-      Pattern.compile("-----BEGIN [A-Z0-9 ]*PRIVATE KEY[A-Z ]*-----");
-
-  /** Larger files are data, and are not searched for keys. */
-  private static final int MAX_KEY_FILE_BYTES = 1 << 20;
+    List<Path> secrets) {
 
   /**
    * The way in which folders are read.
@@ -68,7 +59,7 @@ record BuildScan(
         reader.digest.sample(),
         reader.sources,
         reader.entries,
-        List.copyOf(reader.privateKeys));
+        List.copyOf(reader.secrets));
   }
 
   private static final class EntryReader {
@@ -76,7 +67,7 @@ record BuildScan(
     private final BuildDigest.Builder digest = new BuildDigest.Builder();
     private final Map<String, Path> sources = new HashMap<>();
     private final Map<Path, Optional<Payload>> entries = new LinkedHashMap<>();
-    private final List<Path> privateKeys = new ArrayList<>();
+    private final Set<Path> secrets = new TreeSet<>();
 
     EntryReader(Options options) {
       this.options = options;
@@ -84,13 +75,17 @@ record BuildScan(
 
     void readFolder(Path folder) throws IOException {
       var contents = new TreeMap<>(ClassFolder.read(folder, options.maxFolderBytes()));
-      List<String> secret =
-          contents.entrySet().stream()
-              .filter(EntryReader::isPrivateKey)
-              .map(Map.Entry::getKey)
-              .toList();
-      secret.forEach(contents::remove);
-      secret.forEach(name -> privateKeys.add(folder.resolve(name)));
+      var search = new SecretFiles(folder);
+      for (Map.Entry<String, byte[]> file : Map.copyOf(contents).entrySet()) {
+        if (!file.getKey().endsWith(".class")) {
+          search
+              .findResource(folder.resolve(file.getKey()), file.getValue())
+              .ifPresent(secret -> {
+                contents.remove(file.getKey());
+                secrets.add(secret);
+              });
+        }
+      }
       var keys = new HashSet<String>();
       contents.forEach((name, bytes) -> {
         boolean unknown = name.endsWith(".class") && options.recompiled().contains(folder);
@@ -108,12 +103,6 @@ record BuildScan(
                 ? Optional.of(new Payload(ClassFolder.pack(contents)))
                 : Optional.empty());
       }
-    }
-
-    private static boolean isPrivateKey(Map.Entry<String, byte[]> file) {
-      return !file.getKey().endsWith(".class")
-          && file.getValue().length <= MAX_KEY_FILE_BYTES
-          && PRIVATE_KEY.matcher(new String(file.getValue(), ISO_8859_1)).find();
     }
 
     private static long crcOf(byte[] bytes) {

@@ -117,10 +117,10 @@ final class LocalBuild {
             hashed.add(file);
           });
       files = List.copyOf(hashed);
-      if (!scan().privateKeys().isEmpty()) {
+      if (!scan().secrets().isEmpty()) {
         LOG.warn(
-            "Private keys on the class path are not shipped, so tasks cannot read them: {}",
-            scan().privateKeys());
+            "Private keys on the class path are not shipped, so tasks cannot read them, nor invitations, authorities and profiles: {}",
+            scan().secrets());
       }
     }
     return files;

@@ -15,9 +15,9 @@ import java.util.Set;
  *
  * @param jars in the order of the class path, with those that manifests name, and without the
  *     runtime's own
- * @param privateKeys the files of folders that were left out because they hold a private key
+ * @param secrets the {@link SecretFiles} of folders, which were left out
  */
-public record PackedBuild(List<Path> jars, List<Path> privateKeys) {
+public record PackedBuild(List<Path> jars, List<Path> secrets) {
 
   /**
    * Packs the folders of a class path. Blocks.
@@ -33,6 +33,6 @@ public record PackedBuild(List<Path> jars, List<Path> privateKeys) {
       Path jar = target.resolve(jars.size() + "-" + entry.getKey().getFileName() + ".jar");
       jars.add(packed.isPresent() ? Files.write(jar, packed.get().bytes()) : entry.getKey());
     }
-    return new PackedBuild(List.copyOf(jars), scan.privateKeys());
+    return new PackedBuild(List.copyOf(jars), scan.secrets());
   }
 }

@@ -123,6 +123,21 @@ final class LocalBuildTest {
   }
 
   @Test
+  void invitationsAndProfilesAreNotShipped(@TempDir Path directory) throws IOException {
+    Path withSecrets =
+        folder(
+            directory,
+            "app/A.class=1",
+            "eve.txt=-----BEGIN CUSINART INVITATION-----",
+            "shop/profile.json={}",
+            "shop/tls/key.pem=key",
+            "shop/cluster.toml=password");
+
+    assertThat(buildOf(withSecrets).files().getFirst().hash())
+        .isEqualTo(buildOf(folder(directory, "app/A.class=1")).files().getFirst().hash());
+  }
+
+  @Test
   void workerDoesNotTakeARecompiledFolderForItsOwnClasses(@TempDir Path directory)
       throws IOException {
     Path shared = folder(directory, "app/A.class=1");
