@@ -110,6 +110,13 @@ final class DriversIT {
         .contains("it takes the role deploy");
     assertThat(runHere("cancel " + cancelled + " --at " + a, "--tls", "ca/dev").out())
         .contains("has ended: cancelled");
+    second.awaitLine(
+        line -> line.contains("cancelled program " + cancelled), "the audit record", TIMEOUT);
+    assertThat(runHere("cancel --delete " + cancelled + " --at " + a, "--tls", "ca/ops").err())
+        .contains("it takes the role deploy");
+    assertThat(
+            runHere("cancel --delete " + nameOf(detached) + " --at " + a, "--tls", "ca/dev").out())
+        .contains("has already ended: failed", "its files are deleted");
     assertThat(runHere("attach App-0@b --at " + a, "--tls", "ca/dev").err())
         .contains("there is no program App-0@b");
 

@@ -7,9 +7,11 @@ import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param worker the settings of the worker
  */
-record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
+record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
 
   private static final List<String> JVM_ARGS =
       List.of(
@@ -44,20 +46,24 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
   /**
-   * Returns the command.
+   * Returns the command, after writing the values of {@code -D} to a file, because every user of
+   * the machine can read a command line.
    *
    * @param jars the class path of the program
    * @param seeds the addresses of the workers that the driver asks to join
    * @param port the first of the driver's two ports; 0 for any free ones
+   * @param optionsFile the file to create
    * @throws RuntimeFailure.Invalid if a text cannot be passed to a process on this machine
    */
-  ProcessBuilder create(ProgramLaunch launch, List<Path> jars, List<String> seeds, int port) {
+  ProcessBuilder create(
+      ProgramLaunch launch, List<Path> jars, List<String> seeds, int port, Path optionsFile)
+      throws IOException {
     Map<String, String> fixed = fixedProperties(seeds, port);
     var own = new TreeMap<>(launch.properties());
     own.keySet().removeAll(fixed.keySet());
     var arguments = new ArrayList<>(List.of("submit", "--local"));
     certificate().ifPresent(directory -> arguments.add("--tls=" + directory));
-    arguments.addAll(definitions(own));
+    own.keySet().forEach(name -> arguments.add("-D" + name));
     launch.variables().keySet().forEach(name -> arguments.add("--env=" + name));
     jars.stream().skip(1).forEach(jar -> arguments.add("--lib=" + jar));
     if (!launch.taskOutput()) {
@@ -71,9 +77,10 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
             .withClassPath(absoluteClassPath())
             .plusJvmArgs(JVM_ARGS)
             .withAotCache()
-            .plusJvmArgs("-Xmx" + (maxHeapBytes >> 20) + "m")
+            .plusJvmArgs("-Xmx" + (settings.maxHeapBytes() >> 20) + "m")
             .plusJvmArgs(definitions(launch.locale()))
-            .plusJvmArgs(definitions(own))
+            .plusJvmArgs(definitions(settings.inherited()))
+            .plusJvmArgs(writeOptions(own, optionsFile))
             .plusJvmArgs(definitions(fixed))
             .withArgs(arguments)
             .commandLine();
@@ -87,6 +94,35 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
           command.environment().put(name, value);
         });
     return command;
+  }
+
+  /** Writes an argument file of the {@code java} command, and returns the options that use it. */
+  private static List<String> writeOptions(Map<String, String> properties, Path file)
+      throws IOException {
+    if (properties.isEmpty()) {
+      return List.of();
+    }
+    properties.forEach((name, value) -> {
+      requireEncodable(name + value, "the property " + name);
+      if (value.indexOf(0) >= 0) {
+        throw new RuntimeFailure.Invalid("the property %s must not contain NUL".formatted(name));
+      }
+    });
+    Files.createFile(
+        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    Files.write(
+        file, definitions(properties).stream().map(DriverCommandLine::quote).toList(), charset());
+    return List.of("@" + file, "-D" + DriverProtocol.OPTIONS_FILE + "=" + file);
+  }
+
+  private static String quote(String option) {
+    String escaped =
+        option
+            .replace("\\", "\\\\")
+            .replace("\"", "\\\"")
+            .replace("\n", "\\n")
+            .replace("\r", "\\r");
+    return '"' + escaped + '"';
   }
 
   /** Returns the properties that a program cannot change, because they depend on its worker. */
@@ -128,9 +164,14 @@ record DriverCommandLine(NodeSettings worker, long maxHeapBytes) {
         .collect(Collectors.joining(File.pathSeparator));
   }
 
+  /** Returns the encoding of command lines, argument files and file names. */
+  private static Charset charset() {
+    return Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), UTF_8);
+  }
+
   /** The JDK would silently replace the characters that the worker's locale lacks. */
   static void requireEncodable(String text, String subject) {
-    Charset charset = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"), UTF_8);
+    Charset charset = charset();
     if (!charset.newEncoder().canEncode(text)) {
       throw new RuntimeFailure.Invalid(
           "%s has characters that the worker's encoding %s lacks; start the worker with LC_ALL=C.UTF-8"

@@ -63,7 +63,11 @@ final class DriverCommands implements CallerHandler {
 
   @Override
   public boolean changes(String verb) {
-    return List.of(DriverProtocol.START, DriverProtocol.UPLOAD, DriverProtocol.CANCEL)
+    return List.of(
+            DriverProtocol.START,
+            DriverProtocol.UPLOAD,
+            DriverProtocol.CANCEL,
+            DriverProtocol.DELETE)
         .contains(verb);
   }
 
@@ -171,10 +175,12 @@ final class DriverCommands implements CallerHandler {
     return forwarder.get().send(address, command.verb(), request, command.data());
   }
 
-  private static Object replyForAbsentWorker(
+  static Object replyForAbsentWorker(
       String verb, Request request, ProgramRegistry.Reported program) {
     String absence = "worker %s is not in the cluster".formatted(request.name().worker());
-    if (!program.gone()) {
+    // The commands of earlier releases take any reply to a cancellation for the program's end.
+    if (!program.gone()
+        || (verb.equals(DriverProtocol.CANCEL) && program.status().isUnconfirmed())) {
       throw DriverClient.unavailable(absence);
     }
     return switch (verb) {
@@ -201,9 +207,14 @@ final class DriverCommands implements CallerHandler {
       }
       case DriverProtocol.OUTPUT -> read(host.find(request.name()), request.offset());
       case DriverProtocol.CANCEL -> cancel(host.find(request.name()), user);
+      case DriverProtocol.DELETE -> {
+        host.delete(request.name());
+        AUDIT.warn("deleted program {} for {}", request.name(), user);
+        yield true;
+      }
       default ->
           throw new RuntimeFailure.Invalid(
-              "the verb must be list, hello, start, upload, output or cancel");
+              "the verb must be list, hello, start, upload, output, cancel or delete");
     };
   }
 
@@ -263,6 +274,9 @@ final class DriverCommands implements CallerHandler {
   private static ProgramStatus cancel(HostedProgram program, String user) {
     ProgramStatus before = program.status();
     program.cancel(user, CANCEL_GRACE);
+    if (before.runs()) {
+      AUDIT.warn("cancelled program {} of {} for {}", before.name(), before.owner(), user);
+    }
     return before;
   }
 }

@@ -2,6 +2,7 @@ package io.cusinart.cli.driver;
 
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.internal.files.DiskReserve;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,24 +18,23 @@ import org.slf4j.LoggerFactory;
 /** Creates the directories of drivers, and keeps their files from filling the worker's disk. */
 final class DriverDisk {
 
-  /** Space that is left for the data of services. */
-  static final long RESERVE_BYTES = 16L << 20;
-
   private static final Logger LOG = LoggerFactory.getLogger(DriverDisk.class);
 
-  private final ToLongFunction<Path> usableBytes;
+  private final DiskReserve reserve;
+  private final Function<Path, DiskSpace> space;
 
-  DriverDisk() {
-    this(directory -> DiskSpace.at(directory).map(DiskSpace::usable).orElse(Long.MAX_VALUE));
+  DriverDisk(DiskReserve reserve) {
+    this(reserve, DiskReserve::spaceAt);
   }
 
-  /** Creates a disk whose free space a function reports. */
-  DriverDisk(ToLongFunction<Path> usableBytes) {
-    this.usableBytes = usableBytes;
+  /** Creates a disk whose space a function reports. */
+  DriverDisk(DiskReserve reserve, Function<Path, DiskSpace> space) {
+    this.reserve = reserve;
+    this.space = space;
   }
 
-  /** A refusal to use the reserve. */
-  private static final class NoSpaceException extends IOException {
+  /** A refusal to use the reserve, or to exceed the limit for the files of programs. */
+  static final class NoSpaceException extends IOException {
     private static final long serialVersionUID = 1L;
 
     NoSpaceException(String message) {
@@ -42,13 +42,23 @@ final class DriverDisk {
     }
   }
 
+  /** Returns the free bytes beyond the reserve, which are negative if it is in use. */
+  long roomIn(Path directory) {
+    return reserve.roomOn(space.apply(directory));
+  }
+
+  /** Returns the bytes that stay free on the disk of a directory. */
+  long reserveIn(Path directory) {
+    return reserve.bytesOn(space.apply(directory).total());
+  }
+
   /** Checks that these bytes fit into a directory without using the reserve. */
   void requireSpace(Path directory, long bytes) throws IOException {
-    long usable = usableBytes.applyAsLong(directory);
-    if (usable - RESERVE_BYTES < bytes) {
+    long room = roomIn(directory);
+    if (room < bytes) {
       throw new NoSpaceException(
-          "its disk is full (%s bytes are needed, and %s are left above a reserve of 16 MiB); make room in %s"
-              .formatted(bytes, Math.max(0, usable - RESERVE_BYTES), directory));
+          "its disk is full (%s bytes are needed, and %s are left above a reserve of %s MiB for services); make room in %s"
+              .formatted(bytes, Math.max(0, room), reserveIn(directory) >> 20, directory));
     }
   }
 

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,12 @@ final class DriverHost {
   private final DriverDisk disk;
   private final LongSupplier clock;
   private final UploadStore uploads;
+  private final ProgramQuota quota;
   private final Map<String, HostedProgram> programs = new ConcurrentHashMap<>();
+
+  /** The programs of earlier runs whose inputs may not have been removed. Guarded by itself. */
+  private final List<HostedProgram> recovered = new ArrayList<>();
+
   private volatile Consumer<ProgramStatus> listener = _ -> {};
   private volatile boolean leaving;
 
@@ -50,16 +56,31 @@ final class DriverHost {
       LongSupplier clock) {
     this.directory = directory;
     this.settings = settings;
-    this.commandLine = new DriverCommandLine(worker, settings.maxHeapBytes());
+    this.commandLine = new DriverCommandLine(worker, settings);
     this.disk = disk;
     this.clock = clock;
     this.uploads =
-        new UploadStore(directory.resolve("uploads"), settings.maxStoreBytes(), disk, clock);
+        new UploadStore(
+            directory.resolve("uploads"),
+            settings.maxStoreBytes(),
+            () -> ProgramQuota.bytesOf(programs.values()),
+            disk,
+            clock);
+    this.quota =
+        new ProgramQuota(directory, settings.maxStoreBytes(), disk, uploads, programs.values());
     for (Path each : DriverDisk.list(directory.resolve("programs"))) {
-      HostedProgram.recover(each, new DriverOutput(each, settings.maxOutputBytes(), disk), clock)
-          .ifPresentOrElse(
-              program -> programs.put(program.status().name(), program),
-              () -> TemporaryDirectory.delete(each));
+      HostedProgram.recover(
+              each, new DriverOutput(each, settings.maxOutputBytes(), disk), uploads, clock)
+          .ifPresent(recovered::add);
+    }
+    recovered.forEach(program -> programs.put(program.status().name(), program));
+  }
+
+  /** Precedes any deletion of uploads, by which the inputs of the oldest records are recognized. */
+  private void removeRecoveredInputs() {
+    synchronized (recovered) {
+      recovered.forEach(HostedProgram::removeInputs);
+      recovered.clear();
     }
   }
 
@@ -105,17 +126,21 @@ final class DriverHost {
     if (refusal.isPresent()) {
       throw new RuntimeFailure.Invalid(refusal.get());
     }
+    removeRecoveredInputs();
     Path own = directory.resolve("programs").resolve(name.id());
     var program =
         new HostedProgram(
             own,
-            ProgramStatus.started(name, owner, clock.getAsLong()),
+            new ProgramRecord(
+                ProgramStatus.started(name, owner, clock.getAsLong()), Optional.of(launch.files())),
             new DriverOutput(own, settings.maxOutputBytes(), disk),
+            uploads,
             clock);
     try {
       Started started = installAndStart(program, launch, seeds);
       if (started.missing().isEmpty()) {
         programs.put(name.toString(), program);
+        quota.watch();
         listener.accept(program.status());
         var _ = program.whenEnded().thenAccept(last -> listener.accept(last));
       }
@@ -124,6 +149,7 @@ final class DriverHost {
       throw failure("start the program", failed);
     } finally {
       if (!programs.containsKey(name.toString())) {
+        program.deleteLaunchFiles();
         TemporaryDirectory.delete(own);
       }
     }
@@ -135,14 +161,14 @@ final class DriverHost {
     // The lock keeps other uploads from displacing the files before they are installed.
     synchronized (uploads) {
       Map<String, Long> missing = uploads.findMissing(launch.contents());
+      quota.requireRoom(launch);
       if (!missing.isEmpty()) {
         return new Started(missing);
       }
-      disk.requireSpace(directory, launch.files().stream().mapToLong(CodeFile::size).sum());
-      jars = program.install(launch, uploads);
+      jars = program.install(launch);
     }
     int port = choosePort();
-    program.start(commandLine.create(launch, jars, seeds, port), port);
+    program.start(commandLine.create(launch, jars, seeds, port, program.optionsFile()), port);
     return new Started(Map.of());
   }
 
@@ -161,6 +187,7 @@ final class DriverHost {
 
   /** Stores a part of a file, and returns the number of its bytes that are stored. Blocks. */
   long upload(CodeFile file, long offset, ByteBuffer data) {
+    removeRecoveredInputs();
     try {
       return uploads.append(file, offset, data);
     } catch (IOException failed) {
@@ -200,8 +227,27 @@ final class DriverHost {
         .toList();
   }
 
+  /**
+   * Deletes an ended program with its output and its files, if it is still kept. Blocks.
+   *
+   * @throws RuntimeFailure.Invalid if it runs
+   */
+  void delete(ProgramName name) {
+    removeRecoveredInputs();
+    if (running().stream().anyMatch(each -> each.status().name().equals(name.toString()))) {
+      throw new RuntimeFailure.Invalid("%s still runs; cancel it first".formatted(name));
+    }
+    remove(name.toString());
+  }
+
+  private void remove(String name) {
+    Optional.ofNullable(programs.remove(name))
+        .ifPresent(program -> TemporaryDirectory.delete(program.directory()));
+  }
+
   /** Deletes the programs and uploads that are no longer kept. Blocks. */
   void deleteExpired() {
+    removeRecoveredInputs();
     long oldestMillis = clock.getAsLong() - settings.retention().toMillis();
     List<ProgramStatus> ended =
         list().stream()
@@ -210,11 +256,11 @@ final class DriverHost {
             .toList();
     for (int i = 0; i < ended.size(); i++) {
       if (i >= MAX_ENDED || ended.get(i).endedMillis() < oldestMillis) {
-        Optional.ofNullable(programs.remove(ended.get(i).name()))
-            .ifPresent(program -> TemporaryDirectory.delete(program.directory()));
+        remove(ended.get(i).name());
       }
     }
     uploads.deleteUnusedSince(oldestMillis);
+    var _ = uploads.makeRoom(0, 0, List.of());
   }
 
   /** Ends all programs, and waits briefly for them. */

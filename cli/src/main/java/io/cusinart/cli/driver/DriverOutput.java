@@ -45,6 +45,8 @@ final class DriverOutput {
   /** The offsets at which the segments begin. */
   private final TreeSet<Long> segments = new TreeSet<>();
 
+  private volatile long storedBytes;
+  private volatile long allowedBytes = Long.MAX_VALUE;
   private long end;
   private boolean exited;
   private boolean closed;
@@ -67,11 +69,22 @@ final class DriverOutput {
         end = Math.max(end, start + file.toFile().length());
       }
     }
+    storedBytes = segments.isEmpty() ? 0 : end - segments.getFirst();
+  }
+
+  /** Returns the size of the files. Does not block. */
+  long bytes() {
+    return storedBytes;
+  }
+
+  /** Sets the size beyond which the files must not grow, for lack of room. Does not block. */
+  void allow(long newAllowedBytes) {
+    allowedBytes = newAllowedBytes;
   }
 
   /**
    * Appends bytes. Like a pipe, waits instead of displacing output that the latest reader still
-   * lacks. If the disk is full, the bytes are dropped, and readers are told so.
+   * lacks. If there is no room, the bytes are dropped, and readers are told so.
    */
   synchronized void append(boolean stderr, byte[] bytes, int length) throws InterruptedException {
     while (!exited
@@ -86,6 +99,12 @@ final class DriverOutput {
     }
     try {
       disk.requireSpace(directory, length);
+      // A frame that begins a new segment displaces the older one.
+      if (storedBytes + length > allowedBytes && (segments.size() < 2 || fits(length))) {
+        throw new DriverDisk.NoSpaceException(
+            "the files of its programs have reached %smax-store-bytes; free space with `cusinart cancel --delete NAME`, or raise the limit"
+                .formatted(DriverSettings.SECTION));
+      }
       if (!unwritten.isEmpty()) {
         byte[] notice = "\ncusinart: %s\n".formatted(unwritten).getBytes(UTF_8);
         writeFrame(STDERR, notice, notice.length);
@@ -113,6 +132,7 @@ final class DriverOutput {
       file.write(frame.array());
     }
     end += frame.capacity();
+    storedBytes = end - segments.getFirst();
   }
 
   private boolean fits(int length) {

@@ -3,6 +3,7 @@ package io.cusinart.cli.driver;
 import com.typesafe.config.Config;
 import io.cusinart.api.Stages;
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.files.DiskReserve;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.KernelServices;
@@ -52,7 +53,11 @@ public final class DriverPlugin implements NodePlugin {
             .toAbsolutePath();
     var host =
         new DriverHost(
-            directory, settings, worker, new DriverDisk(), node.scheduler()::currentTimeMillis);
+            directory,
+            settings,
+            worker,
+            new DriverDisk(DiskReserve.from(node.config())),
+            node.scheduler()::currentTimeMillis);
     var reporter = new ProgramReporter(node, host::list, registry);
     host.onChange(program -> {
       node.recordEvent(

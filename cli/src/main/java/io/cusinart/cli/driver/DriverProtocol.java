@@ -32,8 +32,16 @@ public final class DriverProtocol {
   /** Begins to end a program, and returns its {@link ProgramStatus}. Idempotent. */
   public static final String CANCEL = "cancel";
 
+  /** Deletes an ended program with its files, and returns true. Idempotent. */
+  public static final String DELETE = "delete";
+
   /** The maximum number of bytes of one {@link #UPLOAD}, which fit into a request of 1 MiB. */
   public static final int MAX_CHUNK_BYTES = 960 << 10;
+
+  /**
+   * The system property that names the argument file of a driver's JVM, which the driver deletes.
+   */
+  public static final String OPTIONS_FILE = "cusinart-command.options-file";
 
   private DriverProtocol() {}
 
@@ -63,7 +71,7 @@ public final class DriverProtocol {
       }
     }
 
-    /** Returns the parameters of {@link #OUTPUT} or {@link #CANCEL}. */
+    /** Returns the parameters of {@link #OUTPUT}, {@link #CANCEL} or {@link #DELETE}. */
     public static Request of(ProgramName name, long offset) {
       return new Request(name, ownUser(), false, null, null, offset);
     }

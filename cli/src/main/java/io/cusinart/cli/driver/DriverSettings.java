@@ -2,22 +2,40 @@ package io.cusinart.cli.driver;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/** The settings {@code cusinart.drivers}, which {@code reference.conf} describes. Immutable. */
+/**
+ * The settings {@code cusinart.drivers}, which {@code reference.conf} describes. Immutable.
+ *
+ * @param inherited the worker's values of the settings that must be the same on all members
+ */
 record DriverSettings(
     int maxRunning,
     long maxHeapBytes,
     int firstPort,
     long maxOutputBytes,
     long maxStoreBytes,
-    Duration retention) {
+    Duration retention,
+    Map<String, String> inherited) {
 
   static final String SECTION = "cusinart.drivers.";
 
   private static final long MIB = 1 << 20;
   private static final long MAX_BYTES = 1L << 40;
 
+  private static final List<String> INHERITED =
+      List.of(
+          "cusinart.serialization.max-bytes",
+          "cusinart.serialization.max-depth",
+          "cusinart.cluster.remove-after",
+          "cusinart.files.lease",
+          "cusinart.kvs.shards",
+          "cusinart.log-service.shards");
+
   DriverSettings {
+    inherited = Map.copyOf(inherited);
     requireRange("max-running", maxRunning, 0, 100);
     requireRange("max-heap", maxHeapBytes, 64 * MIB, MAX_BYTES);
     requireRange("first-port", firstPort, 0, 65_536 - 2 * maxRunning);
@@ -36,7 +54,10 @@ record DriverSettings(
         config.getInt(SECTION + "first-port"),
         config.getBytes(SECTION + "max-output-bytes"),
         config.getBytes(SECTION + "max-store-bytes"),
-        config.getDuration(SECTION + "retention"));
+        config.getDuration(SECTION + "retention"),
+        INHERITED.stream()
+            .filter(config::hasPath)
+            .collect(Collectors.toMap(key -> key, config::getString)));
   }
 
   private static void requireRange(String key, long value, long min, long max) {

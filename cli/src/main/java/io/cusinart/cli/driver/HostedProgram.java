@@ -1,17 +1,13 @@
 package io.cusinart.cli.driver;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
-
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.debug.CommandJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,62 +28,91 @@ import org.slf4j.LoggerFactory;
 final class HostedProgram {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostedProgram.class);
-  private static final String STATUS_FILE = "status.json";
+  private static final String OPTIONS = "jvm-options";
   private static final String JARS = "jars";
   private static final String WORK = "work";
 
   private final Path directory;
+  private final WorkFiles work;
   private final DriverOutput output;
+  private final UploadStore uploads;
   private final LongSupplier clock;
   private final CompletableFuture<ProgramStatus> ended = new CompletableFuture<>();
 
+  /** The size of the working directory when it was last measured. */
+  private volatile long workBytes;
+
   // Guarded by this object.
   private ProgramStatus status;
+  private Optional<List<CodeFile>> inputs;
+  private List<CodeFile> classPath = List.of();
+  private long installedBytes;
   private @Nullable DriverProcess process;
   private @Nullable IntFunction<ProgramStatus> stopped;
+  private @Nullable Supplier<String> shortage;
   private int port;
 
   /** Creates a program that has no process yet. */
-  HostedProgram(Path directory, ProgramStatus status, DriverOutput output, LongSupplier clock) {
+  HostedProgram(
+      Path directory,
+      ProgramRecord stored,
+      DriverOutput output,
+      UploadStore uploads,
+      LongSupplier clock) {
     this.directory = directory;
-    this.status = status;
+    this.work = new WorkFiles(directory.resolve(WORK));
+    this.status = stored.status();
+    this.inputs = stored.inputs();
     this.output = output;
+    this.uploads = uploads;
     this.clock = clock;
   }
 
-  /** Reads a program of an earlier run of the worker. One that was running then is lost. */
-  static Optional<HostedProgram> recover(Path directory, DriverOutput output, LongSupplier clock) {
+  /**
+   * Reads a program of an earlier run of the worker. One that was running then is lost. The caller
+   * must {@linkplain #removeInputs remove its inputs}, which may take long.
+   */
+  static Optional<HostedProgram> recover(
+      Path directory, DriverOutput output, UploadStore uploads, LongSupplier clock) {
     try {
-      ProgramStatus stored =
-          CommandJson.read(Files.readString(directory.resolve(STATUS_FILE)), ProgramStatus.class);
-      var program = new HostedProgram(directory, stored, output, clock);
-      if (stored.runs()) {
-        program.end(stored.lost("its worker has died", clock.getAsLong()));
+      var program =
+          new HostedProgram(directory, ProgramRecord.read(directory), output, uploads, clock);
+      program.deleteLaunchFiles();
+      if (program.status().runs()) {
+        program.record(program.status().lost("its worker has died", clock.getAsLong()));
       }
       output.close();
       return Optional.of(program);
-    } catch (IOException | RuntimeFailure.Invalid _) {
-      return Optional.empty();
+    } catch (NoSuchFileException _) {
+      // The program was never started.
+      TemporaryDirectory.delete(directory);
+    } catch (IOException | RuntimeFailure.Invalid failed) {
+      LOG.warn(
+          "The record of the program in [{}] cannot be read, so its files stay until you delete them: {}",
+          directory,
+          failed.getMessage());
     }
+    return Optional.empty();
   }
 
   /** Puts the files of a program into its directory, and returns the paths of its jars. */
-  List<Path> install(ProgramLaunch launch, UploadStore store) throws IOException {
-    Path work = DriverDisk.createDirectories(directory.resolve(WORK));
-    for (CodeFile file : launch.files()) {
-      DriverCommandLine.requireEncodable(file.name(), "the name of a file");
-      Path target = work.resolve(file.name());
-      Files.createDirectories(requireNonNull(target.getParent()));
-      // A copy, because the program may change it.
-      Files.copy(store.pathOf(file), target);
+  List<Path> install(ProgramLaunch launch) throws IOException {
+    launch
+        .files()
+        .forEach(file -> DriverCommandLine.requireEncodable(file.name(), "the name of a file"));
+    uploads.pin(launch.classPath());
+    synchronized (this) {
+      classPath = launch.classPath();
     }
+    uploads.install(launch.files(), DriverDisk.createDirectories(work.directory()));
     var jars = new ArrayList<Path>();
     for (CodeFile file : launch.classPath()) {
       // Each jar has a folder of its own, so that the Class-Path of its manifest finds nothing.
       Path folder = Files.createDirectories(directory.resolve(JARS).resolve("" + jars.size()));
       String name = file.name().replaceAll("[^A-Za-z0-9._-]", "_").replaceFirst("\\.jar$", "");
-      jars.add(link(folder.resolve(name + ".jar"), store.pathOf(file)));
+      jars.add(link(folder.resolve(name + ".jar"), uploads.pathOf(file)));
     }
+    measure();
     return jars;
   }
 
@@ -101,42 +127,113 @@ final class HostedProgram {
 
   /** Starts the process, after recording the program so that it is never started twice. */
   synchronized void start(ProcessBuilder command, int firstPort) throws IOException {
-    save();
+    new ProgramRecord(status, inputs).write(directory);
+    installedBytes = workBytes;
     port = firstPort;
-    process =
-        new DriverProcess(
-            command.directory(directory.resolve(WORK).toFile()), output, this::onExit);
+    process = new DriverProcess(command.directory(work.directory().toFile()), output, this::onExit);
   }
 
   private void onExit(int exitStatus) {
     ProgramStatus last;
+    Optional<Supplier<String>> cut;
     synchronized (this) {
       last =
           stopped == null
               ? status.exited(exitStatus, clock.getAsLong())
               : stopped.apply(exitStatus);
+      // A program that has succeeded before the signal reached it keeps all its files.
+      cut = Optional.ofNullable(shortage).filter(_ -> exitStatus != 0);
     }
-    end(last);
-  }
-
-  private void end(ProgramStatus last) {
-    TemporaryDirectory.delete(directory.resolve(JARS));
-    synchronized (this) {
-      status = last;
-      try {
-        save();
-      } catch (UncheckedIOException failed) {
-        LOG.warn("The end of program [{}] is not recorded: {}", last.name(), failed.getMessage());
-      }
-    }
+    last = cut.map(Supplier::get).map(last::plusDetail).orElse(last);
+    deleteLaunchFiles();
+    // The end is recorded first, because the worker may stop while the inputs are hashed.
+    save(last);
+    removeInputs();
+    record(last);
     // After the status, so that a reader at the end of the output sees the final one.
     output.close();
     ended.complete(last);
   }
 
-  private void save() {
-    new AtomicFile(directory.resolve(STATUS_FILE))
-        .replace(CommandJson.write(status).getBytes(UTF_8));
+  /** Deletes the files that only the process needs. */
+  void deleteLaunchFiles() {
+    TemporaryDirectory.delete(optionsFile());
+    TemporaryDirectory.delete(directory.resolve(JARS));
+    List<CodeFile> released;
+    synchronized (this) {
+      released = classPath;
+      classPath = List.of();
+    }
+    uploads.release(released);
+  }
+
+  /** Removes the uploaded files that an ended program has not changed. Blocks. */
+  void removeInputs() {
+    Optional<List<CodeFile>> files;
+    synchronized (this) {
+      files = inputs;
+    }
+    if (files.map(each -> !each.isEmpty()).orElse(true)) {
+      files.ifPresentOrElse(
+          each -> work.removeUnchanged(each, uploads), () -> work.removeCopiesOfUploads(uploads));
+      synchronized (this) {
+        inputs = Optional.of(List.of());
+        if (!status.runs()) {
+          save(status);
+        }
+      }
+    }
+    measure();
+  }
+
+  private synchronized void record(ProgramStatus last) {
+    status = last;
+    save(last);
+  }
+
+  private synchronized void save(ProgramStatus last) {
+    try {
+      new ProgramRecord(last, inputs).write(directory);
+    } catch (UncheckedIOException failed) {
+      LOG.warn("The end of program [{}] is not recorded: {}", last.name(), failed.getMessage());
+    }
+  }
+
+  /** Measures the working directory, and returns its growth since the last time. Blocks. */
+  long measure() {
+    // Without the lock, a slow measurement could replace a later one.
+    synchronized (work) {
+      long before = workBytes;
+      workBytes = work.measure();
+      return workBytes - before;
+    }
+  }
+
+  /** Returns the size of the output and the working directory. Does not block. */
+  long bytes() {
+    return workBytes + output.bytes();
+  }
+
+  /** Returns the growth of the working directory since the start. */
+  synchronized long writtenBytes() {
+    return Math.max(0, workBytes - installedBytes);
+  }
+
+  /**
+   * Kills the program because its files have no room. Does not block.
+   *
+   * @param cut runs after the exit, frees space, and returns the explanation for the user
+   */
+  synchronized void kill(Supplier<String> cut) {
+    if (process != null && shortage == null) {
+      shortage = cut;
+      process.stop(Duration.ZERO);
+    }
+  }
+
+  /** Tests if the program was {@linkplain #kill killed} and has not ended yet. */
+  synchronized boolean isBeingKilled() {
+    return shortage != null && status.runs();
   }
 
   /** Begins to end the program for a user. Does not block. */
@@ -169,6 +266,15 @@ final class HostedProgram {
 
   DriverOutput output() {
     return output;
+  }
+
+  WorkFiles work() {
+    return work;
+  }
+
+  /** Returns the path of the file with the JVM options that must not be on the command line. */
+  Path optionsFile() {
+    return directory.resolve(OPTIONS);
   }
 
   Path directory() {

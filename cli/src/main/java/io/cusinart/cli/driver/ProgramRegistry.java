@@ -81,9 +81,7 @@ final class ProgramRegistry {
 
   private static ProgramStatus current(ProgramStatus reported, Entry entry) {
     return entry.gone() && reported.runs()
-        ? reported.lost(
-            "its worker has died, or is cut off from the cluster",
-            entry.absentSinceMillis().orElseThrow())
+        ? reported.unconfirmed(entry.absentSinceMillis().orElseThrow())
         : reported;
   }
 }

@@ -11,7 +11,7 @@ import static java.util.Objects.requireNonNull;
  * @param exitStatus that of its process; -1 if it runs or is lost
  * @param startedMillis the time of its start on its worker's clock
  * @param elapsedMillis the time from its start until now or until its end
- * @param detail who has cancelled it, or why it is lost; otherwise empty
+ * @param detail who has cancelled it, or why it is lost or was killed; otherwise empty
  */
 public record ProgramStatus(
     String name,
@@ -30,6 +30,9 @@ public record ProgramStatus(
 
   private static final String RUNNING = "running";
 
+  /** The beginning of the detail of a program whose worker is absent, in all releases. */
+  private static final String ABSENT = "its worker has died, or is cut off from the cluster";
+
   /** Rejects missing components. */
   public ProgramStatus {
     requireNonNull(name, "name");
@@ -45,6 +48,13 @@ public record ProgramStatus(
   /** Tests if the program has not ended. */
   public boolean runs() {
     return state.equals(RUNNING);
+  }
+
+  /**
+   * Tests if the program only counts as lost because its worker is absent, and so may still run.
+   */
+  public boolean isUnconfirmed() {
+    return state.equals(LOST) && detail.startsWith(ABSENT);
   }
 
   long endedMillis() {
@@ -66,6 +76,15 @@ public record ProgramStatus(
 
   ProgramStatus lost(String reason, long nowMillis) {
     return with(LOST, -1, reason, nowMillis);
+  }
+
+  ProgramStatus unconfirmed(long sinceMillis) {
+    return lost(ABSENT + "; the program may still run", sinceMillis);
+  }
+
+  ProgramStatus plusDetail(String more) {
+    return with(
+        state, exitStatus, detail.isEmpty() ? more : detail + ", and " + more, endedMillis());
   }
 
   private ProgramStatus with(String newState, int status, String newDetail, long nowMillis) {

@@ -1,5 +1,7 @@
 package io.cusinart.cli.driver;
 
+import static java.util.Objects.requireNonNull;
+
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.CodeFile;
@@ -11,17 +13,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The files that users have uploaded to a worker, named by their hash. An interrupted upload can be
  * continued, and a file gets its name only after its hash was checked. The least recently used
- * files are deleted when the store is full. Thread-safe; methods block.
+ * files are deleted when the disk is full, or when they and the programs' other files exceed the
+ * limit. Thread-safe; methods block.
  */
 final class UploadStore {
 
@@ -35,6 +43,7 @@ final class UploadStore {
 
   private final Path directory;
   private final long maxBytes;
+  private final LongSupplier otherBytes;
   private final DriverDisk disk;
   private final LongSupplier clock;
 
@@ -44,10 +53,19 @@ final class UploadStore {
    */
   private final LinkedHashMap<String, Entry> entries = new LinkedHashMap<>();
 
+  /** The jars of running programs. Deleting one would free nothing, because it has other links. */
+  private final List<CodeFile> pinned = new ArrayList<>();
+
   private long totalBytes;
 
-  /** Opens the store in a directory, which need not exist. */
-  UploadStore(Path directory, long maxBytes, DriverDisk disk, LongSupplier clock) {
+  /**
+   * Opens the store in a directory, which need not exist.
+   *
+   * @param otherBytes the part of the limit that the directories of programs take; must not block
+   */
+  UploadStore(
+      Path directory, long maxBytes, LongSupplier otherBytes, DriverDisk disk, LongSupplier clock) {
+    this.otherBytes = otherBytes;
     this.directory = directory;
     this.maxBytes = maxBytes;
     this.disk = disk;
@@ -82,7 +100,9 @@ final class UploadStore {
       }
     }
     if (bytes > 0) {
-      disk.requireSpace(DriverDisk.createDirectories(directory), bytes);
+      DriverDisk.createDirectories(directory);
+      var _ = makeRoom(0, bytes, files);
+      disk.requireSpace(directory, bytes);
     }
     return missing;
   }
@@ -116,8 +136,15 @@ final class UploadStore {
     }
     long end = offset + data.remaining();
     try {
-      makeRoom(file);
-      disk.requireSpace(DriverDisk.createDirectories(directory), file.size() - offset);
+      DriverDisk.createDirectories(directory);
+      record(file.hash(), new Entry(file.size(), clock.getAsLong()));
+      if (!makeRoom(0, 0, List.of(file))) {
+        disk.requireSpace(directory, file.size() - offset);
+        throw new DriverDisk.NoSpaceException(
+            "other programs have taken the rest of %smax-store-bytes %s; submit the program again"
+                .formatted(DriverSettings.SECTION, maxBytes));
+      }
+      disk.requireSpace(directory, file.size() - offset);
       write(file, offset, data, end == file.size());
       return end;
     } catch (IOException failed) {
@@ -126,11 +153,100 @@ final class UploadStore {
     }
   }
 
-  private void makeRoom(CodeFile file) {
-    record(file.hash(), new Entry(file.size(), clock.getAsLong()));
-    while (totalBytes > maxBytes || entries.size() > MAX_ENTRIES) {
-      delete(entries.sequencedKeySet().getFirst());
+  /**
+   * Deletes the least recently used files until further bytes fit, and tests if they do.
+   *
+   * @param bytes those that must fit within the limit
+   * @param diskBytes those that must fit on the disk
+   * @param kept files that are not deleted
+   */
+  synchronized boolean makeRoom(long bytes, long diskBytes, List<CodeFile> kept) {
+    if (fits(bytes, diskBytes)) {
+      return true;
     }
+    Set<String> needed = hashesOf(Stream.concat(pinned.stream(), kept.stream()));
+    for (String hash : List.copyOf(entries.keySet())) {
+      if (!needed.contains(hash)) {
+        delete(hash);
+        if (fits(bytes, diskBytes)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean fits(long bytes, long diskBytes) {
+    return totalBytes + otherBytes.getAsLong() + bytes <= maxBytes
+        && entries.size() <= MAX_ENTRIES
+        && disk.roomIn(directory) >= diskBytes;
+  }
+
+  private static Set<String> hashesOf(Stream<CodeFile> files) {
+    return files.map(CodeFile::hash).collect(Collectors.toSet());
+  }
+
+  /** Keeps jars until they are {@linkplain #release released}. */
+  synchronized void pin(List<CodeFile> jars) {
+    pinned.addAll(jars);
+  }
+
+  synchronized void release(List<CodeFile> jars) {
+    jars.forEach(pinned::remove);
+  }
+
+  /** Returns the size of the pinned jars and these further ones, each counted once. */
+  synchronized long pinnedBytesWith(List<CodeFile> jars) {
+    var sizes = new HashMap<String, Long>();
+    Stream.concat(pinned.stream(), jars.stream()).forEach(jar -> sizes.put(jar.hash(), jar.size()));
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** Returns the size of the files that {@link #makeRoom} can delete. */
+  synchronized long unpinnedBytes() {
+    return Math.max(0, totalBytes - pinnedBytesWith(List.of()));
+  }
+
+  /**
+   * Puts complete files into a directory, under their names. They are copies, because a program may
+   * change them. If there is no room for copies, the files are moved out of the store instead.
+   */
+  synchronized void install(List<CodeFile> files, Path target) throws IOException {
+    long bytes = files.stream().mapToLong(CodeFile::size).sum();
+    boolean copies = makeRoom(bytes, bytes, files);
+    Set<String> jars = hashesOf(pinned.stream());
+    var installed = new HashMap<String, Path>();
+    for (CodeFile file : files) {
+      Path path = target.resolve(file.name());
+      Files.createDirectories(requireNonNull(path.getParent()));
+      if (copies || jars.contains(file.hash()) || installed.containsKey(file.hash())) {
+        disk.requireSpace(target, file.size());
+        Files.copy(installed.getOrDefault(file.hash(), pathOf(file)), path);
+      } else {
+        Files.move(pathOf(file), path);
+        delete(file.hash());
+      }
+      installed.put(file.hash(), path);
+    }
+  }
+
+  /** Removes an unchanged file from a program's directory, and stores it if it is missing here. */
+  synchronized void takeBack(CodeFile file, Path copy) throws IOException {
+    if (entries.containsKey(file.hash()) || WorkFiles.hasOtherLinks(copy)) {
+      Files.delete(copy);
+    } else {
+      Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rw-r--r--"));
+      DriverDisk.createDirectories(directory);
+      Files.move(copy, pathOf(file));
+      record(file.hash(), new Entry(file.size(), clock.getAsLong()));
+    }
+  }
+
+  /** Returns the size of each stored file, by hash. */
+  synchronized Map<String, Long> sizes() {
+    var sizes = new HashMap<String, Long>();
+    entries.forEach((hash, entry) -> sizes.put(hash, entry.size()));
+    return sizes;
   }
 
   private void write(CodeFile file, long offset, ByteBuffer data, boolean last) throws IOException {
@@ -182,9 +298,13 @@ final class UploadStore {
 
   /** Deletes the files that have not been used since this time. */
   synchronized void deleteUnusedSince(long millis) {
-    while (!entries.isEmpty() && entries.sequencedValues().getFirst().usedMillis() < millis) {
-      delete(entries.sequencedKeySet().getFirst());
-    }
+    List<String> unused =
+        entries.entrySet().stream()
+            .takeWhile(each -> each.getValue().usedMillis() < millis)
+            .map(Map.Entry::getKey)
+            .toList();
+    Set<String> jars = hashesOf(pinned.stream());
+    unused.stream().filter(hash -> !jars.contains(hash)).forEach(this::delete);
   }
 
   private void record(String hash, Entry entry) {

@@ -10,9 +10,11 @@ import io.cusinart.cli.terminal.ExitStatus;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -29,6 +31,12 @@ public final class CancelCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "The name that `submit` and `jobs` print.")
   private String name = "";
 
+  @Option(
+      names = "--delete",
+      description =
+          "Then deletes the program with its output and the files that it has written, also if it had ended before.")
+  private boolean delete;
+
   @Mixin private Endpoint endpoint = new Endpoint();
   @Spec private CommandSpec spec;
 
@@ -41,8 +49,40 @@ public final class CancelCommand implements Callable<Integer> {
         var session = new DriverSession(access, notices, TIMEOUT)) {
       var _ = session.chooseWorker(false);
       spec.commandLine().getOut().println(cancel(session, program));
+      if (delete) {
+        delete(session, program);
+        spec.commandLine().getOut().println(program + " and its files are deleted");
+      }
       return ExitStatus.DONE;
     }
+  }
+
+  private static void delete(DriverSession session, ProgramName program) {
+    try {
+      var _ =
+          session.call(DriverProtocol.DELETE, DriverProtocol.Request.of(program, 0), Boolean.class);
+    } catch (RuntimeFailure.Unavailable lost) {
+      throw new RuntimeFailure.Indeterminate(
+          "%s; %s may not be deleted, so repeat the command".formatted(lost.getMessage(), program));
+    }
+  }
+
+  /**
+   * Returns the state of a program that does not count as running.
+   *
+   * @throws RuntimeFailure.Indeterminate if its worker has not confirmed the end
+   */
+  static String confirmedState(ProgramStatus status) {
+    if (status.isUnconfirmed()) {
+      throw mayStillRun("its worker is not in the cluster", status.name());
+    }
+    return status.state();
+  }
+
+  private static RuntimeFailure mayStillRun(@Nullable String reason, String program) {
+    return new RuntimeFailure.Indeterminate(
+        "%s may still run: %s; repeat the command when its worker can be reached, or stop that worker's process"
+            .formatted(program, reason));
   }
 
   private static String cancel(DriverSession session, ProgramName program) {
@@ -51,7 +91,7 @@ public final class CancelCommand implements Callable<Integer> {
     try {
       ProgramStatus status = session.call(DriverProtocol.CANCEL, request, ProgramStatus.class);
       if (!status.runs()) {
-        return "%s has already ended: %s".formatted(program, status.state());
+        return "%s has already ended: %s".formatted(program, confirmedState(status));
       }
       long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
       while (status.runs() && System.nanoTime() - deadlineNanos < 0) {
@@ -59,13 +99,12 @@ public final class CancelCommand implements Callable<Integer> {
       }
       if (status.runs()) {
         throw new RuntimeFailure.Indeterminate(
-            "%s has not ended within %s s; check its worker"
+            "%s has not ended within %s s and may still run; check its worker"
                 .formatted(program, TIMEOUT.toSeconds()));
       }
-      return "%s has ended: %s".formatted(program, status.state());
+      return "%s has ended: %s".formatted(program, confirmedState(status));
     } catch (RuntimeFailure.Unavailable lost) {
-      throw new RuntimeFailure.Indeterminate(
-          "%s; %s may still run, so repeat the command".formatted(lost.getMessage(), program));
+      throw mayStillRun(lost.getMessage(), program.toString());
     }
   }
 }

@@ -42,7 +42,11 @@ final class EnvironmentOptions {
    */
   void apply(PrintWriter err) {
     for (String property : properties) {
-      System.setProperty(nameOf("-D", property), valueOf(property));
+      String name = nameOf("-D", property);
+      // The launcher and workers pass only the name here, and give the value to the JVM in a file.
+      if (property.contains("=") || System.getProperty(name) == null) {
+        System.setProperty(name, valueOf(property));
+      }
     }
     for (String name : namesOf("--env", variables)) {
       List<String> assigned =

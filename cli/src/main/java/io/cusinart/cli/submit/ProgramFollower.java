@@ -70,13 +70,19 @@ final class ProgramFollower {
   }
 
   private int exitStatusOf(ProgramStatus status) {
+    if (status.isUnconfirmed()) {
+      throw new RuntimeFailure.Indeterminate(
+          "%1$s is lost but may still run, because its worker has died or is cut off from the cluster; before you submit it again, make sure that the worker's process has ended, or repeat `cusinart attach %1$s` when it is back"
+              .formatted(name));
+    }
     if (status.state().equals(ProgramStatus.LOST)) {
       throw new RuntimeFailure.Indeterminate(
           "%s is lost: %s; programs are not restarted, so check its effects before you submit it again"
               .formatted(name, status.detail()));
     }
-    if (status.state().equals(ProgramStatus.CANCELLED)) {
-      notices.accept("%s was cancelled %s".formatted(name, status.detail()));
+    if (!status.detail().isEmpty()) {
+      boolean cancelled = status.state().equals(ProgramStatus.CANCELLED);
+      notices.accept("%s was %s%s".formatted(name, cancelled ? "cancelled " : "", status.detail()));
     }
     return status.exitStatus();
   }

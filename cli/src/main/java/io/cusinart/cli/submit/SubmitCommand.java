@@ -3,6 +3,7 @@ package io.cusinart.cli.submit;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.ProgramLaunch;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
@@ -121,6 +122,9 @@ public final class SubmitCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (isDriver()) {
       ParentWatch.exitWithParent();
+      Optional.ofNullable(System.clearProperty(DriverProtocol.OPTIONS_FILE))
+          .map(Path::of)
+          .ifPresent(TemporaryDirectory::delete);
     }
     placement.check();
     files.forEach(SubmitCommand::requireExists);

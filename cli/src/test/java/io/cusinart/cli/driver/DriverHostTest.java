@@ -4,20 +4,31 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.cli.driver.DriverProtocol.Page;
+import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.internal.code.PackedBuild;
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.files.DiskReserve;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ReferenceConf;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class DriverHostTest {
 
+  private static final long SEED = 47;
   private static final Duration RETENTION = Duration.ofHours(1);
   private static final ProgramName NAME = ProgramName.parse("App-1@ada");
   private static final List<String> SEEDS = List.of("127.0.0.1:1");
@@ -36,7 +48,21 @@ final class DriverHostTest {
       void main(String[] args) throws Exception {
         IO.println(List.of(args) + System.getenv("V") + System.getProperty("p") + " \\u4e2d "
             + Files.readString(Path.of("in/data")) + " " + System.getProperty("cusinart.node.port"));
-        if (args[0].equals("wait")) new CountDownLatch(1).await();
+        if (args[0].equals("change")) {
+          Files.writeString(Path.of("in/data"), "TEXT");
+          Files.write(Path.of("result"), new byte[500 << 10]);
+        }
+        if (args[0].equals("flood")) {
+          Files.writeString(Path.of("result"), "early");
+          Files.write(Path.of("flood"), new byte[3 << 20]);
+        }
+        if (args[0].equals("properties")) {
+          try (var out = Files.newOutputStream(Path.of("properties"))) {
+            System.getProperties().store(out, "");
+          }
+          IO.println("stored");
+        }
+        if (List.of("wait", "flood", "properties").contains(args[0])) new CountDownLatch(1).await();
         System.exit(7);
       }
       """;
@@ -46,6 +72,7 @@ final class DriverHostTest {
 
   private static Path jar;
   private static Path data;
+  private static Path large;
 
   private final AtomicLong nowMillis = new AtomicLong();
   private final List<DriverHost> hosts = new ArrayList<>();
@@ -69,6 +96,7 @@ final class DriverHostTest {
         .isZero();
     jar = PackedBuild.of(List.of(classes), 1 << 20, build).jars().getFirst();
     data = Files.writeString(build.resolve("data"), "text");
+    large = Files.write(build.resolve("large"), new byte[600 << 10]);
   }
 
   @AfterEach
@@ -77,35 +105,59 @@ final class DriverHostTest {
   }
 
   private DriverHost open(Path folder) {
-    var settings = new DriverSettings(1, 64 << 20, 17_010, 1 << 20, 1 << 20, RETENTION);
+    return open(folder, "max-store-bytes = 1 MiB", new DriverDisk(DiskReserve.DEFAULT));
+  }
+
+  private DriverHost open(Path folder, String limit, DriverDisk disk) {
+    String text =
+        """
+        cusinart.drivers { max-running = 1, max-heap = 64 MiB, first-port = 17010, retention = %s s, %s }
+        cusinart.serialization.max-bytes = 128 MiB
+        """
+            .formatted(RETENTION.toSeconds(), limit);
+    var settings =
+        DriverSettings.from(
+            ConfigFactory.parseString(text).withFallback(ReferenceConf.load("cusinart")));
     hosts.add(
         new DriverHost(
-            folder,
-            settings,
-            NodeSettings.defaults().withName("ada"),
-            new DriverDisk(),
-            nowMillis::get));
+            folder, settings, NodeSettings.defaults().withName("ada"), disk, nowMillis::get));
     return hosts.getLast();
   }
 
+  private static CodeFile describe(String name, Path file) throws IOException {
+    return new CodeFile(name, CodeFile.hashOf(file), Files.size(file));
+  }
+
+  private static ProgramLaunch launchOf(Map<String, String> properties, String... arguments)
+      throws IOException {
+    return new ProgramLaunch(
+        "App",
+        List.of(describe("app.jar", jar)),
+        List.of(describe("in/data", data), describe("large", large)),
+        List.of(arguments),
+        Map.of("V", "v"),
+        properties,
+        Map.of(),
+        true);
+  }
+
   private static ProgramLaunch start(DriverHost host, String... arguments) throws IOException {
-    var ofJar = new CodeFile("app.jar", CodeFile.hashOf(jar), Files.size(jar));
-    var ofData = new CodeFile("in/data", CodeFile.hashOf(data), Files.size(data));
-    var launch =
-        new ProgramLaunch(
-            "App",
-            List.of(ofJar),
-            List.of(ofData),
-            List.of(arguments),
-            Map.of("V", "v"),
-            Map.of("p", "q", "cusinart.node.port", "1"),
-            Map.of(),
-            true);
-    assertThat(host.start(NAME, "me", launch, SEEDS).missing()).hasSize(2);
-    host.upload(ofJar, 0, ByteBuffer.wrap(Files.readAllBytes(jar)));
-    host.upload(ofData, 0, ByteBuffer.wrap(Files.readAllBytes(data)));
+    return start(host, launchOf(Map.of("p", "q", "cusinart.node.port", "1"), arguments));
+  }
+
+  private static ProgramLaunch start(DriverHost host, ProgramLaunch launch) throws IOException {
+    assertThat(host.start(NAME, "me", launch, SEEDS).missing()).hasSize(3);
+    for (Path file : List.of(jar, data, large)) {
+      host.upload(describe("", file), 0, ByteBuffer.wrap(Files.readAllBytes(file)));
+    }
     assertThat(host.start(NAME, "me", launch, SEEDS).missing()).isEmpty();
     return launch;
+  }
+
+  private static long bytesIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
+    }
   }
 
   private static String outputOf(DriverHost host) throws Exception {
@@ -124,6 +176,8 @@ final class DriverHostTest {
 
     assertThat(last).isEqualTo(new ProgramStatus("App-1@ada", "me", "failed", 7, 0, 0, ""));
     assertThat(host.list()).containsExactly(last);
+    assertThat(bytesIn(directory.resolve("programs/App-1/work"))).isZero();
+    assertThat(directory.resolve("uploads/" + CodeFile.hashOf(large))).exists();
     DriverHost restarted = open(directory);
     assertThat(restarted.list()).containsExactly(last);
     assertThat(outputOf(restarted)).contains("[a b, --, x.jar]vq 中 text 17010\n");
@@ -145,12 +199,119 @@ final class DriverHostTest {
     Files.copy(
         directory.resolve("programs/App-1/status.json"),
         Files.createDirectories(copy.resolve("programs/App-1")).resolve("status.json"));
-    assertThat(open(copy).find(NAME).status().state()).isEqualTo("lost");
+    Path work = Files.createDirectory(copy.resolve("programs/App-1/work"));
+    Files.copy(large, work.resolve("large"));
+    Files.copy(large, work.resolve("result"));
+    DriverHost restarted = open(copy);
+    restarted.deleteExpired();
+    assertThat(restarted.find(NAME).status().state()).isEqualTo("lost");
+    assertThat(work.toFile().list()).containsExactly("result");
+    assertThat(bytesIn(directory.resolve("uploads"))).isLessThan(Files.size(large));
+    assertThatThrownBy(() -> host.delete(NAME)).hasMessageContaining("still runs");
 
     host.find(NAME).cancel("you", Duration.ZERO);
     assertThat(host.find(NAME).whenEnded().get())
         .extracting(ProgramStatus::state, ProgramStatus::detail)
         .containsExactly("cancelled", "by you");
     assertThat(host.findRefusal()).isEmpty();
+  }
+
+  @Test
+  void resultsAreKeptAndCountUntilTheProgramIsDeleted() throws Exception {
+    DriverHost host =
+        open(directory, "max-store-bytes = 2 MiB", new DriverDisk(DiskReserve.DEFAULT));
+    ProgramLaunch launch = start(host, "change");
+    assertThat(host.find(NAME).whenEnded().get().exitStatus()).isEqualTo(7);
+    DriverHost smaller = open(directory);
+    var second = ProgramName.parse("App-2@ada");
+
+    assertThatThrownBy(() -> smaller.start(second, "me", launch, SEEDS))
+        .hasMessageContainingAll("max-store-bytes 1048576", "cancel --delete App-1@ada");
+    assertThat(directory.resolve("programs/App-1/work/in/data")).hasContent("TEXT");
+    assertThat(directory.resolve("programs/App-1/work/result")).hasSize(500 << 10);
+    smaller.delete(NAME);
+    assertThat(directory.resolve("programs")).isEmptyDirectory();
+    assertThat(smaller.start(second, "me", launch, SEEDS).missing()).isEmpty();
+  }
+
+  @Test
+  void aProgramThatWritesBeyondTheLimitIsKilled() throws Exception {
+    DriverHost host = open(directory);
+    start(host, "flood");
+    ProgramStatus last = host.find(NAME).whenEnded().get();
+    host.deleteExpired();
+
+    assertThat(last.state()).isEqualTo("failed");
+    assertThat(last.detail()).contains("max-store-bytes 1048576");
+    assertThat(directory.resolve("programs/App-1/work/result")).hasContent("early");
+    assertThat(bytesIn(directory)).isLessThan(1 << 20);
+  }
+
+  @Test
+  void aProgramThatWritesIntoTheReserveOfServicesIsKilled() throws Exception {
+    File flood = directory.resolve("programs/App-1/work/flood").toFile();
+    long total = 1L << 40;
+    long usable = DiskReserve.DEFAULT.bytesOn(total) + (1 << 20);
+    var disk =
+        new DriverDisk(DiskReserve.DEFAULT, _ -> new DiskSpace(total, 0, usable - flood.length()));
+    DriverHost host = open(directory, "max-store-bytes = 1 GiB", disk);
+    start(host, "flood");
+
+    assertThat(host.find(NAME).whenEnded().get().detail()).contains("reserve of 320 MiB");
+    assertThat(flood.length()).isLessThan(2 << 20);
+  }
+
+  @Test
+  void recordsWithoutAVersionLoseOnlyTheirCopiesAndLaterOnesAreLeftAlone() throws Exception {
+    String status =
+        """
+        "name":"App-1@ada","owner":"me","state":"finished","exitStatus":0,"startedMillis":0,"elapsedMillis":9,"detail":""}\
+        """;
+    Path work = Files.createDirectories(directory.resolve("programs/App-1/work"));
+    Path record = Files.writeString(work.resolveSibling("status.json"), "{" + status);
+    Path later = Files.createDirectory(directory.resolve("programs/App-2")).resolve("status.json");
+    Files.writeString(later, "{\"version\":3," + status.replace("App-1", "App-2"));
+    Files.copy(
+        data, Files.createDirectory(directory.resolve("uploads")).resolve(CodeFile.hashOf(data)));
+    Files.copy(data, work.resolve("input"));
+    Files.writeString(work.resolve("result"), "TEXT");
+    DriverHost host = open(directory);
+    host.deleteExpired();
+
+    assertThat(host.list()).extracting(ProgramStatus::name).containsExactly("App-1@ada");
+    assertThat(work.toFile().list()).containsExactly("result");
+    assertThat(record).content().contains("\"version\":2");
+    assertThat(CommandJson.read(Files.readString(record), ProgramStatus.class))
+        .isEqualTo(host.find(NAME).status());
+    assertThat(later).exists();
+  }
+
+  @Test
+  void propertiesOfAnyValueReachTheProgramButNotItsCommandLine() throws Exception {
+    var random = new Random(SEED);
+    String alphabet = "\\\"'#@ \t\r\n\f=nx$%";
+    var given = new HashMap<>(Map.of("password", "top-secret", "empty", "", "a b", "\\"));
+    for (int i = 0; i < 20; i++) {
+      var value = new StringBuilder();
+      random.ints(1_000, 0, alphabet.length()).forEach(at -> value.append(alphabet.charAt(at)));
+      given.put("random" + i, value.toString());
+    }
+    DriverHost host = open(directory);
+    start(host, launchOf(given, "properties"));
+    Awaitility.await().forever().until(() -> outputOf(host).contains("stored"));
+    var seen = new Properties();
+    try (var in = Files.newInputStream(directory.resolve("programs/App-1/work/properties"))) {
+      seen.load(in);
+    }
+
+    assertThat(seen)
+        .containsAllEntriesOf(given)
+        .containsEntry("cusinart.serialization.max-bytes", "128 MiB");
+    assertThat(directory.resolve("programs/App-1/jvm-options")).doesNotExist();
+    assertThat(
+            ProcessHandle.current().children().flatMap(each -> each.info().commandLine().stream()))
+        .isNotEmpty()
+        .noneMatch(line -> line.contains("top-secret"));
+    assertThat(seen.getProperty("sun.java.command")).contains("-Dpassword ");
   }
 }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.driver.DriverProtocol.Page;
+import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.internal.files.DiskReserve;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -28,7 +30,11 @@ final class DriverOutputTest {
   private long usableBytes = Long.MAX_VALUE;
 
   private DriverOutput open(long maxBytes) {
-    return new DriverOutput(directory, maxBytes, new DriverDisk(_ -> usableBytes));
+    return new DriverOutput(
+        directory,
+        maxBytes,
+        new DriverDisk(
+            DiskReserve.DEFAULT, _ -> new DiskSpace(1L << 40, usableBytes, usableBytes)));
   }
 
   private static void append(DriverOutput output, boolean stderr, String text)
@@ -116,6 +122,21 @@ final class DriverOutputTest {
             notice -> assertThat(notice).contains("dropped output", "disk is full"),
             kept -> assertThat(kept).isEqualTo("kept"),
             gap -> assertThat(gap).contains("disk is full"));
+  }
+
+  @Test
+  void outputBeyondTheRoomOfAllProgramsIsReported() throws Exception {
+    DriverOutput output = open(1_000);
+    output.allow(20);
+    append(output, false, "kept");
+    append(output, false, "dropped for lack of room");
+    output.close();
+
+    assertThat(output.bytes()).isLessThan(20);
+    assertThat(readAll(output, 0))
+        .satisfiesExactly(
+            kept -> assertThat(kept).isEqualTo("kept"),
+            gap -> assertThat(gap).contains("max-store-bytes"));
   }
 
   @Test

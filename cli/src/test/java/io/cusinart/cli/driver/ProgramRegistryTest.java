@@ -1,8 +1,10 @@
 package io.cusinart.cli.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +35,19 @@ final class ProgramRegistryTest {
     assertThat(statesAt(1_000 + ABSENCE, ADA_AGAIN)).containsExactly("lost", "finished");
     registry.onReport(ADA_AGAIN, 1, List.of(RUNNING));
     assertThat(statesAt(10 * ABSENCE, ADA_AGAIN)).containsExactly("running");
+  }
+
+  @Test
+  void theCancellationOfAProgramOnAnAbsentWorkerIsNotConfirmed() {
+    registry.onReport(ADA, 1, List.of(RUNNING));
+    assertThat(statesAt(0)).containsExactly("running");
+    assertThat(statesAt(ABSENCE)).containsExactly("lost");
+    ProgramRegistry.Reported lost = registry.list().getFirst();
+    var request = DriverProtocol.Request.of(ProgramName.parse(RUNNING.name()), 0);
+
+    assertThat(lost.status().detail()).contains("may still run");
+    assertThatThrownBy(() -> DriverCommands.replyForAbsentWorker("cancel", request, lost))
+        .isInstanceOf(RuntimeFailure.Unavailable.class);
   }
 
   @Test

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.internal.code.CodeFile;
+import io.cusinart.core.internal.files.DiskReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -24,7 +26,11 @@ final class UploadStoreTest {
 
   private UploadStore open() {
     return new UploadStore(
-        directory.resolve("store"), 10, new DriverDisk(_ -> usableBytes), () -> nowMillis);
+        directory.resolve("store"),
+        10,
+        () -> 0,
+        new DriverDisk(DiskReserve.DEFAULT, _ -> new DiskSpace(1L << 40, usableBytes, usableBytes)),
+        () -> nowMillis);
   }
 
   private CodeFile describe(String text) throws IOException {
@@ -79,7 +85,7 @@ final class UploadStoreTest {
     CodeFile file = describe("abcdef");
     UploadStore store = open();
     store.append(file, 0, bytes("abc"));
-    usableBytes = DriverDisk.RESERVE_BYTES + 2;
+    usableBytes = DiskReserve.DEFAULT.bytesOn(1L << 40) + 2;
 
     assertThatThrownBy(() -> store.append(file, 3, bytes("d")))
         .hasMessageContaining("disk is full");
@@ -99,6 +105,19 @@ final class UploadStoreTest {
     assertThat(store.pathOf(unused)).doesNotExist();
     assertThatThrownBy(() -> store.findMissing(List.of(used, unused, added)))
         .hasMessageContainingAll("12 bytes", "max-store-bytes 10");
+  }
+
+  @Test
+  void theJarOfARunningProgramStays() throws IOException {
+    UploadStore store = open();
+    CodeFile jar = upload(store, "aaaaaa");
+    store.pin(List.of(jar));
+    store.deleteUnusedSince(50);
+
+    assertThatThrownBy(() -> upload(store, "bbbbbb")).hasMessageContaining("max-store-bytes 10");
+    store.release(List.of(jar));
+    assertThat(store.pathOf(jar)).exists();
+    assertThat(store.pathOf(upload(store, "bbbbbb"))).exists();
   }
 
   @Test
