@@ -14,6 +14,8 @@ runs_node=
 runs_program=
 # The command that sets the variables of submit --env, if there are any.
 with_variables=()
+# The arguments of the command.
+arguments=()
 
 fail() {
   echo "cusinart: $*" >&2
@@ -160,15 +162,34 @@ choose_collector() {
   [[ -n $runs_program || -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
 }
 
+# Gives options to the JVM in an argument file that has no name, if the system has /dev/fd.
+use_hidden_options() { # OPTION...
+  local word text= backslash='\' quote='"' newline=$'\n' return=$'\r'
+  for word; do
+    word=${word//"$backslash"/"$backslash$backslash"}
+    word=${word//"$quote"/"$backslash$quote"}
+    word=${word//"$newline"/"${backslash}n"}
+    word=${word//"$return"/"${backslash}r"}
+    text+=$quote$word$quote$newline
+  done
+  if { command exec 57<<<"$text"; } 2>/dev/null && [[ -r /dev/fd/57 ]]; then
+    options+=(@/dev/fd/57)
+  else
+    options+=("$@")
+  fi
+}
+
 # Applies the -D and --env options of submit, which only a new JVM can take. The same words after
 # FILE belong to the program, and only the command can tell which word is FILE.
+# Every user of the machine can read a command line, so only the names stay in the arguments.
 use_program_options() { # ARGUMENT...
-  local count word previous= variables=()
+  local count word previous= variables=() properties=() index=0
   [[ " $*" == *" -D"* || " $*" == *" --env"* ]] || return 0
   count=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$jdk/bin/java" \
     -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xlog:disable -cp "$class_path" \
     io.cusinart.cli.submit.SubmitArguments "$@" 2>/dev/null) || return 0
   for word in "${@:1:count}"; do
+    index=$((index + 1))
     case $previous in
       --env) word=--env=$word ;;
       -D) word=-D$word ;;
@@ -176,10 +197,16 @@ use_program_options() { # ARGUMENT...
     # The command reports a missing name.
     case $word in
       --env=[!=]*=*) variables+=("${word#--env=}") ;;
-      -D[!=]*) options+=("$word") ;;
+      -D[!=]*) properties+=("$word") ;;
+      *) previous=$word && continue ;;
     esac
-    previous=$word
+    case ${arguments[index]} in
+      --env=*) word=${word#--env=} && arguments[index]=--env=${word%%=*} ;;
+      *) arguments[index]=${arguments[index]%%=*} ;;
+    esac
+    previous=
   done
+  [[ ${#properties[@]} == 0 ]] || use_hidden_options "${properties[@]}"
   [[ ${#variables[@]} == 0 ]] || with_variables=(env -- "${variables[@]}")
 }
 
@@ -193,6 +220,7 @@ exec_java() { # MAIN-CLASS ARGUMENT...
 exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
   local cache=command.aot tuning=(-XX:TieredStopAtLevel=1)
   local command=${2:-}
+  arguments=("${@:2}")
   case $command:${3:-} in log:serve | files:serve) command=node ;; esac
   case $command in
     node | chat | kvs-server)
@@ -222,5 +250,5 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
   esac
   use_aot_cache "$1" "$cache"
   flags+=("${tuning[@]}")
-  exec_java io.cusinart.cli.Main "${@:2}"
+  exec_java io.cusinart.cli.Main ${arguments[@]+"${arguments[@]}"}
 }

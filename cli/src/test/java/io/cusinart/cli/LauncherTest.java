@@ -41,6 +41,10 @@ final class LauncherTest {
           CLASSPATH=$REAL_CLASS_PATH exec "$REAL_JAVA" "$@"
           ;;
         *" -version "*) ;;
+        *" @/dev/fd/"*)
+          printf '%s\\n' "$@" "GREETING=${GREETING:-}"
+          for word; do [[ $word != @* ]] || "$REAL_JAVA" "$word" -XshowSettings:properties -version 2>&1; done
+          ;;
         *) printf '%s\\n' "$@" "GREETING=${GREETING:-}" "LC_ALL=${LC_ALL:-}" "$(cat "${CHECKOUT:-.}/cli/target/cusinart-cli.jar")" ;;
       esac
       """;
@@ -290,7 +294,7 @@ final class LauncherTest {
   }
 
   @Test
-  void propertiesAndVariablesBeforeTheFileAreSetAtTheStartOfTheJvm() {
+  void propertiesAndVariablesBeforeTheFileAreSetAtTheStartOfTheJvmAndLeaveItsCommandLine() {
     JavaCommand real = JavaCommand.of(Main.class);
     var environment = Map.of("REAL_JAVA", "" + real.java(), "REAL_CLASS_PATH", real.classPath());
 
@@ -298,20 +302,25 @@ final class LauncherTest {
         run(
                 environment,
                 "submit",
-                "-Da=b = \"c\" *",
+                "-Da=b = \"c\" * \\n & #\nend\\",
+                "--env=OTHER=x",
                 "--env",
                 "GREETING=it's $x = *",
                 "-D",
-                "d",
+                "d=e",
                 "App.java",
                 "-Dlate=1",
                 "--env",
                 "GREETING=late")
             .lines();
 
-    assertThat(lines.subList(0, lines.indexOf("-cp")))
-        .endsWith("-Da=b = \"c\" *", "-Dd")
-        .doesNotContain("-Dlate=1");
+    assertThat(lines)
+        .containsSequence(
+            "submit", "-Da", "--env=OTHER", "--env", "GREETING", "-D", "d", "App.java", "-Dlate=1")
+        .containsSequence("    a = b = \"c\" * \\n & #", "end\\")
+        .contains("    d = e")
+        .doesNotContain("    late = 1")
+        .noneMatch(line -> line.startsWith("-Da="));
     assertThat(lines).containsSubsequence("GREETING=late", "GREETING=it's $x = *");
   }
 
