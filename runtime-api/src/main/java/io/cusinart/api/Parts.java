@@ -7,8 +7,9 @@ import java.util.stream.Stream;
 /**
  * A result that is divided into parts, which a computation of {@link ExecutionEngine#submitShared}
  * may return. The worker reads and closes the stream, and stores the elements in small blocks, so
- * the result may be larger than its heap. An element must not be modified once the stream has
- * yielded it. Tasks read the result through {@link SharedResult#part}. Not thread-safe.
+ * the result may be larger than its heap. It encodes each element before it asks for the next, so
+ * the stream may reuse one object. Tasks read the result through {@link SharedResult#part}. Not
+ * thread-safe.
  *
  * @param <E> type of the elements
  * @param elements the elements of all parts

@@ -42,7 +42,12 @@ final class AsciiOutput extends Output {
 
   /** Creates an output for at most {@code maxBytes} bytes. */
   AsciiOutput(int maxBytes) {
-    super(INITIAL_BYTES, maxBytes);
+    this(INITIAL_BYTES, maxBytes);
+  }
+
+  /** Creates an output for at most {@code maxBytes} bytes, whose buffer starts at this size. */
+  AsciiOutput(int initialBytes, int maxBytes) {
+    super(initialBytes, maxBytes);
   }
 
   /** Creates an output that writes to a stream, see {@link Output#Output(OutputStream, int)}. */

@@ -29,7 +29,8 @@ final class ClassNames {
   private final Map<Class<?>, Name> byClass = new HashMap<>();
   private final Map<Long, Name> byFingerprint = new HashMap<>();
   private final List<Class<?>> read = new ArrayList<>();
-  private int written;
+  private final List<Name> ownWritten = new ArrayList<>();
+  private List<Name> written = ownWritten;
   private long message;
 
   ClassNames(ApplicationClasses classes, ToLongFunction<Class<?>> fingerprintOf) {
@@ -58,8 +59,20 @@ final class ClassNames {
   /** Forgets the names written and read so far, because another message begins. */
   void reset() {
     message++;
-    written = 0;
+    ownWritten.clear();
+    written = ownWritten;
     read.clear();
+  }
+
+  /** Continues an earlier message that has written these names, and adds further ones to them. */
+  void resume(List<Name> earlier) {
+    message++;
+    written = earlier;
+    for (int i = 0; i < earlier.size(); i++) {
+      Name name = earlier.get(i);
+      name.message = message;
+      name.index = i;
+    }
   }
 
   /**
@@ -81,7 +94,8 @@ final class ClassNames {
       return;
     }
     name.message = message;
-    name.index = written++;
+    name.index = written.size();
+    written.add(name);
     fingerprints.add(name.fingerprint);
     output.writeVarInt(name.index, true);
     output.writeBytes(name.bytes);

@@ -72,9 +72,22 @@ final class GraphCodec {
 
   void write(Output output, Object value) {
     kryo.reset();
-    writer = new GraphWriter(kryo, classes, path);
+    writer = new GraphWriter(kryo, classes, path, 0);
     try {
       writer.write(output, value);
+    } finally {
+      writer = null;
+    }
+  }
+
+  /** Writes one more element of a list. It shares no node with the earlier elements. */
+  void append(OpenList list, OpenList.Graph graph, @Nullable Object element) {
+    kryo.reset();
+    classes.resume(list);
+    writer = new GraphWriter(kryo, classes, path, graph.nodeCount());
+    try {
+      kryo.writeClassAndObject(list.elements.output, element);
+      graph.addedNodes = writer.writeNodes(graph.data.output, graph.entries.output);
     } finally {
       writer = null;
     }

@@ -28,7 +28,9 @@ final class GraphWriter {
   private @Nullable Reached current;
   private int count;
 
-  GraphWriter(Kryo kryo, WireClasses classes, ObjectPath path) {
+  /** Creates a writer for a graph that already has {@code count} nodes. */
+  GraphWriter(Kryo kryo, WireClasses classes, ObjectPath path, int count) {
+    this.count = count;
     this.kryo = kryo;
     this.classes = classes;
     this.path = path;
@@ -39,16 +41,24 @@ final class GraphWriter {
     var table = new Output(INITIAL_TABLE_BYTES, -1);
     try {
       addReference(root);
-      for (Reached next = unwritten.poll(); next != null; next = unwritten.poll()) {
-        current = next;
-        writeNode(output, table, next.value());
-      }
+      var _ = writeNodes(output, table);
     } catch (RuntimeException | LinkageError failed) {
       showPathOfCurrent();
       throw failed;
     }
     output.writeBytes(table.getBuffer(), 0, table.position());
     output.writeInt(table.position());
+  }
+
+  /** Writes the objects that were referred to and all their parts, and returns their number. */
+  int writeNodes(Output output, Output table) {
+    int written = 0;
+    for (Reached next = unwritten.poll(); next != null; next = unwritten.poll()) {
+      current = next;
+      writeNode(output, table, next.value());
+      written++;
+    }
+    return written;
   }
 
   @SuppressWarnings("unchecked") // The serializer is that of the value's class.

@@ -203,6 +203,24 @@ final class KryoSession {
     }
   }
 
+  /** Encodes one more element of a list, without committing it. */
+  void append(OpenList list, @Nullable Object element) {
+    wroteGraph = list.graph != null;
+    startValue("ArrayList");
+    if (list.graph != null) {
+      graphs().append(list, list.graph, element);
+    } else {
+      classes.resume(list);
+      path.enter(list.count());
+      kryo.writeClassAndObject(list.elements.output, element);
+    }
+  }
+
+  /** Returns whether a value that is refused as a tree may be encoded as a graph. */
+  boolean allowsGraphs() {
+    return allowsGraphs.getAsBoolean();
+  }
+
   private void writeGraph(Output target, Object value) {
     wroteGraph = true;
     path.reset(rootName(value.getClass()));

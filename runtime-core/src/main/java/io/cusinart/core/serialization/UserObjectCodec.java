@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.internal.handles.Captures;
+import io.cusinart.core.internal.handles.ListEncoder;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.SerializationSettings;
@@ -143,6 +144,11 @@ public final class UserObjectCodec {
   /** Like {@link #writer}, for inputs, which may contain shared results. */
   public BatchEncoder inputWriter() {
     return new BatchEncoder(this, acquireSession(), settings.maxBytes(), true);
+  }
+
+  /** Returns an encoder for this number of lists. It must be closed once. */
+  public ListEncoder listWriter(int count) {
+    return new OpenLists(this, acquireSession(), count);
   }
 
   /**

@@ -157,6 +157,12 @@ final class WireClasses implements ClassResolver {
     wroteHashed = false;
   }
 
+  /** Continues the tables of class names of a list, until the next reset. */
+  void resume(OpenList list) {
+    names.resume(list.names);
+    capturingClasses.resume(list.capturingClasses);
+  }
+
   @Override
   public @Nullable Registration writeClass(Output output, @Nullable Class type) {
     if (type == null) {
