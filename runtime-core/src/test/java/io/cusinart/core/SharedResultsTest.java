@@ -372,7 +372,7 @@ final class SharedResultsTest {
       assertThat(hash(unread, on(1)).join()).isEqualTo(hash(unread, on(2)).join());
       assertThatThrownBy(() -> hash(read, Options.DEFAULT).join())
           .isInstanceOf(RuntimeFailure.ResultLost.class)
-          .hasMessageContainingAll("[dice]", "differs");
+          .hasMessageContainingAll("[dice]", "differs", "Set.copyOf", "enums");
     }
   }
 

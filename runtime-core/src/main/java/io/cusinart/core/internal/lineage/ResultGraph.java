@@ -162,7 +162,7 @@ final class ResultGraph {
           node,
           new InputGate.Failed(
               node.lost(
-                  "was lost, and its recomputation differs from what was already read; make the computation deterministic")));
+                  "was lost, and its recomputation differs from what was already read; make the computation deterministic: use no clock or unseeded random numbers, and sort the elements of Set.of, Set.copyOf, Map.of and of hashed sets or maps of enums, whose order differs between JVMs")));
     } else {
       if (node.version == null && lineage.containsKey(node)) {
         addWeight(node, (long) ENTRY_BYTES * summary.sizes().length);
