@@ -5,6 +5,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.engine.NodeEngine;
@@ -190,6 +191,7 @@ public final class RunningNode implements AutoCloseable {
             rejoinState.data().map(data -> data.path().resolve("spilled-results")));
     rejoinState.services().provideBuiltIn(BlockService.class, blocks);
     rejoinState.services().provideBuiltIn(InputLoader.class, blocks);
+    rejoinState.services().provideBuiltIn(TaskMemory.class, blocks.taskMemory());
     node.engine.startServices(
         node.services, shared, rejoinState.services(), rejoinState.settings().worker());
     rejoinState.programs().start(rejoinState, node.services, shared, () -> node.current);

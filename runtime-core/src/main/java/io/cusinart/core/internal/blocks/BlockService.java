@@ -6,6 +6,7 @@ import io.cusinart.api.Parts;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
@@ -13,6 +14,7 @@ import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.UnstorableResult;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -39,10 +41,17 @@ public final class BlockService implements InputLoader {
   private static final long MIN_FREE_DISK_BYTES = 1L << 30;
   private static final long RECENT_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /** The intervals at which results give way to data that services have stored after them. */
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  private static final Duration IDLE_TICK = Duration.ofSeconds(1);
+
   private final KernelServices kernel;
   private final SharedValues shared;
   private final UserObjectCodec codec;
   private final SpillFiles files;
+  private final HeapReserve reserve = new HeapReserve();
+  private final BlockStore.Limits limits;
   private final BlockStore store;
   private final BlockServer server;
   private final ResultFetcher fetcher;
@@ -63,6 +72,7 @@ public final class BlockService implements InputLoader {
     this.kernel = kernel;
     this.shared = shared;
     this.codec = codec;
+    this.limits = new ResultMemory(settings, kernel.maxHeapBytes(), NodeMemory.of(kernel), reserve);
     this.spilledNanos = kernel.scheduler().nanoTime() - RECENT_NANOS;
     this.files = new SpillFiles(directory, settings.maxDiskBytes(), MIN_FREE_DISK_BYTES);
     LongConsumer onSpill =
@@ -70,7 +80,7 @@ public final class BlockService implements InputLoader {
             "cusinart_shared_spilled_bytes_total", "Shared results written to disk", spilledBytes);
     this.store =
         new BlockStore(
-            settings.effectiveMaxMemoryBytes(kernel.maxHeapBytes()),
+            limits,
             files,
             shared::dropResult,
             onSpill.andThen(_ -> spilledNanos = kernel.scheduler().nanoTime()));
@@ -84,6 +94,12 @@ public final class BlockService implements InputLoader {
                 "cusinart_shared_fetched_bytes_total",
                 "Shared results fetched from other nodes",
                 fetchedBytes));
+    registerUsage();
+    shared.readResultsWith((ref, valueCodec) -> decode(inputs.find(ref), valueCodec));
+    var _ = kernel.scheduler().after(IDLE_TICK, this::giveWay);
+  }
+
+  private void registerUsage() {
     Metrics metrics = kernel.metrics();
     var _ =
         metrics.gauge(
@@ -101,7 +117,29 @@ public final class BlockService implements InputLoader {
             .register(
                 BlockUsage.SERVICE,
                 new BlockUsageCommand(kernel.membership(), server.client(), this::usage));
-    shared.readResultsWith((ref, valueCodec) -> decode(inputs.find(ref), valueCodec));
+  }
+
+  private void giveWay() {
+    boolean idle = store.memoryBytes() <= limits.minBytes();
+    try {
+      if (!idle) {
+        store.shrinkTo(limits.maxBytes());
+      }
+    } finally {
+      var _ = kernel.scheduler().after(idle ? IDLE_TICK : TICK, this::giveWay);
+    }
+  }
+
+  /** Returns the service for tasks that keep many elements, for which results leave the heap. */
+  public TaskMemory taskMemory() {
+    return new WorkerTaskMemory(
+        this::callerCodec, reserve, () -> store.shrinkTo(limits.minBytes()));
+  }
+
+  private UserObjectCodec callerCodec() {
+    CallingBody body = BodyThreads.caller();
+    TaskScope.Build build = body == null ? null : body.build();
+    return build == null ? codec : build.codecs().values();
   }
 
   private LongConsumer counter(String name, String help, AtomicLong total) {
@@ -126,11 +164,8 @@ public final class BlockService implements InputLoader {
    * Stores what a computation has returned. Returns its summary, or an {@link UnstorableResult}.
    */
   Object store(@Nullable Object result, TaskContext task) {
-    CallingBody body = BodyThreads.caller();
-    TaskScope.Build build = body == null ? null : body.build();
-    UserObjectCodec valueCodec = build == null ? codec : build.codecs().values();
     int partCount = result instanceof Parts<?> parts ? parts.count() : 1;
-    try (var writer = new ResultWriter(store, valueCodec, task, partCount)) {
+    try (var writer = new ResultWriter(store, callerCodec(), task, partCount)) {
       if (result instanceof Parts<?> parts) {
         try (var _ = parts.elements()) {
           writer.writeParts(parts);

@@ -13,6 +13,8 @@ public record BlockSettings(long maxMemoryBytes, long maxDiskBytes) {
   static final String MAX_MEMORY = "cusinart.shared.max-memory";
   static final String MAX_DISK = "cusinart.shared.max-disk";
 
+  private static final int GUARANTEE_DIVISOR = 32;
+
   /** Checks that the limits are not negative. */
   public BlockSettings {
     if (maxMemoryBytes < 0 || maxDiskBytes < 0) {
@@ -27,7 +29,22 @@ public record BlockSettings(long maxMemoryBytes, long maxDiskBytes) {
     return new BlockSettings(config.getBytes(MAX_MEMORY), config.getBytes(MAX_DISK));
   }
 
-  long effectiveMaxMemoryBytes(long heapBytes) {
+  /** Returns the heap that results may have, however much the node's services have stored. */
+  long guaranteedMemoryBytes(long heapBytes) {
+    return Math.min(effectiveMaxMemoryBytes(heapBytes), heapBytes / GUARANTEE_DIVISOR);
+  }
+
+  /**
+   * Returns the heap that results may have while others use so much of the node's memory budget. A
+   * configured limit above the budget enlarges it.
+   */
+  long memoryBytesBeside(long heapBytes, long budgetBytes, long usedBytes) {
+    long own = effectiveMaxMemoryBytes(heapBytes);
+    return Math.clamp(
+        Math.max(budgetBytes, own) - usedBytes, guaranteedMemoryBytes(heapBytes), own);
+  }
+
+  private long effectiveMaxMemoryBytes(long heapBytes) {
     return maxMemoryBytes == 0 ? heapBytes / 4 : maxMemoryBytes;
   }
 }

@@ -40,7 +40,20 @@ final class BlockStore {
   /** The bytes of a chunk. */
   record Piece(Payload bytes, boolean endsBlock) {}
 
-  private final long maxMemoryBytes;
+  /** The heap that the store may use. It changes over time. No method blocks. */
+  interface Limits {
+
+    /** Returns the bytes that may always stay in the heap. */
+    long minBytes();
+
+    /** Returns the bytes beyond which values must be written to disk. */
+    long maxBytes();
+
+    /** Returns whether all but the minimum should be written to disk, as far as that has room. */
+    boolean isHeapShort();
+  }
+
+  private final Limits limits;
   private final SpillFiles files;
   private final LongConsumer onDelete;
   private final LongConsumer onSpill;
@@ -59,8 +72,8 @@ final class BlockStore {
    * @param onDelete receives the id of each value that was deleted
    * @param onSpill receives the number of bytes of each write to disk
    */
-  BlockStore(long maxMemoryBytes, SpillFiles files, LongConsumer onDelete, LongConsumer onSpill) {
-    this.maxMemoryBytes = maxMemoryBytes;
+  BlockStore(Limits limits, SpillFiles files, LongConsumer onDelete, LongConsumer onSpill) {
+    this.limits = limits;
     this.files = files;
     this.onDelete = onDelete;
     this.onSpill = onSpill;
@@ -99,11 +112,19 @@ final class BlockStore {
         memoryBytes += length + CHUNK_OVERHEAD_BYTES;
         inMemory.addLast(value);
       }
-      if (memoryBytes <= maxMemoryBytes) {
+      if (memoryBytes <= limits.minBytes()) {
         return;
       }
     }
-    makeRoom();
+    if (limits.isHeapShort()) {
+      shrinkTo(limits.minBytes());
+    }
+    makeRoom(limits.maxBytes());
+  }
+
+  /** Writes values to disk until so many bytes are left in the heap, or the disk is full. */
+  void shrinkTo(long bytes) {
+    var _ = spillDownTo(bytes);
   }
 
   /** Makes a complete value available under its key. It stays pinned. */
@@ -234,23 +255,38 @@ final class BlockStore {
     }
   }
 
-  private void makeRoom() {
+  private void makeRoom(long maxBytes) {
+    Optional<String> problem = spillDownTo(maxBytes);
+    while (problem.isPresent()) {
+      if (!dropOldestCopy()) {
+        throw new StoreFullException(maxBytes, problem.get());
+      }
+      problem = spillDownTo(maxBytes);
+    }
+  }
+
+  /** Returns the reason why more than these bytes are left in the heap, if any. */
+  private Optional<String> spillDownTo(long bytes) {
+    if (memoryBytes() <= bytes) {
+      return Optional.empty();
+    }
     spilling.lock();
     try {
-      for (StoredValue oldest = pinOldest(); oldest != null; oldest = pinOldest()) {
+      for (StoredValue oldest = pinOldest(bytes); oldest != null; oldest = pinOldest(bytes)) {
         Optional<String> problem = spillAndUnpin(oldest);
-        if (problem.isPresent() && !dropOldestCopy()) {
-          throw new StoreFullException(maxMemoryBytes, problem.get());
+        if (problem.isPresent()) {
+          return problem;
         }
       }
+      return Optional.empty();
     } finally {
       spilling.unlock();
     }
   }
 
   /** Pins the value that must be spilled next, or returns null if the heap has room. */
-  private synchronized @Nullable StoredValue pinOldest() {
-    if (memoryBytes <= maxMemoryBytes) {
+  private synchronized @Nullable StoredValue pinOldest(long maxBytes) {
+    if (memoryBytes <= maxBytes) {
       return null;
     }
     StoredValue oldest = inMemory.getFirst();

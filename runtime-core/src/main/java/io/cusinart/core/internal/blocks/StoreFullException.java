@@ -8,8 +8,8 @@ final class StoreFullException extends RuntimeException {
   /** Creates an exception that tells why nothing can be written to disk. */
   StoreFullException(long maxMemoryBytes, String reason) {
     super(
-        "shared results exceed %s (%s bytes) and cannot be written to disk: %s; close results earlier, free disk space, or raise %s"
-            .formatted(BlockSettings.MAX_MEMORY, maxMemoryBytes, reason, BlockSettings.MAX_DISK),
+        "shared results exceed the %s bytes that %s and the stored data of services leave them, and cannot be written to disk: %s; close results earlier, free disk space, or raise %s"
+            .formatted(maxMemoryBytes, BlockSettings.MAX_MEMORY, reason, BlockSettings.MAX_DISK),
         null,
         false,
         false);

@@ -23,9 +23,16 @@ final class BlockStoreTest {
 
   @TempDir private Path directory;
 
+  private record Limits(long minBytes, long maxBytes, boolean isHeapShort)
+      implements BlockStore.Limits {}
+
   private BlockStore store(long maxMemoryBytes, long maxDiskBytes, long minFreeBytes) {
+    return store(new Limits(0, maxMemoryBytes, false), maxDiskBytes, minFreeBytes);
+  }
+
+  private BlockStore store(Limits limits, long maxDiskBytes, long minFreeBytes) {
     return new BlockStore(
-        maxMemoryBytes,
+        limits,
         new SpillFiles(Optional.of(directory), maxDiskBytes, minFreeBytes),
         _ -> {},
         _ -> {});
@@ -87,6 +94,29 @@ final class BlockStoreTest {
     assertThatThrownBy(() -> put(store, 1, 10 * KIB, StoredValue.Kind.ORIGINAL))
         .hasMessageContaining("must stay free");
     assertThat(store.memoryBytes()).isZero();
+  }
+
+  @Test
+  void aShortHeapSpillsAsFarAsTheDiskHasRoomAndFailsNothing() {
+    BlockStore store = store(new Limits(KIB, 100 * KIB, true), 15 * KIB, 0);
+
+    put(store, 1, 10 * KIB, StoredValue.Kind.ORIGINAL);
+    assertThat(store.memoryBytes()).isZero();
+    put(store, 2, 10 * KIB, StoredValue.Kind.ORIGINAL);
+    assertThat(store.diskBytes()).isEqualTo(10 * KIB);
+    assertThat(store.runs()).hasSize(2);
+  }
+
+  @Test
+  void resultsGetWhatStoredDataLeavesOfTheBudget() {
+    var unset = new BlockSettings(0, 0);
+
+    assertThat(unset.memoryBytesBeside(3_200, 1_760, 0)).isEqualTo(800);
+    assertThat(unset.memoryBytesBeside(3_200, 1_760, 1_500)).isEqualTo(260);
+    assertThat(unset.memoryBytesBeside(3_200, 1_760, 2_000)).isEqualTo(100);
+    assertThat(new BlockSettings(2_000, 0).memoryBytesBeside(3_200, 1_760, 0)).isEqualTo(2_000);
+    assertThat(new BlockSettings(2_000, 0).memoryBytesBeside(3_200, 1_760, 500)).isEqualTo(1_500);
+    assertThat(new BlockSettings(10, 0).memoryBytesBeside(3_200, 1_760, 2_000)).isEqualTo(10);
   }
 
   @Test
