@@ -12,6 +12,7 @@ import io.cusinart.api.TaskContext;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,15 +28,18 @@ import java.util.stream.Stream;
  * Immutable.
  *
  * <p><b>Evaluation.</b> Nothing runs until {@link #cache} or a terminal operation is called: {@link
- * #collectPartitions}, {@link #aggregate}, {@link #reduce}, {@link #count}, {@link #stream} or
- * {@link #toList}. Each of them computes the dataset again, from its sources or the last cached
- * dataset. The steps between two shuffles form a <i>stage</i>, which is a job with one task for
- * each partition. The first failure cancels the rest, and is thrown as by {@link
+ * #collectPartitions}, {@link #aggregate}, {@link #reduce}, {@link #count}, {@link #top}, {@link
+ * #stream} or {@link #toList}. Each of them computes the dataset again, from its sources or the
+ * last cached dataset. The steps between two shuffles form a <i>stage</i>, which is a job with one
+ * task for each partition. The first failure cancels the rest, and is thrown as by {@link
  * ExecutionEngine#mapAll}.
  *
  * <p><b>Functions</b> are sent to the workers like computations, and may run more than once. They
  * must be deterministic, because a lost partition is computed again. If it then differs from the
  * one that was read before, the operation fails with {@link RuntimeFailure.ResultLost}.
+ *
+ * <p>A reader or a function may <b>reuse an object</b> for the next element, because the operations
+ * of this class encode or copy what they keep.
  *
  * <p><b>Keys</b> of {@link #reduceByKey}, {@link #groupBy} and {@link #join} are compared with
  * {@code equals}, and hashed by their content. A key is a string, a primitive's wrapper, a big
@@ -97,6 +101,32 @@ public final class Dataset<T> implements AutoCloseable {
      * @throws Exception any exception fails the task
      */
     R apply(int index, Stream<A> elements, TaskContext task) throws Exception;
+  }
+
+  /**
+   * A comparator that can be sent to a worker, unlike those that the methods of {@link Comparator}
+   * return.
+   *
+   * @param <A> type of the compared elements
+   */
+  @FunctionalInterface
+  public interface Ordering<A> extends Comparator<A>, Serializable {
+
+    /** Returns the ascending order of a key, which must not be null. */
+    static <A, K extends Comparable<? super K>> Ordering<A> by(Mapper<? super A, ? extends K> key) {
+      return new Orderings.ByKey<A, K>(requireNonNull(key, "key"));
+    }
+
+    /** Returns this order, with its ties in the ascending order of a key. */
+    default <K extends Comparable<? super K>> Ordering<A> thenBy(
+        Mapper<? super A, ? extends K> key) {
+      return new Orderings.Chained<>(this, Ordering.<A, K>by(key));
+    }
+
+    @Override
+    default Ordering<A> reversed() {
+      return new Orderings.Reversed<>(this);
+    }
   }
 
   private final ExecutionEngine engine;
@@ -232,6 +262,7 @@ public final class Dataset<T> implements AutoCloseable {
    * partition in memory.
    *
    * @param value must not return null, nor must {@code f}
+   * @param f receives copies of the values, so it may modify and return one of its arguments
    * @throws RuntimeFailure.Invalid if the numbers of partitions before and after the shuffle have a
    *     product above 250,000
    */
@@ -250,13 +281,17 @@ public final class Dataset<T> implements AutoCloseable {
    * @throws RuntimeFailure.Invalid if the shuffle is too wide, as for {@link #reduceByKey}
    */
   public <K> Dataset<Map.Entry<K, List<T>>> groupBy(Mapper<? super T, ? extends K> key) {
-    return shuffle(List.of(keyedBy(key)), new PartitionReaders.Grouper<K, T>());
+    var step = new Steps.Keying<T, K>(requireNonNull(key, "key"));
+    return shuffle(List.of(then(step).plan), new PartitionReaders.Grouper<K, T>());
   }
 
   /**
    * Returns the result of a function for each pair of elements with equal keys: an inner join. A
    * task holds its partition of {@code other} in memory, so that should be the smaller dataset. The
    * result has the options of this dataset, or else those of the other.
+   *
+   * <p>If the keys of the two sides have no type in common, such as {@code Integer} and {@code
+   * Long}, computing the result fails with a message that names both.
    *
    * @throws RuntimeFailure.Invalid if the shuffle is too wide, as for {@link #reduceByKey}
    */
@@ -277,7 +312,7 @@ public final class Dataset<T> implements AutoCloseable {
   }
 
   private <K> Plan keyedBy(Mapper<? super T, ? extends K> key) {
-    return then(new Steps.Keying<T, K>(requireNonNull(key, "key"))).plan;
+    return then(Steps.<T, K>joinKeying(requireNonNull(key, "key"))).plan;
   }
 
   private <R> Dataset<R> shuffle(List<Plan> sides, DistributedComputation<?, Stream<R>> reducer) {
@@ -329,6 +364,21 @@ public final class Dataset<T> implements AutoCloseable {
   /** Returns the number of elements. Blocks. */
   public long count() {
     return collectPartitions(new Steps.Counting<>()).stream().mapToLong(Long::longValue).sum();
+  }
+
+  /**
+   * Returns the first {@code count} elements in an order, or all if there are fewer, as an
+   * unmodifiable list. Ties keep the order of the dataset. Each partition returns up to {@code
+   * count} elements to the calling thread, which merges them. Blocks.
+   *
+   * @throws IllegalArgumentException if {@code count} is negative
+   */
+  public List<T> top(int count, Ordering<? super T> order) {
+    if (count < 0) {
+      throw new IllegalArgumentException("count must be 0 or more but is " + count);
+    }
+    var top = new Top<T>(count, requireNonNull(order, "order"));
+    return top.merge(collectPartitions(top));
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +48,7 @@ final class KeyHash {
     if (key == null) {
       throw new RuntimeFailure.Invalid("a key is null; filter such elements out, or " + ADVICE);
     }
-    return Integer.remainderUnsigned(mix(hash(key)), count);
+    return KeyTypes.isSummary(key) ? 0 : Integer.remainderUnsigned(mix(hash(key)), count);
   }
 
   /** The finalizer of MurmurHash3, which spreads regular keys such as multiples of the count. */
@@ -92,13 +93,24 @@ final class KeyHash {
   private static int hashComponents(Record key) {
     int hash = 1;
     for (Method accessor : ACCESSORS.get(key.getClass())) {
-      try {
-        hash = append(hash, accessor.invoke(key));
-      } catch (ReflectiveOperationException failed) {
-        throw new IllegalStateException("cannot read a key with " + accessor, failed);
-      }
+      hash = append(hash, componentOf(key, accessor));
     }
     return hash;
+  }
+
+  /** Passes the accessor and the value of each component of a key to an action. */
+  static void forEachComponent(Record key, BiConsumer<Method, @Nullable Object> action) {
+    for (Method accessor : ACCESSORS.get(key.getClass())) {
+      action.accept(accessor, componentOf(key, accessor));
+    }
+  }
+
+  private static @Nullable Object componentOf(Record key, Method accessor) {
+    try {
+      return accessor.invoke(key);
+    } catch (ReflectiveOperationException failed) {
+      throw new IllegalStateException("cannot read a key with " + accessor, failed);
+    }
   }
 
   private static List<Method> accessorsOf(Class<?> type) {

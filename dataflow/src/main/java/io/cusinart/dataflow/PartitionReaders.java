@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  */
 final class PartitionReaders {
 
+  private static final String MORE_PARTITIONS =
+      "call withShufflePartitions with a higher count before it";
+
   private PartitionReaders() {}
 
   /**
@@ -67,8 +70,12 @@ final class PartitionReaders {
     @Override
     public Stream<Map.Entry<K, V>> execute(Fetched<K, V, V> parts, TaskContext task) {
       var values = new LinkedHashMap<K, V>();
+      var guard = new HeapGuard(task, "the keys of one partition of reduceByKey", MORE_PARTITIONS);
       PartIterator.stream(parts.left())
-          .forEachOrdered(each -> Steps.combine(values, each.getKey(), each.getValue(), f));
+          .forEachOrdered(each -> {
+            Steps.combine(values, each.getKey(), each.getValue(), f);
+            guard.onAdded();
+          });
       return entriesOf(values);
     }
   }
@@ -78,7 +85,12 @@ final class PartitionReaders {
       implements DistributedComputation<Fetched<K, T, T>, Stream<Map.Entry<K, List<T>>>> {
     @Override
     public Stream<Map.Entry<K, List<T>>> execute(Fetched<K, T, T> parts, TaskContext task) {
-      return entriesOf(group(parts.left(), new LinkedHashMap<>()));
+      var guard =
+          new HeapGuard(
+              task,
+              "the groups of one partition of groupBy",
+              MORE_PARTITIONS + ", use reduceByKey if a key is frequent");
+      return entriesOf(group(PartIterator.stream(parts.left()), new LinkedHashMap<>(), guard));
     }
   }
 
@@ -87,9 +99,25 @@ final class PartitionReaders {
       implements DistributedComputation<Fetched<K, T, U>, Stream<R>> {
     @Override
     public Stream<R> execute(Fetched<K, T, U> parts, TaskContext task) {
-      Map<K, List<U>> table = group(parts.right(), new HashMap<>());
+      var leftTypes = new KeyTypes();
+      var rightTypes = new KeyTypes();
+      Map<K, List<U>> table =
+          group(
+              PartIterator.stream(parts.right())
+                  .filter(each -> !rightTypes.addIfSummary(each.getKey())),
+              new HashMap<>(),
+              new HeapGuard(
+                  task,
+                  "the right elements of one partition of a join",
+                  MORE_PARTITIONS + ", put the smaller dataset on the right"));
       return PartIterator.stream(parts.left())
           .mapMulti((left, next) -> {
+            // The types are known only if each mapper has sent its summary.
+            if (leftTypes.addIfSummary(left.getKey())
+                && leftTypes.summaries() == parts.left().size()
+                && rightTypes.summaries() == parts.right().size()) {
+              leftTypes.requireMatch(rightTypes);
+            }
             for (U right : table.getOrDefault(left.getKey(), List.of())) {
               next.accept(f.apply(left.getValue(), right));
             }
@@ -98,10 +126,11 @@ final class PartitionReaders {
   }
 
   private static <K, T> Map<K, List<T>> group(
-      List<Shared<Iterable<Map.Entry<K, T>>>> parts, Map<K, List<T>> groups) {
-    PartIterator.stream(parts)
-        .forEachOrdered(each ->
-            groups.computeIfAbsent(each.getKey(), _ -> new ArrayList<>(1)).add(each.getValue()));
+      Stream<Map.Entry<K, T>> entries, Map<K, List<T>> groups, HeapGuard guard) {
+    entries.forEachOrdered(each -> {
+      groups.computeIfAbsent(each.getKey(), _ -> new ArrayList<>(1)).add(each.getValue());
+      guard.onAdded();
+    });
     return groups;
   }
 

@@ -80,8 +80,32 @@ final class Steps {
       implements PartitionFunction<T, Stream<R>> {
     @Override
     public Stream<R> apply(int index, Stream<T> elements, TaskContext task) throws Exception {
-      return interruptible(f.apply(index, elements, task).sequential()).onClose(elements::close);
+      Stream<R> result = f.apply(index, elements, task).sequential();
+      return interruptible(f.getClass() == Keying.class ? withKeyTypes(result) : result)
+          .onClose(elements::close);
     }
+  }
+
+  /**
+   * Returns the step that pairs the elements of a join with their keys, and appends a summary of
+   * the {@link KeyTypes}. It has no class of its own, so that workers that know no summaries can
+   * run it too.
+   */
+  static <T, K> PartitionFunction<T, Stream<Map.Entry<K, T>>> joinKeying(
+      Mapper<? super T, ? extends K> key) {
+    return new PartitionMapping<>(new Keying<T, K>(key));
+  }
+
+  @SuppressWarnings("unchecked") // The elements are entries, and no function sees the summary.
+  private static <E> Stream<E> withKeyTypes(Stream<E> entries) {
+    Gatherer.Integrator.Greedy<KeyTypes, E, E> add =
+        (types, entry, next) -> {
+          types.add(((Map.Entry<?, ?>) entry).getKey());
+          return next.push(entry);
+        };
+    return entries.gather(
+        Gatherer.ofSequential(
+            KeyTypes::new, add, (types, next) -> next.push((E) Map.entry(types.toSummary(), ""))));
   }
 
   /**
@@ -102,9 +126,22 @@ final class Steps {
       implements PartitionFunction<T, Stream<Map.Entry<K, V>>> {
     @Override
     public Stream<Map.Entry<K, V>> apply(int index, Stream<T> elements, TaskContext task) {
+      var snapshots = new Snapshots(task);
+      var guard =
+          new HeapGuard(
+              task,
+              "the keys and values that reduceByKey combines before its shuffle",
+              "read more and smaller sources");
       Gatherer.Integrator.Greedy<Map<K, V>, T, Map.Entry<K, V>> add =
           (values, element, next) -> {
-            combine(values, key.apply(element), value.apply(element), f);
+            K k = key.apply(element);
+            V added = snapshots.of(requireValue(value.apply(element)));
+            if (values.computeIfPresent(k, (_, sum) -> requireValue(f.apply(sum, added))) == null) {
+              values.put(snapshots.of(k), added);
+              guard.onAdded();
+            } else if (!(added instanceof Number)) {
+              guard.onAdded(); // The combined value may have grown.
+            }
             if (values.size() >= MAX_COMBINED_KEYS) {
               flush(values, next::push);
             }
@@ -132,7 +169,7 @@ final class Steps {
   record Reducing<T>(Combiner<T> f) implements PartitionFunction<T, Optional<T>> {
     @Override
     public Optional<T> apply(int index, Stream<T> elements, TaskContext task) {
-      return elements.reduce(f);
+      return elements.map(new Snapshots(task)::of).reduce(f);
     }
   }
 

@@ -14,16 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Datasets on workers in separate JVMs, which are killed. */
 @Tag("long")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DatasetFaultsIT {
 
   @RegisterExtension
@@ -70,9 +66,7 @@ final class DatasetFaultsIT {
         .allMatch(each -> each.getValue() == 300);
   }
 
-  /** Runs last, because the full heap may stop a worker. */
   @Test
-  @Order(Integer.MAX_VALUE)
   void aKeyWithMostElementsIsReducedButItsGroupExceedsTheHeap() {
     Dataset<long[]> rows = range(12, 50_000).map(i -> longsOf(i % 10 == 0 ? i : -1));
 
@@ -83,7 +77,7 @@ final class DatasetFaultsIT {
         .containsExactly(Map.entry(-1L, 540_000));
     assertThatThrownBy(() -> rows.groupBy(row -> row[0]).count())
         .isInstanceOf(RuntimeFailure.class)
-        .hasMessageMatching("(?is).*(memory|heap).*");
+        .hasMessageContainingAll("groupBy do not fit into the heap", "withShufflePartitions");
   }
 
   private static long[] longsOf(long first) {

@@ -15,17 +15,23 @@ import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.jobs.JobStatus;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.dataflow.Dataset.Mapper;
+import io.cusinart.dataflow.Dataset.Ordering;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
 import io.cusinart.testkit.report.LongRuns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -162,6 +168,166 @@ final class DatasetTest {
       assertThat(cached.map(each -> ++each[0]).toList()).containsExactly(2, 3);
       assertThat(cached.map(each -> ++each[0]).toList()).containsExactly(2, 3);
     }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Row(long[] cells) {}
+
+  /** The numbers below 3,000, from readers that fill one array again for each of them. */
+  private Dataset<long[]> reusedRows() {
+    return Dataset.read(
+        engine,
+        List.of(0, 1_500),
+        (first, _) -> {
+          var row = new long[1];
+          return IntStream.range(first, first + 1_500)
+              .mapToObj(i -> {
+                row[0] = i;
+                return row;
+              });
+        });
+  }
+
+  private static List<Long> numbersOf(List<long[]> rows) {
+    return rows.stream().map(row -> row[0]).toList();
+  }
+
+  @Test
+  void aReusedElementIsStoredAsItWasWhenItWasProduced() {
+    Dataset<long[]> rows = reusedRows();
+    List<Long> all = rows.map(row -> row[0]).toList();
+
+    assertThat(numbersOf(rows.toList())).isEqualTo(all);
+    try (Dataset<long[]> cached = rows.cache()) {
+      assertThat(numbersOf(cached.toList())).isEqualTo(all);
+    }
+    assertThat(
+            numbersOf(rows.groupBy(row -> row[0] % 7).flatMap(e -> e.getValue().stream()).toList()))
+        .containsExactlyInAnyOrderElementsOf(all);
+    assertThat(rows.join(rows, a -> a[0], b -> b[0], (a, b) -> a[0] + b[0]).reduce(Long::sum))
+        .contains(2_999L * 3_000);
+  }
+
+  @Test
+  void stepsThatKeepAReusedElementCopyIt() {
+    Dataset<Row> rows = reusedRows().map(Row::new);
+    Dataset.Combiner<Row> least = (a, b) -> a.cells()[0] <= b.cells()[0] ? a : b;
+
+    assertThat(rows.reduce(least).orElseThrow().cells()).containsExactly(0);
+    assertThat(rows.top(2, Ordering.by(row -> row.cells()[0])))
+        .map(row -> row.cells()[0])
+        .containsExactly(0L, 1L);
+    assertThat(
+            rows.reduceByKey(row -> row.cells()[0] % 3, row -> row, least)
+                .map(each -> each.getValue().cells()[0])
+                .toList())
+        .containsExactlyInAnyOrder(0L, 1L, 2L);
+  }
+
+  @Test
+  void aReusedKeyIsCombinedByItsContent() {
+    Dataset<List<Integer>> keys =
+        range(3_000, 2)
+            .mapPartitions((_, part, _) -> {
+              var key = new ArrayList<>(List.of(0));
+              return part.map(x -> {
+                key.set(0, x % 3);
+                return key;
+              });
+            });
+
+    assertThat(keys.reduceByKey(key -> key, _ -> 1, Integer::sum).toList())
+        .containsExactlyInAnyOrder(
+            Map.entry(List.of(0), 1_000),
+            Map.entry(List.of(1), 1_000),
+            Map.entry(List.of(2), 1_000));
+    assertThat(keys.groupBy(key -> key).map(each -> each.getValue().size()).toList())
+        .containsExactly(1_000, 1_000, 1_000);
+  }
+
+  @Test
+  void aCombinerMayAddIntoAValueThatTwoKeysShare() {
+    var one = new long[] {1};
+    var sums =
+        Dataset.of(engine, List.of("a", "b", "b", "b"), 1)
+            .reduceByKey(
+                key -> key,
+                _ -> one,
+                (a, b) -> {
+                  a[0] += b[0];
+                  return a;
+                });
+
+    assertThat(sums.map(each -> each.getKey() + each.getValue()[0]).toList())
+        .containsExactlyInAnyOrder("a1", "b3");
+  }
+
+  private sealed interface Id {}
+
+  private record Small(int value) implements Id {}
+
+  private record Large(long value) implements Id {}
+
+  private record Pair<A>(String name, A value) {}
+
+  /** Joins one element with one, so that different keys hardly meet in a reducer. */
+  private long joinOne(Mapper<Integer, Object> left, Mapper<Integer, Object> right) {
+    return range(1, 2).withShufflePartitions(8).join(range(1, 3), left, right, (a, _) -> a).count();
+  }
+
+  private void assertJoinFails(
+      Mapper<Integer, Object> left, Mapper<Integer, Object> right, String place, String rightType) {
+    assertThatThrownBy(() -> joinOne(left, right))
+        .isInstanceOf(RuntimeFailure.class)
+        .hasMessageContaining(
+            place
+                + " has the type java.lang.Integer on the left and "
+                + rightType
+                + " on the right");
+  }
+
+  @Test
+  void keysOfTwoTypesFailAJoinWhereverTheyAreSent() {
+    assertJoinFails(x -> x, x -> x + 7L, "the key", "java.lang.Long");
+    assertJoinFails(x -> x, String::valueOf, "the key", "java.lang.String");
+    assertJoinFails(x -> List.of("a", x), x -> List.of("a", x + 0L), "key[1]", "java.lang.Long");
+    assertJoinFails(x -> Map.entry(x, ""), _ -> Map.entry(0L, ""), "key.key", "java.lang.Long");
+    assertJoinFails(
+        x -> new Pair<>("a", List.of(x)),
+        _ -> new Pair<>("a", List.of(0.0)),
+        "key.Pair.value[0]",
+        "java.lang.Double");
+  }
+
+  @Test
+  void keysOfOneTypeMayHaveDifferentClasses() {
+    assertThat(joinOne(x -> List.of(x), x -> new ArrayList<>(List.of(x)))).isOne();
+    assertThat(joinOne(x -> Arrays.asList(x, null), x -> List.of(x, "a", 1))).isZero();
+    assertThat(joinOne(x -> new Small(x), x -> new Large(x))).isZero();
+    assertThat(joinOne(_ -> ZoneOffset.UTC, _ -> ZoneId.of("Europe/Oslo"))).isZero();
+    Mapper<Integer, Object> mixed = x -> x == 0 ? "zero" : x;
+    assertThat(range(2, 2).join(range(9, 3), mixed, x -> x, (a, _) -> a).toList())
+        .containsExactly(1);
+  }
+
+  @Test
+  void topReturnsWhatAStableSortBeginsWith() {
+    var random = new Random(1);
+    List<Pair<Integer>> all =
+        IntStream.range(0, 200).mapToObj(i -> new Pair<>("n" + i, random.nextInt(20))).toList();
+    Dataset<Pair<Integer>> pairs = Dataset.of(engine, all, 4);
+    Ordering<Pair<Integer>> descending =
+        Ordering.<Pair<Integer>, Integer>by(Pair::value).reversed();
+
+    for (int count : List.of(0, 25, Integer.MAX_VALUE)) {
+      assertThat(pairs.top(count, descending))
+          .isEqualTo(
+              all.stream().sorted(Comparator.comparingInt(p -> -p.value())).limit(count).toList());
+    }
+    assertThat(range(10, 3).top(3, Ordering.by((Integer x) -> x % 2).thenBy(x -> -x)))
+        .containsExactly(8, 6, 4);
+    assertThat(range(10, 3).top(1, (a, b) -> b.compareTo(a))).containsExactly(9);
+    assertThatIllegalArgumentException().isThrownBy(() -> pairs.top(-1, descending));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.cusinart.api.SharedResult;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.dataflow.Dataset;
+import io.cusinart.dataflow.Dataset.Ordering;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -130,6 +131,17 @@ final class DataflowGuideTest {
     // end::options
 
     assertThat(rows).hasToString("[Oslo=12]");
+  }
+
+  @Test
+  void theLargestOrdersComeFirst() {
+    var orders = Dataset.of(engine, List.of(new Order(2, 7), new Order(3, 5), new Order(1, 7)), 2);
+    // tag::top
+    Ordering<Order> largestFirst = Ordering.by(Order::cents).reversed().thenBy(Order::customer);
+    List<Order> largest = orders.top(10, largestFirst);
+    // end::top
+
+    assertThat(largest).map(Order::customer).containsExactly(1L, 2L, 3L);
   }
 
   /** The matrix min(row, column) + 1, whose Cholesky factor has ones in its lower triangle. */

@@ -17,7 +17,7 @@ final class AllowListHint {
       return "send a copy, made by new ArrayList<>(it), Set.copyOf or Map.copyOf";
     }
     if (Comparator.class.isAssignableFrom(type)) {
-      return "make it a record or an enum of the application that implements Comparator";
+      return "make it a record or an enum of the application that implements Comparator, or build it with Dataset.Ordering.by";
     }
     if (Throwable.class.isAssignableFrom(type)) {
       return ofException();

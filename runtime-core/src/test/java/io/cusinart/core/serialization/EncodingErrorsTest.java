@@ -99,7 +99,7 @@ class EncodingErrorsTest {
         new TreeSet<>(Comparator.comparingInt(String::length)),
         "TreeSet[0]: a lambda of java.util.Comparator belongs to the platform and cannot be"
             + " allowed; make it a record or an enum of the application that implements"
-            + " Comparator");
+            + " Comparator, or build it with Dataset.Ordering.by");
   }
 
   @Test
