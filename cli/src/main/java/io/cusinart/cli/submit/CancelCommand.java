@@ -64,6 +64,10 @@ public final class CancelCommand implements Callable<Integer> {
     } catch (RuntimeFailure.Unavailable lost) {
       throw new RuntimeFailure.Indeterminate(
           "%s; %s may not be deleted, so repeat the command".formatted(lost.getMessage(), program));
+    } catch (RuntimeFailure.Invalid refused) {
+      throw new RuntimeFailure.Indeterminate(
+          "%s has ended but is not deleted (%s); its worker must be in the cluster, and may need an upgrade"
+              .formatted(program, refused.getMessage()));
     }
   }
 
