@@ -14,6 +14,7 @@ import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.blocks.BlockSettings;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.handles.InputLoader;
+import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -183,12 +184,14 @@ public final class RunningNode implements AutoCloseable {
     var node = new RunningNode(rejoinState, Incarnation.startFirst(rejoinState, START_TIMEOUTS));
     UserObjectCodec codec = rejoinState.programs().codec();
     var shared = new SharedValues(node.services, codec, codec.settings().maxBytes());
+    NodeMemory memory = NodeMemory.of(node.services);
     var blocks =
         new BlockService(
             node.services,
             shared,
             codec,
-            rejoinState.data().map(data -> data.path().resolve("spilled-results")));
+            rejoinState.data().map(data -> data.path().resolve("spilled-results")),
+            new BlockService.Budget(memory::limitBytes, memory::usedBytes));
     rejoinState.services().provideBuiltIn(BlockService.class, blocks);
     rejoinState.services().provideBuiltIn(InputLoader.class, blocks);
     rejoinState.services().provideBuiltIn(TaskMemory.class, blocks.taskMemory());

@@ -14,7 +14,6 @@ import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.UnstorableResult;
-import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -29,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +45,13 @@ public final class BlockService implements InputLoader {
   private static final Duration TICK = Duration.ofMillis(100);
 
   private static final Duration IDLE_TICK = Duration.ofSeconds(1);
+
+  /**
+   * The node's memory budget. Neither function blocks.
+   *
+   * @param usedBytes returns the part that stored data and buffers have taken
+   */
+  public record Budget(LongSupplier limitBytes, LongSupplier usedBytes) {}
 
   private final KernelServices kernel;
   private final SharedValues shared;
@@ -67,12 +74,16 @@ public final class BlockService implements InputLoader {
    * @param directory the place for results that do not fit into the heap; empty for a temporary one
    */
   public BlockService(
-      KernelServices kernel, SharedValues shared, UserObjectCodec codec, Optional<Path> directory) {
+      KernelServices kernel,
+      SharedValues shared,
+      UserObjectCodec codec,
+      Optional<Path> directory,
+      Budget budget) {
     BlockSettings settings = BlockSettings.from(kernel.config());
     this.kernel = kernel;
     this.shared = shared;
     this.codec = codec;
-    this.limits = new ResultMemory(settings, kernel.maxHeapBytes(), NodeMemory.of(kernel), reserve);
+    this.limits = new ResultMemory(settings, kernel.maxHeapBytes(), budget, reserve);
     this.spilledNanos = kernel.scheduler().nanoTime() - RECENT_NANOS;
     this.files = new SpillFiles(directory, settings.maxDiskBytes(), MIN_FREE_DISK_BYTES);
     LongConsumer onSpill =

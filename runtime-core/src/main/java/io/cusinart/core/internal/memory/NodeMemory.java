@@ -125,6 +125,16 @@ public final class NodeMemory {
     return current().report();
   }
 
+  /** Returns the limit for the stored data of all services on this node. */
+  public long limitBytes() {
+    return report().limitBytes();
+  }
+
+  /** Returns how much of that limit is taken by stored data, or borrowed by buffers. */
+  public long usedBytes() {
+    return report().storedBytes() + budget.borrowedBytes();
+  }
+
   /** Notes the report of another worker. */
   void receive(MemoryReport report) {
     others.put(report.node(), new Received(report, node.scheduler().nanoTime()));
