@@ -2,7 +2,7 @@ package io.cusinart.cli.driver;
 
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.files.DiskReserve;
+import io.cusinart.core.internal.code.DiskReserve;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

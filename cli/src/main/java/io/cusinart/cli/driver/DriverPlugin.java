@@ -3,7 +3,7 @@ package io.cusinart.cli.driver;
 import com.typesafe.config.Config;
 import io.cusinart.api.Stages;
 import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.files.DiskReserve;
+import io.cusinart.core.internal.code.DiskReserve;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.KernelServices;

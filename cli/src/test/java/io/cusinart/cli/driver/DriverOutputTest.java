@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.driver.DriverProtocol.Page;
 import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.files.DiskReserve;
+import io.cusinart.core.internal.code.DiskReserve;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

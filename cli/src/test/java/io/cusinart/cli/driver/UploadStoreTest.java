@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.files.DiskReserve;
+import io.cusinart.core.internal.code.DiskReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package io.cusinart.core.internal.code;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.TaskRefusedException;
-import io.cusinart.core.internal.files.DiskReserve;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.KernelServices;

@@ -4,7 +4,6 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.execution.TaskRefusedException;
-import io.cusinart.core.internal.files.DiskReserve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

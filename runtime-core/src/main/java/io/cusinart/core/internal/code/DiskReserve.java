@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.files;
+package io.cusinart.core.internal.code;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigUtil;

@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.files;
+package io.cusinart.core.internal.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
