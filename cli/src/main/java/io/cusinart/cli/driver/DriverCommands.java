@@ -179,8 +179,7 @@ final class DriverCommands implements CallerHandler {
       String verb, Request request, ProgramRegistry.Reported program) {
     String absence = "worker %s is not in the cluster".formatted(request.name().worker());
     // The commands of earlier releases take any reply to a cancellation for the program's end.
-    if (!program.gone()
-        || (verb.equals(DriverProtocol.CANCEL) && program.status().isUnconfirmed())) {
+    if (!program.gone() || (verb.equals(DriverProtocol.CANCEL) && program.status().mayStillRun())) {
       throw DriverClient.unavailable(absence);
     }
     return switch (verb) {

@@ -57,7 +57,7 @@ final class DriverDisk {
     long room = roomIn(directory);
     if (room < bytes) {
       throw new NoSpaceException(
-          "its disk is full (%s bytes are needed, and %s are left above a reserve of %s MiB for services); make room in %s"
+          "its disk is full (%s bytes are needed, and %s are left above a reserve of %s MiB for services); make room on the disk of %s, for example with `cusinart cancel --delete NAME` for ended programs"
               .formatted(bytes, Math.max(0, room), reserveIn(directory) >> 20, directory));
     }
   }

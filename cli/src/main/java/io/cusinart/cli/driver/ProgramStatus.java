@@ -53,7 +53,7 @@ public record ProgramStatus(
   /**
    * Tests if the program only counts as lost because its worker is absent, and so may still run.
    */
-  public boolean isUnconfirmed() {
+  public boolean mayStillRun() {
     return state.equals(LOST) && detail.startsWith(ABSENT);
   }
 

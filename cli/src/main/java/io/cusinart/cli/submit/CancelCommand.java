@@ -77,13 +77,13 @@ public final class CancelCommand implements Callable<Integer> {
    * @throws RuntimeFailure.Indeterminate if its worker has not confirmed the end
    */
   static String confirmedState(ProgramStatus status) {
-    if (status.isUnconfirmed()) {
-      throw mayStillRun("its worker is not in the cluster", status.name());
+    if (status.mayStillRun()) {
+      throw unconfirmed("its worker is not in the cluster", status.name());
     }
     return status.state();
   }
 
-  private static RuntimeFailure mayStillRun(@Nullable String reason, String program) {
+  private static RuntimeFailure unconfirmed(@Nullable String reason, String program) {
     return new RuntimeFailure.Indeterminate(
         "%s may still run: %s; repeat the command when its worker can be reached, or stop that worker's process"
             .formatted(program, reason));
@@ -108,7 +108,7 @@ public final class CancelCommand implements Callable<Integer> {
       }
       return "%s has ended: %s".formatted(program, confirmedState(status));
     } catch (RuntimeFailure.Unavailable lost) {
-      throw mayStillRun(lost.getMessage(), program.toString());
+      throw unconfirmed(lost.getMessage(), program.toString());
     }
   }
 }

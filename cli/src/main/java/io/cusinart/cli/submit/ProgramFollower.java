@@ -70,7 +70,7 @@ final class ProgramFollower {
   }
 
   private int exitStatusOf(ProgramStatus status) {
-    if (status.isUnconfirmed()) {
+    if (status.mayStillRun()) {
       throw new RuntimeFailure.Indeterminate(
           "%1$s is lost but may still run, because its worker has died or is cut off from the cluster; before you submit it again, make sure that the worker's process has ended, or repeat `cusinart attach %1$s` when it is back"
               .formatted(name));

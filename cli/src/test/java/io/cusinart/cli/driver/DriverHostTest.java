@@ -280,7 +280,7 @@ final class DriverHostTest {
 
     assertThat(host.list()).extracting(ProgramStatus::name).containsExactly("App-1@ada");
     assertThat(work.toFile().list()).containsExactly("result");
-    assertThat(record).content().contains("\"version\":2");
+    assertThat(record).hasContent("{\"version\":2," + status.replace("}", ",\"inputs\":[]}"));
     assertThat(CommandJson.read(Files.readString(record), ProgramStatus.class))
         .isEqualTo(host.find(NAME).status());
     assertThat(later).exists();
