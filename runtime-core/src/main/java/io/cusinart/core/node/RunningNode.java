@@ -136,6 +136,7 @@ public final class RunningNode implements AutoCloseable {
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
     ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
+    ClassPathCheck.requirePekko(RunningNode.class.getClassLoader());
     Config config = given.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart"));
     // Read now, so that an invalid value fails before the node has joined.
     var _ = CodeSettings.from(config);
