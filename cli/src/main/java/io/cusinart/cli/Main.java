@@ -50,10 +50,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -66,44 +68,59 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = "Runs Java computations on a cluster as if it were one machine.",
     synopsisSubcommandLabel = "COMMAND",
-    // The launcher runs `bench` from its own module, on which this module must not depend.
-    footer = "  bench   Measures the engine on this machine; see `cusinart bench --help`.")
+    commandListHeading = "",
+    footerHeading = "%nTo begin, run these in two terminals:%n",
+    footer = {"  cusinart up --nodes 3", "  cusinart submit examples/App.java"})
 public final class Main implements Runnable {
 
-  private static final List<Class<?>> SUBCOMMANDS =
+  private static final List<CommandGroup> GROUPS =
       List.of(
-          DemoCommand.class,
-          NodeCommand.class,
-          UpCommand.class,
-          DownCommand.class,
-          OpenDashboardCommand.class,
-          SubmitCommand.class,
-          AttachCommand.class,
-          CancelCommand.class,
-          StatusCommand.class,
-          EventsCommand.class,
-          TasksCommand.class,
-          JobsCommand.class,
-          ResultsCommand.class,
-          WhyCommand.class,
-          StackCommand.class,
-          ReplayCommand.class,
-          RunCommand.class,
-          StateCommand.class,
-          EntitiesCommand.class,
-          ChatCommand.class,
-          KvsServerCommand.class,
-          KvsCommand.class,
-          LogCommand.class,
-          FilesCommand.class,
-          ShardsCommand.class,
-          DrainCommand.class,
-          HealCommand.class,
-          DrillCommand.class,
-          CtlCommand.class,
-          CaCommand.class,
-          InviteCommand.class,
-          JoinCommand.class);
+          CommandGroup.of(
+              "Start a cluster",
+              DemoCommand.class,
+              UpCommand.class,
+              DownCommand.class,
+              NodeCommand.class),
+          CommandGroup.of(
+              "Run programs",
+              SubmitCommand.class,
+              AttachCommand.class,
+              CancelCommand.class,
+              RunCommand.class,
+              ReplayCommand.class,
+              ResultsCommand.class),
+          CommandGroup.of(
+              "Inspect a cluster",
+              StatusCommand.class,
+              OpenDashboardCommand.class,
+              EventsCommand.class,
+              JobsCommand.class,
+              TasksCommand.class,
+              WhyCommand.class,
+              StackCommand.class),
+          CommandGroup.of(
+              "Use the stores and the chat",
+              StateCommand.class,
+              EntitiesCommand.class,
+              KvsCommand.class,
+              KvsServerCommand.class,
+              LogCommand.class,
+              FilesCommand.class,
+              ChatCommand.class),
+          CommandGroup.of(
+                  "Operate a cluster",
+                  CtlCommand.class,
+                  ShardsCommand.class,
+                  DrainCommand.class,
+                  HealCommand.class,
+                  DrillCommand.class)
+              // The launcher runs `bench` from its own module, on which this one must not depend.
+              .withExternal("bench", "Measures the engine on this machine (in a checkout only)."),
+          CommandGroup.of(
+              "Manage certificates", CaCommand.class, InviteCommand.class, JoinCommand.class));
+
+  private static final List<Class<?>> SUBCOMMANDS =
+      GROUPS.stream().flatMap(group -> group.commands().stream()).toList();
 
   /** Commands that run a node in this process, and with it the code of users. */
   private static final Set<String> NODE_COMMANDS = Set.of("node", "chat", "kvs-server");
@@ -147,6 +164,10 @@ public final class Main implements Runnable {
     var line = new CommandLine(new Main());
     subcommands(args).forEach(line::addSubcommand);
     configure(line, out, err);
+    line.getHelpSectionMap()
+        .put(
+            UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+            help -> GROUPS.stream().map(group -> group.render(help)).collect(Collectors.joining()));
     // An argument that begins with @ is plain text, or a file that the subcommand itself reads.
     line.setExpandAtFiles(false);
     Optional.ofNullable(line.getSubcommands().get("submit"))

@@ -35,6 +35,18 @@ final class MainTest extends CommandFixture {
   }
 
   @Test
+  void helpHasGroupsAndEndsWithExamples() {
+    assertThat(run("--help")).isZero();
+    assertThat(out)
+        .containsSubsequence("Start a cluster:", "\n  up ", "Run programs:", "\n  submit ")
+        .endsWith("  cusinart up --nodes 3\n  cusinart submit examples/App.java\n");
+    for (String command : List.of("up", "submit")) {
+      assertThat(run(command, "--help")).isZero();
+      assertThat(out).contains("Examples:\n  cusinart " + command).doesNotContain("Run programs:");
+    }
+  }
+
+  @Test
   void everyCommandHasHelp() {
     for (String command :
         new String[] {"demo", "node", "up", "status", "tasks", "why", "run", "ca"}) {

@@ -58,7 +58,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     preprocessor = SubmitCommand.ExpandedWildcards.class,
     description =
-        "Compiles and runs a program that calls Cusinart.connect(). Its code is shipped to the workers. Options must precede FILE.")
+        "Compiles and runs a program that calls Cusinart.connect(). Its code is shipped to the workers. Options must precede FILE.",
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  cusinart submit examples/App.java",
+      "  cusinart submit --lib lib --detach Report.java --month 12"
+    })
 public final class SubmitCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
@@ -84,7 +89,7 @@ public final class SubmitCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       description =
-          "The --dir of `up`. Default: cusinart-data, or else that of the only `up` on this machine.")
+          "The --dir of `up`. Default: cusinart-data, or else the profile of `up --hosts`, or else the only `up` on this machine.")
   private @Nullable Path directory;
 
   @Option(names = "--no-task-output", description = "Does not print the output of tasks.")

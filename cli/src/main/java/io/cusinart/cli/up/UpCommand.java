@@ -39,7 +39,9 @@ import picocli.CommandLine.Spec;
     name = "up",
     mixinStandardHelpOptions = true,
     description =
-        "Runs a supervised cluster on this machine until Ctrl-C, or starts one on other machines.")
+        "Runs a supervised cluster on this machine until Ctrl-C, or starts one on other machines.",
+    footerHeading = "%nExamples:%n",
+    footer = {"  cusinart up --nodes 3 --service kvs", "  cusinart up --hosts ada,bo,cy"})
 public final class UpCommand implements Callable<Integer> {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
