@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Fails the build on an incompatible change of the API that the directory {@code api} declares. */
@@ -22,6 +23,9 @@ final class ApiTest {
   private static final Path DIRECTORY = Path.of("..", "api");
   private static final Path SIGNATURES = DIRECTORY.resolve("signatures.txt");
   private static final String INDENT = "  ";
+
+  /** The modules that are not libraries. */
+  private static final Set<String> PROGRAMS = Set.of("cli", "benchmarks", "samples");
 
   /** The messages of protocols, which may gain cases. Programs only use or read some of them. */
   private static final Pattern PROTOCOLS =
@@ -107,6 +111,41 @@ final class ApiTest {
     assertThat(Files.readAllLines(DIRECTORY.resolve("released-public-types.txt")))
         .isNotEmpty()
         .allMatch(name -> Modifier.isPublic(load(name).getModifiers()));
+  }
+
+  /** The list of exceptions may only shrink, so it must not have types that no longer need one. */
+  @Test
+  void newPublicTypesOfLibrariesAreApiOrInternal() throws IOException {
+    var undeclared = new TreeSet<String>();
+    try (Stream<Path> modules = Files.list(Path.of(".."))) {
+      for (Path module : modules.toList()) {
+        if (!PROGRAMS.contains(module.getFileName().toString())) {
+          undeclared.addAll(publicTypesIn(module.resolve("src/main/java")));
+        }
+      }
+    }
+    undeclared.removeIf(name -> name.contains(".internal."));
+    declared().forEach(type -> undeclared.remove(type.getName()));
+    Files.readAllLines(DIRECTORY.resolve("released-public-types.txt")).forEach(undeclared::remove);
+
+    assertThat(undeclared)
+        .as("add a new public type to types.txt, or move it to a package below internal")
+        .containsExactlyInAnyOrderElementsOf(
+            Files.readAllLines(DIRECTORY.resolve("other-public-types.txt")));
+  }
+
+  private static List<String> publicTypesIn(Path sources) throws IOException {
+    if (!Files.isDirectory(sources)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.walk(sources)) {
+      return files
+          .map(file -> sources.relativize(file).toString())
+          .filter(file -> file.endsWith(".java") && !file.endsWith("-info.java"))
+          .map(file -> file.replace(".java", "").replace('/', '.'))
+          .filter(name -> Modifier.isPublic(load(name).getModifiers()))
+          .toList();
+    }
   }
 
   interface Before {
