@@ -1,6 +1,5 @@
 // Finds long Collatz sequences on a cluster: ./cusinart submit examples/Collatz.java
 
-// tag::program
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.state.*;
 import io.cusinart.core.Cusinart;
@@ -32,4 +31,3 @@ static int search(int block, String name, TaskContext task) {
 static ORSet.Blocking<Long> found(StateManager state, String name) {
   return state.<Long>orSet(name).at(Consistency.majority(Duration.ofSeconds(20))).blocking();
 }
-// end::program

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class Layers extends ArchCondition<JavaClass> {
 
-  private static final List<Set<String>> ORDER =
+  static final List<Set<String>> ORDER =
       List.of(
           Set.of(""),
           Set.of("node"),
