@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     description =
-        "Shows the shards of replicated state, such as those of `cusinart kvs-server`: leaders,"
+        "Shows the shards of the stores and of entities: leaders,"
             + " replicas and how far these are behind.")
 public final class ShardsCommand implements Callable<Integer> {
 

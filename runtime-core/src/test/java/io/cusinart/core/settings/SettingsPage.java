@@ -184,8 +184,8 @@ final class SettingsPage {
   }
 
   /**
-   * Returns the limits from the message for an invalid value, with durations in the units of a
-   * file.
+   * Returns the limits from the message for an invalid value, with durations as a reader expects
+   * them.
    */
   private static String limit(String key, Consumer<ClusterToml> reading) {
     for (String extreme : Objects.requireNonNull(INVALID_VALUES.get(SCHEMA.type(key)))) {
@@ -198,7 +198,8 @@ final class SettingsPage {
               + said.group(2)
                   .replaceAll(" PT[0-9]+S$", "")
                   .replaceAll("PT([0-9]+)H", "$1 h")
-                  .replaceAll("PT([0-9]+)M", "$1 m");
+                  .replace("PT1M", "1 minute")
+                  .replaceAll("PT([0-9]+)M", "$1 minutes");
         }
       }
     }
