@@ -2,7 +2,7 @@ package io.cusinart.dataflow;
 
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.FailedInputException;
-import io.cusinart.dataflow.internal.InputNames;
+import io.cusinart.api.internal.InputNames;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
@@ -12,7 +12,7 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a {@link Stage} has read its partition, which it adds to a failure. Not thread-safe.
+ * The position of a {@link Stage} in its partition, which it adds to a failure. Not thread-safe.
  *
  * <p>A failure is <i>at</i> an element only if it occurs while the steps process that element. If
  * the reader fails, or a function that pulls its elements from an iterator, it is <i>after</i> the

@@ -35,7 +35,7 @@ final class WriteSteps {
     }
   }
 
-  /** How a write goes on after {@link Begin}. */
+  /** The state of a write after {@link Begin}. */
   enum State {
     BEGUN,
     /** The store cannot replace all parts at once. */

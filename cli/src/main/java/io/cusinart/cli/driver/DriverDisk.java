@@ -2,7 +2,7 @@ package io.cusinart.cli.driver;
 
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.code.DiskReserve;
+import io.cusinart.core.internal.code.ServiceReserve;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,15 +20,15 @@ final class DriverDisk {
 
   private static final Logger LOG = LoggerFactory.getLogger(DriverDisk.class);
 
-  private final DiskReserve reserve;
+  private final ServiceReserve reserve;
   private final Function<Path, DiskSpace> space;
 
-  DriverDisk(DiskReserve reserve) {
-    this(reserve, DiskReserve::spaceAt);
+  DriverDisk(ServiceReserve reserve) {
+    this(reserve, ServiceReserve::spaceAt);
   }
 
   /** Creates a disk whose space a function reports. */
-  DriverDisk(DiskReserve reserve, Function<Path, DiskSpace> space) {
+  DriverDisk(ServiceReserve reserve, Function<Path, DiskSpace> space) {
     this.reserve = reserve;
     this.space = space;
   }

@@ -3,7 +3,7 @@ package io.cusinart.cli.driver;
 import com.typesafe.config.Config;
 import io.cusinart.api.Stages;
 import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.code.DiskReserve;
+import io.cusinart.core.internal.code.ServiceReserve;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.KernelServices;
@@ -56,7 +56,7 @@ public final class DriverPlugin implements NodePlugin {
             directory,
             settings,
             worker,
-            new DriverDisk(DiskReserve.from(node.config())),
+            new DriverDisk(ServiceReserve.from(node.config())),
             node.scheduler()::currentTimeMillis);
     var reporter = new ProgramReporter(node, host::list, registry);
     host.onChange(program -> {

@@ -21,7 +21,10 @@ final class LogBackup {
 
   static final BackupFile FORMAT = new BackupFile("log");
 
-  /** How often the copy of a log moves on to its new end. A fast log would never let it finish. */
+  /**
+   * The number of times that a copy moves on to the new end of its log, which may never stop
+   * growing.
+   */
   private static final int MAX_EXTENSIONS = 3;
 
   private final LogTarget target;

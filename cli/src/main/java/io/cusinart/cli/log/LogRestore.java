@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 final class LogRestore {
 
   /**
-   * What has happened to one log.
+   * The result for one log.
    *
    * @param log its description afterwards
    * @param wasComplete true if it had all records before

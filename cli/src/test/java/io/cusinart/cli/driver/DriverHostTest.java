@@ -8,8 +8,8 @@ import com.typesafe.config.ConfigFactory;
 import io.cusinart.cli.driver.DriverProtocol.Page;
 import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.code.DiskReserve;
 import io.cusinart.core.internal.code.PackedBuild;
+import io.cusinart.core.internal.code.ServiceReserve;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
@@ -105,7 +105,7 @@ final class DriverHostTest {
   }
 
   private DriverHost open(Path folder) {
-    return open(folder, "max-store-bytes = 1 MiB", new DriverDisk(DiskReserve.DEFAULT));
+    return open(folder, "max-store-bytes = 1 MiB", new DriverDisk(ServiceReserve.DEFAULT));
   }
 
   private DriverHost open(Path folder, String limit, DriverDisk disk) {
@@ -219,7 +219,7 @@ final class DriverHostTest {
   @Test
   void resultsAreKeptAndCountUntilTheProgramIsDeleted() throws Exception {
     DriverHost host =
-        open(directory, "max-store-bytes = 2 MiB", new DriverDisk(DiskReserve.DEFAULT));
+        open(directory, "max-store-bytes = 2 MiB", new DriverDisk(ServiceReserve.DEFAULT));
     ProgramLaunch launch = start(host, "change");
     assertThat(host.find(NAME).whenEnded().get().exitStatus()).isEqualTo(7);
     DriverHost smaller = open(directory);
@@ -251,9 +251,10 @@ final class DriverHostTest {
   void aProgramThatWritesIntoTheReserveOfServicesIsKilled() throws Exception {
     File flood = directory.resolve("programs/App-1/work/flood").toFile();
     long total = 1L << 40;
-    long usable = DiskReserve.DEFAULT.bytesOn(total) + (1 << 20);
+    long usable = ServiceReserve.DEFAULT.bytesOn(total) + (1 << 20);
     var disk =
-        new DriverDisk(DiskReserve.DEFAULT, _ -> new DiskSpace(total, 0, usable - flood.length()));
+        new DriverDisk(
+            ServiceReserve.DEFAULT, _ -> new DiskSpace(total, 0, usable - flood.length()));
     DriverHost host = open(directory, "max-store-bytes = 1 GiB", disk);
     start(host, "flood");
 

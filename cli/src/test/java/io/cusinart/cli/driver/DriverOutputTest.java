@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.cli.driver.DriverProtocol.Page;
 import io.cusinart.core.datadir.DiskSpace;
-import io.cusinart.core.internal.code.DiskReserve;
+import io.cusinart.core.internal.code.ServiceReserve;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -34,7 +34,7 @@ final class DriverOutputTest {
         directory,
         maxBytes,
         new DriverDisk(
-            DiskReserve.DEFAULT, _ -> new DiskSpace(1L << 40, usableBytes, usableBytes)));
+            ServiceReserve.DEFAULT, _ -> new DiskSpace(1L << 40, usableBytes, usableBytes)));
   }
 
   private static void append(DriverOutput output, boolean stderr, String text)

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.internal.code.CodeFile;
-import io.cusinart.core.internal.code.DiskReserve;
+import io.cusinart.core.internal.code.ServiceReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -29,7 +29,8 @@ final class UploadStoreTest {
         directory.resolve("store"),
         10,
         () -> 0,
-        new DriverDisk(DiskReserve.DEFAULT, _ -> new DiskSpace(1L << 40, usableBytes, usableBytes)),
+        new DriverDisk(
+            ServiceReserve.DEFAULT, _ -> new DiskSpace(1L << 40, usableBytes, usableBytes)),
         () -> nowMillis);
   }
 
@@ -85,7 +86,7 @@ final class UploadStoreTest {
     CodeFile file = describe("abcdef");
     UploadStore store = open();
     store.append(file, 0, bytes("abc"));
-    usableBytes = DiskReserve.DEFAULT.bytesOn(1L << 40) + 2;
+    usableBytes = ServiceReserve.DEFAULT.bytesOn(1L << 40) + 2;
 
     assertThatThrownBy(() -> store.append(file, 3, bytes("d")))
         .hasMessageContaining("disk is full");

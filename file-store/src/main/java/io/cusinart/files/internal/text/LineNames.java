@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
-import io.cusinart.dataflow.internal.InputNames;
+import io.cusinart.api.internal.InputNames;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.Split;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.cusinart.files.internal.text;
 
 import io.cusinart.api.TaskContext;
-import io.cusinart.dataflow.internal.InputNames;
+import io.cusinart.api.internal.InputNames;
 import io.cusinart.files.CsvRecord;
 import io.cusinart.files.Split;
 

@@ -62,7 +62,7 @@ public final class BuildLoader {
         new CodeStore(
             worker.directory(),
             settings.maxStoreBytes(),
-            DiskReserve.from(worker.kernel().config()));
+            ServiceReserve.from(worker.kernel().config()));
   }
 
   /** Tests if the worker's own class path has a file of this name. */

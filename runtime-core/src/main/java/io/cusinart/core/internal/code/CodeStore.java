@@ -40,7 +40,7 @@ final class CodeStore {
 
   private final Optional<Path> configured;
   private final long maxBytes;
-  private final DiskReserve reserve;
+  private final ServiceReserve reserve;
   private final Set<String> verified = ConcurrentHashMap.newKeySet();
 
   // Guarded by this object.
@@ -48,7 +48,7 @@ final class CodeStore {
   private @Nullable Path directory;
 
   /** Creates a store in a directory, or else in a temporary one. Creates no file yet. */
-  CodeStore(Optional<Path> directory, long maxBytes, DiskReserve reserve) {
+  CodeStore(Optional<Path> directory, long maxBytes, ServiceReserve reserve) {
     this.configured = directory;
     this.maxBytes = maxBytes;
     this.reserve = reserve;
@@ -137,7 +137,7 @@ final class CodeStore {
               .formatted(total, CodeSettings.MAX_STORE_BYTES, maxBytes));
     }
     var unused = new HashMap<Path, Long>();
-    long room = reserve.roomOn(DiskReserve.spaceAt(Files.createDirectories(directory())));
+    long room = reserve.roomOn(ServiceReserve.spaceAt(Files.createDirectories(directory())));
     for (Path file : list(directory())) {
       room += file.toFile().length();
       if (file.toString().endsWith(JAR) && !sizes.containsKey(String.valueOf(file.getFileName()))) {
@@ -181,7 +181,7 @@ final class CodeStore {
   }
 
   private void requireSpace(CodeFile file, long bytes) throws IOException {
-    DiskSpace disk = DiskReserve.spaceAt(directory());
+    DiskSpace disk = ServiceReserve.spaceAt(directory());
     if (reserve.roomOn(disk) < bytes) {
       throw new IOException(
           "%s needs %s bytes and a reserve of %s for services, but the disk has %s left"

@@ -25,7 +25,7 @@ final class CodeStoreTest {
   private final List<String> fetched = new ArrayList<>();
 
   private static CodeStore open(Path directory, long maxBytes) {
-    return new CodeStore(Optional.of(directory), maxBytes, DiskReserve.DEFAULT);
+    return new CodeStore(Optional.of(directory), maxBytes, ServiceReserve.DEFAULT);
   }
 
   private CodeFile file(String name, int size) {
@@ -110,7 +110,7 @@ final class CodeStoreTest {
   @Test
   void theReserveOfServicesIsNotUsedAndUnusedFilesGiveWayToIt(@TempDir Path directory) {
     Path unused = open(directory, 1_000).acquire(List.of(file("a", 100)), this::read).getFirst();
-    var nearlyAll = new DiskReserve(DiskReserve.spaceAt(directory).total() - 1);
+    var nearlyAll = new ServiceReserve(ServiceReserve.spaceAt(directory).total() - 1);
     var store = new CodeStore(Optional.of(directory), 1_000, nearlyAll);
 
     assertThatThrownBy(() -> store.acquire(List.of(file("b", 100)), this::read))

@@ -10,10 +10,10 @@ import java.nio.file.Path;
  *
  * @param serviceBytes the free bytes below which a service refuses writes
  */
-public record DiskReserve(long serviceBytes) {
+public record ServiceReserve(long serviceBytes) {
 
   /** The reserve of a node whose services have their default settings. */
-  public static final DiskReserve DEFAULT = new DiskReserve(256L << 20);
+  public static final ServiceReserve DEFAULT = new ServiceReserve(256L << 20);
 
   private static final String SETTING = "min-free-space";
 
@@ -26,13 +26,13 @@ public record DiskReserve(long serviceBytes) {
   private static final DiskSpace UNLIMITED = new DiskSpace(1L << 60, 1L << 60, 1L << 60);
 
   /** Returns the reserve for the largest {@code min-free-space} of any service in the settings. */
-  public static DiskReserve from(Config config) {
+  public static ServiceReserve from(Config config) {
     return config.getObject("cusinart").keySet().stream()
         .map(section -> ConfigUtil.joinPath("cusinart", section, SETTING))
         .filter(config::hasPath)
         .map(config::getBytes)
         .max(Long::compare)
-        .map(DiskReserve::new)
+        .map(ServiceReserve::new)
         .orElse(DEFAULT);
   }
 

@@ -1,4 +1,4 @@
-package io.cusinart.dataflow.internal;
+package io.cusinart.api.internal;
 
 import io.cusinart.api.TaskContext;
 import java.lang.annotation.ElementType;
