@@ -2,8 +2,6 @@ package io.cusinart.benchmarks;
 
 import io.netty.util.Version;
 import java.lang.management.ManagementFactory;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -19,13 +17,12 @@ final class Machine {
     return List.of(
         String.format(
             Locale.ROOT,
-            "machine: %d cores, %s %s %s, load average %.2f at the start, %s",
+            "machine: %d cores, %s %s %s, load average %.2f at the start",
             system.getAvailableProcessors(),
             system.getName(),
             system.getVersion(),
             system.getArch(),
-            system.getSystemLoadAverage(),
-            Instant.now().truncatedTo(ChronoUnit.SECONDS)),
+            system.getSystemLoadAverage()),
         "software: JDK %s (%s), Pekko %s, Netty %s"
             .formatted(
                 Runtime.version(),

@@ -4,11 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +17,6 @@ final class ResultsFile {
   /** System property with the project's directory, set by the launcher. */
   private static final String HOME = "bench.home";
 
-  private static final DateTimeFormatter NAME =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd-HHmm", Locale.ROOT);
   private static final int GIT_SECONDS = 10;
 
   private ResultsFile() {}
@@ -32,16 +26,15 @@ final class ResultsFile {
   }
 
   /**
-   * Writes {@code DATE-TOPIC.md} and returns its path.
+   * Writes {@code TOPIC.md}, replacing the results of an earlier run, and returns its path.
    *
    * @param directory null selects {@code benchmarks/results} of the project
    */
-  static Path write(@Nullable String directory, String suite, List<String> lines)
+  static Path write(@Nullable String directory, String topic, List<String> lines)
       throws IOException {
     Path where = directory == null ? home().resolve("benchmarks/results") : Path.of(directory);
     Files.createDirectories(where);
-    String name = "%s-%s.md".formatted(LocalDateTime.now(ZoneOffset.UTC).format(NAME), suite);
-    return Files.write(where.resolve(name), lines);
+    return Files.write(where.resolve(topic + ".md"), lines);
   }
 
   /**

@@ -23,14 +23,14 @@ final class DataflowReportTest {
   }
 
   @Test
-  void firstAndLaterRunsAreJudgedSeparately() {
+  void firstAndLaterRunsAreComparedSeparately() {
     var report = new DataflowReport(100, runs(7, 2, 2), runs(7, 9, 3, 5), runs(7, 10, 10, 10));
 
     assertThat(report.lines())
         .contains(
-            "| k-means, 192 MB, first run | 9.0 s | 10.0 s | 0.90 | at most 0.7: missed |",
-            "| k-means, 192 MB, later runs | 4.0 s | 10.0 s | 0.40 | at most 0.7: met |",
-            "| the client's traffic in % of the input, k-means of 192 MB, worst run | 0.50 | at most 1: met |",
+            "| k-means, 192 MB, first run | 9.0 s | 10.0 s | 0.90 |",
+            "| k-means, 192 MB, later runs | 4.0 s | 10.0 s | 0.40 |",
+            "| the client's traffic in % of the input, k-means of 192 MB, worst run | 0.50 |",
             "All answers agree with those of the plain loops.");
   }
 

@@ -16,13 +16,9 @@ import java.util.stream.Stream;
  */
 public record ChatReport(ChatPlan plan, Results<ChatRow, ChatSystem> figures, List<String> loads) {
 
-  private static final double MIN_SHARE_OF_BARE = 0.6;
-  private static final double MAX_RESIDENT_MB = 400;
-  private static final double MAX_P99_MILLIS = 200;
-
   /** Formats the results for a terminal. */
   public List<String> lines() {
-    return Stream.of(Table.aligned(grid()), List.of(""), targets()).flatMap(List::stream).toList();
+    return Stream.of(Table.aligned(grid()), List.of(""), ratios()).flatMap(List::stream).toList();
   }
 
   /**
@@ -40,8 +36,8 @@ public record ChatReport(ChatPlan plan, Results<ChatRow, ChatSystem> figures, Li
         .forEach(line -> lines.add("* " + line));
     lines.addAll(List.of("", "## Figures", "", "Median of the rounds (least–greatest).", ""));
     lines.addAll(Table.markdown(grid(), 2));
-    lines.addAll(List.of("", "## Targets", ""));
-    targets().forEach(line -> lines.add("* " + line));
+    lines.addAll(List.of("", "## Ratios", ""));
+    ratios().forEach(line -> lines.add("* " + line));
     lines.addAll(List.of("", "## What the rows mean", ""));
     rows().forEach(row -> lines.add("* **%s**: %s.".formatted(row.title().strip(), row.meaning())));
     return lines;
@@ -79,45 +75,16 @@ public record ChatReport(ChatPlan plan, Results<ChatRow, ChatSystem> figures, Li
                 Table.number(Collections.max(rounds)));
   }
 
-  private List<String> targets() {
+  private List<String> ratios() {
     var lines = new ArrayList<String>();
     for (ChatRow row : List.of(ChatRow.RATE_1, ChatRow.RATE_8, ChatRow.RATE_64)) {
       OptionalDouble ours = figures.median(row, ChatSystem.CUSINART);
       OptionalDouble bare = figures.median(row, ChatSystem.BARE);
       if (ours.isPresent() && bare.isPresent()) {
         double ratio = ours.getAsDouble() / bare.getAsDouble();
-        lines.add(
-            String.format(
-                Locale.ROOT,
-                "%s: %.2f × bare Netty, target ≥ %.1f ×: %s",
-                row.title(),
-                ratio,
-                MIN_SHARE_OF_BARE,
-                verdict(ratio >= MIN_SHARE_OF_BARE)));
+        lines.add(String.format(Locale.ROOT, "%s: %.2f × bare Netty", row.title(), ratio));
       }
     }
-    addUpperLimit(ChatRow.CROWD_RESIDENT, MAX_RESIDENT_MB, lines);
-    addUpperLimit(ChatRow.CROWD_P99, MAX_P99_MILLIS, lines);
     return lines;
-  }
-
-  private void addUpperLimit(ChatRow row, double max, List<String> lines) {
-    figures
-        .median(row, ChatSystem.CUSINART)
-        .ifPresent(ours ->
-            lines.add(
-                String.format(
-                    Locale.ROOT,
-                    "%s: %s %s, target ≤ %.0f %s: %s",
-                    row.title(),
-                    Table.number(ours),
-                    row.unit(),
-                    max,
-                    row.unit(),
-                    verdict(ours <= max))));
-  }
-
-  private static String verdict(boolean met) {
-    return met ? "met" : "missed";
   }
 }

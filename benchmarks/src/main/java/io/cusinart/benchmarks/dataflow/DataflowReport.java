@@ -16,7 +16,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * The results of {@code bench dataflow} beside their targets. Immutable.
+ * The results of {@code bench dataflow}. Immutable.
  *
  * @param percent the size of the inputs
  * @param spark empty if Spark was left out
@@ -26,11 +26,6 @@ public record DataflowReport(
     List<DataflowFigures> plain,
     List<DataflowFigures> cusinart,
     List<DataflowFigures> spark) {
-
-  private static final double MAX_TIME_OF_SPARK = 0.7;
-  private static final double MAX_CPU_OF_LOOP = 1.5;
-  private static final double MAX_CLIENT_PERCENT = 1;
-  private static final double MAX_TIME_OF_TENTH = 12;
 
   static String describe(String system, DataflowFigures run) {
     return format(
@@ -58,13 +53,13 @@ public record DataflowReport(
   /** Returns the tables in Markdown. */
   public List<String> lines() {
     var lines = new ArrayList<String>();
-    lines.add("| elapsed time | Cusinart | Spark | ratio | target |");
-    lines.add("|---|---:|---:|---:|---|");
+    lines.add("| elapsed time | Cusinart | Spark | ratio |");
+    lines.add("|---|---:|---:|---:|");
     for (DataflowWorkload each : List.of(KMEANS, TOTALS, JOIN)) {
       lines.add(compare(each, "first run", runs -> first(runs, each).seconds()));
       lines.add(compare(each, "later runs", runs -> later(runs, each, DataflowFigures::seconds)));
     }
-    lines.addAll(List.of("", "| Cusinart | figure | target |", "|---|---:|---|"));
+    lines.addAll(List.of("", "| Cusinart | figure |", "|---|---:|"));
     lines.addAll(kMeansRows());
     Stream.of(KMEANS, TOTALS, JOIN, LARGE).map(this::trafficRow).forEach(lines::add);
     lines.addAll(scalingRows());
@@ -81,13 +76,10 @@ public record DataflowReport(
     double ours = seconds.applyAsDouble(cusinart);
     String start = format("| %s, %s, %s | %.1f s |", workload.title(), sizeOf(workload), run, ours);
     if (spark.isEmpty()) {
-      return start + " – | – | – |";
+      return start + " – | – |";
     }
     double theirs = seconds.applyAsDouble(spark);
-    return start
-        + format(
-            " %.1f s | %.2f | %s |",
-            theirs, ours / theirs, judge(ours / theirs, MAX_TIME_OF_SPARK));
+    return start + format(" %.1f s | %.2f |", theirs, ours / theirs);
   }
 
   private List<String> kMeansRows() {
@@ -97,11 +89,9 @@ public record DataflowReport(
         runsOf(cusinart, KMEANS).stream().mapToInt(DataflowFigures::moved).max().orElseThrow();
     return List.of(
         format(
-            "| CPU time of later runs of k-means, %.1f s, relative to a plain loop's %.1f s | %.2f | %s |",
-            ours, loop, ours / loop, judge(ours / loop, MAX_CPU_OF_LOOP)),
-        format(
-            "| cached partitions moved after the first round, worst run | %d | %s |",
-            moved, judge(moved, 0)));
+            "| CPU time of later runs of k-means, %.1f s, relative to a plain loop's %.1f s | %.2f |",
+            ours, loop, ours / loop),
+        format("| cached partitions moved after the first round, worst run | %d |", moved));
   }
 
   private String trafficRow(DataflowWorkload workload) {
@@ -115,10 +105,7 @@ public record DataflowReport(
         format(
             "| the client's traffic in %% of the input, %s of %s, worst run |",
             (workload == LARGE ? SMALL : workload).title(), sizeOf(workload));
-    return start
-        + (bytes < 0
-            ? " needs the program ss | – |"
-            : format(" %.2f | %s |", share, judge(share, MAX_CLIENT_PERCENT)));
+    return start + (bytes < 0 ? " needs the program ss |" : format(" %.2f |", share));
   }
 
   private List<String> scalingRows() {
@@ -126,25 +113,18 @@ public record DataflowReport(
     double large = first(cusinart, LARGE).seconds();
     return List.of(
         format(
-            "| %s of %d MiB, %s, first run / later runs | %.1f s / %.1f s | |",
+            "| %s of %d MiB, %s, first run / later runs | %.1f s / %.1f s |",
             SMALL.title(),
             DataflowMeasurement.SMALL_HEAP_MEGABYTES,
             sizeOf(SMALL),
             first(cusinart, SMALL).seconds(),
             small),
-        format("| the same with %s | %.1f s | |", sizeOf(LARGE), large),
-        format(
-            "| the same, relative to the later runs | %.1f | %s |",
-            large / small, judge(large / small, MAX_TIME_OF_TENTH)));
+        format("| the same with %s | %.1f s |", sizeOf(LARGE), large),
+        format("| the same, relative to the later runs | %.1f |", large / small));
   }
 
   private String sizeOf(DataflowWorkload workload) {
     return format("%,.0f MB", workload.bytes(percent) / 1e6);
-  }
-
-  private static String judge(double figure, double limit) {
-    return format("at most %.1f: %s", limit, figure <= limit ? "met" : "missed")
-        .replace(".0:", ":");
   }
 
   private static List<DataflowFigures> runsOf(
