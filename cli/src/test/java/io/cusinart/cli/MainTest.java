@@ -10,8 +10,10 @@ import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.core.console.ConfigurationView;
 import io.cusinart.core.internal.monitoring.NodeVersion;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -115,6 +117,25 @@ final class MainTest extends CommandFixture {
     assertThat(run("status", "--dir", directory.toString())).isEqualTo(1);
     assertThat(err).contains("cluster.json", "is `up` running with --dir");
     assertThat(err).hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "status --dir DIR",
+        "kvs get key --dir DIR",
+        "ctl --dir DIR help",
+        "drill kill --dir DIR",
+        "up --again node-1 --dir DIR",
+        "submit --dir DIR ../examples/App.java"
+      })
+  void commandReportsThatUpWasKilled(String command, @TempDir Path directory) throws IOException {
+    Files.writeString(directory.resolve("cluster.json"), "{\"pid\": 2147483647, \"nodes\": []}");
+    String[] words = command.split(" ", -1);
+    words[List.of(words).indexOf("DIR")] = directory.toString();
+
+    assertThat(run(words)).isEqualTo(1);
+    assertThat(err).contains("an `up` that was killed (pid 2147483647)").hasLineCount(1);
   }
 
   private int runFailing(RuntimeException thrown) {

@@ -3,13 +3,12 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.remote.ClusterAccess;
-import io.cusinart.cli.up.ClusterFile;
-import io.cusinart.cli.up.NodeStatus;
-import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.client.ClusterFinder;
+import io.cusinart.core.internal.client.ClusterFinder.Choice;
+import io.cusinart.core.internal.client.ClusterFinder.Preset;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.NodeSettings;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,10 +18,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Selects the node that a command talks to. Without {@code --at} and {@code --dir}, it is the first
- * of: a node of a named profile, of the {@code up} in the working directory, the server of a
- * service's preset, a node of the default profile, and one of the user's only running {@code up}.
- * Once it has found a cluster, it never changes to another.
+ * The options that select the node that a command talks to, as {@link ClusterFinder} decides. Once
+ * it has found a cluster, it never changes to another.
  */
 public final class Endpoint {
 
@@ -42,20 +39,18 @@ public final class Endpoint {
 
   @Mixin private TlsOption tls = new TlsOption();
 
-  private final UpClusters clusters;
-  private final Path workingDirectory;
-  private @Nullable String preset;
-  private boolean presetFirst;
+  private final ClusterFinder finder;
+  private @Nullable Preset preset;
+  private @Nullable Choice choice;
   private @Nullable ClusterAccess access;
 
   /** Creates the options of a command. */
   public Endpoint() {
-    this(UpClusters.ofUser(), Path.of(""));
+    this(ClusterFinder.ofUser());
   }
 
-  Endpoint(UpClusters clusters, Path workingDirectory) {
-    this.clusters = clusters;
-    this.workingDirectory = workingDirectory;
+  Endpoint(ClusterFinder finder) {
+    this.finder = finder;
   }
 
   /** Selects the node at this address, like {@code --at}. */
@@ -65,37 +60,28 @@ public final class Endpoint {
 
   /** Also looks for a server at the address that a service's preset has by default. */
   public Endpoint orPreset(String hostPort) {
-    preset = hostPort;
+    preset = new Preset(hostPort, false, ClusterAccess::isListening);
     return this;
   }
 
   /** Like {@link #orPreset}, but prefers the server to the {@code up} in the working directory. */
   public Endpoint preferPreset(String hostPort) {
-    presetFirst = true;
-    return orPreset(hostPort);
+    preset = new Preset(hostPort, true, ClusterAccess::isListening);
+    return this;
   }
 
   /** Returns the selected cluster. Its tunnels last until it is closed or this process ends. */
   public synchronized ClusterAccess access() {
+    if (choice == null) {
+      choice = finder.find(at, directory, preset);
+    }
     if (access == null) {
-      if (at == null && directory == null && preset != null && usesPreset(preset)) {
-        at = preset;
-      }
       access =
-          at == null && directory != null
-              ? ClusterAccess.of(upNodes(directory), tls.applyTo(NodeSettings.defaults()))
-              : ClusterAccess.select(at, tls, this::findUpNodes);
+          choice instanceof ClusterFinder.Up up
+              ? ClusterAccess.of(upNodes(up.directory()), tls.applyTo(NodeSettings.defaults()))
+              : ClusterAccess.of(choice, tls);
     }
     return access;
-  }
-
-  private boolean usesPreset(String address) {
-    if (ClusterProfile.isNamed() || (!presetFirst && clusters.runsIn(workingDirectory))) {
-      return false;
-    }
-    boolean hasAlternative =
-        clusters.anyRuns(workingDirectory) || clusters.findProfile(workingDirectory).isPresent();
-    return !hasAlternative || ClusterAccess.isListening(address);
   }
 
   /**
@@ -147,40 +133,20 @@ public final class Endpoint {
     }
   }
 
-  private List<String> findUpNodes() {
-    directory = clusters.findOrDefault(workingDirectory);
-    return upNodes(directory);
-  }
-
   /** The file is missing while {@code up} is restarted, so the caller may try again. */
-  private static ClusterFile readClusterFile(Path directory) {
-    try {
-      return ClusterFile.read(directory);
-    } catch (UncheckedIOException missing) {
-      throw new RuntimeFailure.Unavailable(
-          String.valueOf(missing.getMessage()), Duration.ofSeconds(1));
-    }
-  }
-
   private static List<String> upNodes(Path directory) {
-    ClusterFile file = readClusterFile(directory);
-    if (ProcessHandle.of(file.pid()).isEmpty()) {
-      throw new RuntimeFailure.Unavailable(
-          "%s was left by an `up` that was killed (pid %d); start it again, or pass --at HOST:PORT"
-              .formatted(directory.resolve(ClusterFile.NAME), file.pid()),
-          Duration.ofSeconds(1));
-    }
     List<String> up =
-        file.nodes().stream()
-            .filter(node -> node.state() == NodeStatus.State.UP)
-            .map(NodeStatus::nodeEndpoint)
-            .limit(MAX_CANDIDATES)
-            .toList();
+        UpClusters.readAddresses(directory)
+            .orElseThrow(() ->
+                new RuntimeFailure.Unavailable(
+                    "cannot read %s: is `up` running with --dir %s?"
+                        .formatted(directory.resolve("cluster.json"), directory),
+                    Duration.ofSeconds(1)));
     if (up.isEmpty()) {
       throw new RuntimeFailure.Unavailable(
           "no node of %s is up yet; try again in a few seconds".formatted(directory),
           Duration.ofSeconds(2));
     }
-    return up;
+    return up.stream().limit(MAX_CANDIDATES).toList();
   }
 }

@@ -9,7 +9,7 @@ import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.SupervisorConsole;
 import io.cusinart.core.console.ConsoleClient;
 import io.cusinart.core.console.ConsoleSocket;
-import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;
@@ -30,8 +30,6 @@ import picocli.CommandLine.Option;
  * on another machine.
  */
 final class ConsoleOption {
-
-  private static final Path DEFAULT_DIRECTORY = Path.of("cusinart-data");
 
   @Option(
       names = "--dir",
@@ -54,12 +52,12 @@ final class ConsoleOption {
    * @throws RuntimeFailure.Unavailable if no such node is up
    * @throws RuntimeFailure.Invalid if no node has the given name
    */
-  private ConsoleClient client(PrintWriter err) {
-    if (node == null && isDataDirectory(directory())) {
-      return new ConsoleClient(directory());
+  private ConsoleClient client(Path directory, PrintWriter err) {
+    if (node == null && isDataDirectory(directory)) {
+      return new ConsoleClient(directory);
     }
-    List<NodeStatus> known = ClusterFile.read(directory()).nodes();
-    NodeStatus chosen = choose(known);
+    List<NodeStatus> known = ClusterFile.read(directory).nodes();
+    NodeStatus chosen = choose(known, directory);
     if (node == null && known.size() > 1) {
       err.printf("cusinart ctl: connected to %s; --node NAME selects another%n", chosen.name());
     }
@@ -72,40 +70,29 @@ final class ConsoleOption {
     if (at != null && (given != null || node != null)) {
       throw new IllegalArgumentException("--at names the node; omit --dir and --node");
     }
-    if (at != null || usesProfile()) {
-      return new ConsoleRouter(Optional.empty(), () -> remoteConsole(err));
+    ClusterFinder.Choice choice =
+        ClusterFinder.ofUser().findConsole(at, given, ConsoleOption::isDataDirectory);
+    if (!(choice instanceof ClusterFinder.Up(Path directory, boolean _))) {
+      return new ConsoleRouter(Optional.empty(), () -> remoteConsole(choice, err));
+    }
+    if (!isDataDirectory(directory)) {
+      UpClusters.requireNotKilled(directory, true);
     }
     Optional<ConsoleClient> supervisor =
-        Files.exists(directory().resolve(SupervisorConsole.SOCKET))
-            ? Optional.of(new ConsoleClient(directory(), SupervisorConsole.SOCKET))
+        Files.exists(directory.resolve(SupervisorConsole.SOCKET))
+            ? Optional.of(new ConsoleClient(directory, SupervisorConsole.SOCKET))
             : Optional.empty();
     return new ConsoleRouter(
         supervisor,
         () -> {
-          ConsoleClient client = client(err);
+          ConsoleClient client = client(directory, err);
           return new ConsoleRouter.NodeConsole(client::ask, client::close);
         });
   }
 
-  private Path directory() {
-    if (given == null) {
-      given =
-          isDataDirectory(DEFAULT_DIRECTORY)
-              ? DEFAULT_DIRECTORY
-              : UpClusters.ofUser().findOrDefault(Path.of(""));
-    }
-    return given;
-  }
-
-  private boolean usesProfile() {
-    return given == null
-        && (ClusterProfile.isNamed() || !isDataDirectory(DEFAULT_DIRECTORY))
-        && UpClusters.ofUser().findProfile(Path.of("")).isPresent();
-  }
-
   /** Connects to the node of {@code --at}, or else to one of the profile's cluster. */
-  private ConsoleRouter.NodeConsole remoteConsole(PrintWriter err) {
-    ClusterAccess access = ClusterAccess.select(at, null, tls);
+  private ConsoleRouter.NodeConsole remoteConsole(ClusterFinder.Choice choice, PrintWriter err) {
+    ClusterAccess access = ClusterAccess.of(choice, tls);
     try {
       OperatorClient client =
           node == null ? access.openClient() : access.openClient(addressOf(node, access));
@@ -143,11 +130,11 @@ final class ConsoleOption {
     return Files.exists(directory.resolve(ConsoleSocket.NAME), LinkOption.NOFOLLOW_LINKS);
   }
 
-  private NodeStatus choose(List<NodeStatus> known) {
+  private NodeStatus choose(List<NodeStatus> known, Path directory) {
     if (node != null && known.stream().noneMatch(each -> each.name().equals(node))) {
       throw new RuntimeFailure.Invalid(
           "there is no node [%s] in %s; there are %s"
-              .formatted(node, directory(), known.stream().map(NodeStatus::name).toList()));
+              .formatted(node, directory, known.stream().map(NodeStatus::name).toList()));
     }
     return known.stream()
         .filter(each -> node == null || each.name().equals(node))
@@ -156,7 +143,7 @@ final class ConsoleOption {
         .orElseThrow(() ->
             new RuntimeFailure.Unavailable(
                 "%s is not up; `cusinart status --dir %s` shows the nodes, try again in a few seconds"
-                    .formatted(node == null ? "no node of " + directory() : node, directory()),
+                    .formatted(node == null ? "no node of " + directory : node, directory),
                 Duration.ofSeconds(2)));
   }
 }

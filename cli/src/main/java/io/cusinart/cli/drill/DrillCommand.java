@@ -3,6 +3,7 @@ package io.cusinart.cli.drill;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.PrintWriter;
@@ -63,7 +64,8 @@ public final class DrillCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--timeout must be 1 to %d but is %d".formatted(MAX_TIMEOUT_SECONDS, timeout));
     }
-    Path ofUp = directory == null ? UpClusters.ofUser().findOrDefault(Path.of("")) : directory;
+    Path ofUp = ClusterFinder.ofUser().findUp(directory).directory();
+    UpClusters.requireNotKilled(ofUp, false);
     var drill = new Drill(ofUp, fault, Optional.ofNullable(node), Duration.ofSeconds(timeout));
     DrillReport report = drill.run(tls.applyTo(NodeSettings.defaults()));
     PrintWriter out = spec.commandLine().getOut();

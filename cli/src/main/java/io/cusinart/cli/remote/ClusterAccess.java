@@ -2,12 +2,12 @@ package io.cusinart.cli.remote;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,9 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The workers that a command may connect to, and the routes to them. A worker of a profile whose
@@ -53,28 +51,14 @@ public final class ClusterAccess implements AutoCloseable {
     return new ClusterAccess(profile.addresses(), settings, Optional.of(profile));
   }
 
-  /**
-   * Selects the cluster of a command with the options {@code --at}, {@code --dir} and {@code
-   * --tls}. Without the first two, it is that of the profile or of the {@code up} on this machine.
-   */
-  public static ClusterAccess select(@Nullable String at, @Nullable Path directory, TlsOption tls) {
-    if (at == null && directory != null) {
-      return of(UpClusters.addressesIn(directory), tls.applyTo(NodeSettings.defaults()));
-    }
-    return select(at, tls, () -> UpClusters.addressesIn(UpClusters.ofUser().find(Path.of(""))));
-  }
-
-  /** Selects the node of {@code --at}, or else the profile, or else nodes on this machine. */
-  public static ClusterAccess select(
-      @Nullable String at, TlsOption tls, Supplier<List<String>> local) {
+  /** Creates the access to the chosen cluster, with the certificate of {@code --tls}. */
+  public static ClusterAccess of(ClusterFinder.Choice choice, TlsOption tls) {
     NodeSettings settings = tls.applyTo(NodeSettings.defaults());
-    if (at != null) {
-      return ofAddress(HostPort.of(at), settings);
-    }
-    return UpClusters.ofUser()
-        .findProfile(Path.of(""))
-        .map(profile -> of(profile, settings))
-        .orElseGet(() -> of(local.get(), settings));
+    return switch (choice) {
+      case ClusterFinder.Address(String at) -> ofAddress(HostPort.of(at), settings);
+      case ClusterFinder.Profile(ClusterProfile profile) -> of(profile, settings);
+      case ClusterFinder.Up up -> of(UpClusters.seedsOf(up), settings);
+    };
   }
 
   /** Tests if a port accepts connections. Blocks briefly. */

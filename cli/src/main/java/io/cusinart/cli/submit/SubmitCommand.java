@@ -13,6 +13,7 @@ import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.code.CodeSettings;
@@ -219,9 +220,10 @@ public final class SubmitCommand implements Callable<Integer> {
       // The program reports this if it uses these settings.
       return Optional.empty();
     }
-    boolean elsewhere = at != null || UpClusters.ofUser().findProfile(Path.of("")).isPresent();
+    ClusterFinder finder = ClusterFinder.ofUser();
+    boolean elsewhere = at != null || finder.findProfile().isPresent();
     return elsewhere || placement.isClusterRequested()
-        ? Optional.of(ClusterAccess.select(at, directory, tls))
+        ? Optional.of(ClusterAccess.of(finder.find(at, directory, null), tls))
         : Optional.empty();
   }
 
@@ -268,8 +270,8 @@ public final class SubmitCommand implements Callable<Integer> {
     if (at != null) {
       System.setProperty(ClientSettings.ADDRESSES, HostPort.of(at).toString());
     } else if (directory != null) {
-      System.setProperty(
-          ClientSettings.ADDRESSES, String.join(",", UpClusters.addressesIn(directory)));
+      List<String> seeds = UpClusters.seedsOf(ClusterFinder.ofUser().findUp(directory));
+      System.setProperty(ClientSettings.ADDRESSES, String.join(",", seeds));
     }
     Path certificate = tls.directory();
     if (certificate != null) {

@@ -8,6 +8,7 @@ import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.console.ConsoleServer;
+import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.NodeSettings;
@@ -151,7 +152,8 @@ public final class UpCommand implements Callable<Integer> {
 
   private int startAgain(String node) {
     boolean given = spec.commandLine().getParseResult().hasMatchedOption("--dir");
-    Path running = given ? directory : UpClusters.ofUser().findOrDefault(Path.of(""));
+    Path running = ClusterFinder.ofUser().findUp(given ? directory : null).directory();
+    UpClusters.requireNotKilled(running, false);
     NodeStatus status = StartRequests.startAgain(running, node, START_TIMEOUT);
     spec.commandLine().getOut().printf("%s is up at %s%n", node, status.nodeEndpoint());
     return ExitStatus.DONE;

@@ -21,7 +21,7 @@ final class EndpointTest {
   @TempDir private Path root;
 
   private Endpoint endpoint() {
-    return new Endpoint(new UpClusters(root.resolve("registry")), root);
+    return new Endpoint(new UpClusters(root.resolve("registry")).finderIn(root));
   }
 
   /** Registers a cluster whose only node has this address, and returns its file. */

@@ -2,6 +2,10 @@ package io.cusinart.core.internal.client;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.client.ClusterFinder.Address;
+import io.cusinart.core.internal.client.ClusterFinder.Choice;
+import io.cusinart.core.internal.client.ClusterFinder.Profile;
+import io.cusinart.core.internal.client.ClusterFinder.Up;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.security.PeerIdentity;
@@ -43,13 +47,17 @@ public final class ClientSettings {
    * @throws RuntimeFailure if no node answers, or the node cannot connect to this machine
    */
   public static NodeSettings complete(NodeSettings given) {
-    Optional<ClusterProfile> profile = findProfile(given);
-    NodeSettings seeded =
-        profile
-            .map(each -> each.withCertificate(given).withSeeds(each.addresses()))
-            .orElseGet(() -> given.seeds().isEmpty() ? given.withSeeds(findSeeds()) : given);
-    NodeSettings client = withAddress(seeded);
-    Contact contact = profile.isPresent() ? contactProfile(client) : contactSeed(client);
+    Choice choice = given.seeds().isEmpty() ? findCluster() : null;
+    NodeSettings client =
+        withAddress(
+            switch (choice) {
+              case null -> given;
+              case Address(String named) -> given.withSeeds(List.of(named.split(",", -1)));
+              case Profile(ClusterProfile own) ->
+                  own.withCertificate(given).withSeeds(own.addresses());
+              case Up up -> given.withSeeds(UpClusters.seedsOf(up));
+            });
+    Contact contact = choice instanceof Profile ? contactProfile(client) : contactSeed(client);
     if (contact.problem().isPresent()) {
       String advice =
           System.getProperty(DRIVER_OF) == null
@@ -89,17 +97,9 @@ public final class ClientSettings {
     return tls.enabled() && Files.isDirectory(own) ? settings.withTls(own.toString()) : settings;
   }
 
-  private static Optional<ClusterProfile> findProfile(NodeSettings given) {
-    return given.seeds().isEmpty() && System.getProperty(ADDRESSES, "").isEmpty()
-        ? UpClusters.ofUser().findProfile(Path.of(""))
-        : Optional.empty();
-  }
-
-  private static List<String> findSeeds() {
+  private static Choice findCluster() {
     String named = System.getProperty(ADDRESSES, "");
-    return named.isEmpty()
-        ? UpClusters.addressesIn(UpClusters.ofUser().find(Path.of("")))
-        : List.of(named.split(",", -1));
+    return ClusterFinder.ofUser().find(named.isEmpty() ? null : named, null, null);
   }
 
   /** The name of a seed's cluster, and the reason why the seed cannot connect to the client. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param registry the directory of these files
  */
-public record UpClusters(Path registry) {
+public record UpClusters(Path registry) implements ClusterFinder.Ups {
   private static final String DEFAULT_DIRECTORY = "cusinart-data";
   private static final String CLUSTER_FILE = "cluster.json";
 
@@ -64,71 +64,35 @@ public record UpClusters(Path registry) {
     return ProcessHandle.of(pid).isPresent();
   }
 
-  /**
-   * Returns the directory of the cluster in the working directory, or else of the only one that
-   * runs.
-   *
-   * @throws RuntimeFailure if there is none, or if there are several
-   */
-  public Path find(Path workingDirectory) {
-    return findIfRunning(workingDirectory)
-        .orElseThrow(() ->
-            new RuntimeFailure.Unavailable(
-                "no cluster of `cusinart up` runs on this machine; start one with `cusinart up --nodes 3`, or give the HOST:PORT of a node",
-                Duration.ofSeconds(1)));
+  /** Returns a finder that chooses among these clusters and the user's profile. */
+  public ClusterFinder finderIn(Path workingDirectory) {
+    return new ClusterFinder(
+        workingDirectory.resolve(DEFAULT_DIRECTORY),
+        this,
+        ClusterProfile.isNamed(),
+        ClusterProfile::ofUser);
   }
 
-  /**
-   * Like {@link #find}, but returns the default directory if no cluster runs. Its files may show
-   * the reason.
-   */
-  public Path findOrDefault(Path workingDirectory) {
-    return findIfRunning(workingDirectory).orElse(workingDirectory.resolve(DEFAULT_DIRECTORY));
-  }
-
-  private Optional<Path> findIfRunning(Path workingDirectory) {
-    if (runsIn(workingDirectory)) {
-      return Optional.of(workingDirectory.resolve(DEFAULT_DIRECTORY));
-    }
-    List<Path> running = running();
-    if (running.size() > 1) {
-      throw new RuntimeFailure.Invalid(
-          "several clusters of `cusinart up` run on this machine, in %s; pass one as --dir, or give the HOST:PORT of a node"
-              .formatted(running));
-    }
-    return running.stream().findFirst();
-  }
-
-  /** Tests if a cluster runs in the default directory below the working directory. */
-  public boolean runsIn(Path workingDirectory) {
-    return read(workingDirectory.resolve(DEFAULT_DIRECTORY)).isPresent();
-  }
-
-  /** Tests if a cluster runs there, or in a registered directory. */
-  public boolean anyRuns(Path workingDirectory) {
-    return runsIn(workingDirectory) || !running().isEmpty();
-  }
-
-  /**
-   * Returns the user's profile, if commands without an address use it. They do if it is named.
-   * Otherwise an {@code up} in the working directory takes precedence, and so does any other on
-   * this machine while the cluster of the profile is stopped.
-   *
-   * @throws RuntimeFailure.Invalid if the profile is damaged, or named but missing
-   */
+  /** Returns the user's profile, if commands in this directory use it. */
   public Optional<ClusterProfile> findProfile(Path workingDirectory) {
-    if (ClusterProfile.isNamed()) {
-      return ClusterProfile.ofUser();
-    }
-    return runsIn(workingDirectory)
-        ? Optional.empty()
-        : ClusterProfile.ofUser().filter(profile -> !profile.stopped() || running().isEmpty());
+    return finderIn(workingDirectory).findProfile();
   }
 
-  private List<Path> running() {
+  @Override
+  public boolean runsIn(Path directory) {
+    return read(directory).filter(cluster -> isAlive(cluster.pid())).isPresent();
+  }
+
+  @Override
+  public boolean wasKilledIn(Path directory) {
+    return readKilled(directory).isPresent();
+  }
+
+  @Override
+  public List<Path> running() {
     return files().stream()
         .flatMap(file -> directoryIn(file).stream())
-        .filter(each -> read(each).isPresent())
+        .filter(this::runsIn)
         .distinct()
         .toList();
   }
@@ -144,31 +108,69 @@ public record UpClusters(Path registry) {
   private static Optional<Cluster> read(Path directory) {
     try {
       return Optional.of(
-              CommandJson.read(Files.readString(directory.resolve(CLUSTER_FILE)), Cluster.class))
-          .filter(cluster -> isAlive(cluster.pid()));
+          CommandJson.read(Files.readString(directory.resolve(CLUSTER_FILE)), Cluster.class));
     } catch (IOException | RuntimeFailure.Invalid _) {
       return Optional.empty();
     }
   }
 
+  private static Optional<Cluster> readKilled(Path directory) {
+    return read(directory).filter(cluster -> !isAlive(cluster.pid()));
+  }
+
   /**
-   * Returns the addresses of the nodes that are up in the cluster of a directory.
+   * Checks that the {@code up} of a directory was not killed.
+   *
+   * @param acceptsAddress whether the command has the option {@code --at}
+   * @throws RuntimeFailure.Unavailable if it was
+   */
+  public static void requireNotKilled(Path directory, boolean acceptsAddress) {
+    Optional<Cluster> killed = readKilled(directory);
+    if (killed.isPresent()) {
+      throw new RuntimeFailure.Unavailable(
+          "%s was left by an `up` that was killed (pid %d); start it again%s"
+              .formatted(
+                  directory.resolve(CLUSTER_FILE),
+                  killed.get().pid(),
+                  acceptsAddress ? ", or pass --at HOST:PORT" : ""),
+          Duration.ofSeconds(1));
+    }
+  }
+
+  /**
+   * Returns the addresses of the nodes that are up; empty if the directory's file cannot be read.
+   *
+   * @throws RuntimeFailure.Unavailable if its {@code up} was killed
+   */
+  public static Optional<List<String>> readAddresses(Path directory) {
+    requireNotKilled(directory, true);
+    return read(directory).map(Cluster::nodes).map(UpClusters::addressesOf);
+  }
+
+  private static List<String> addressesOf(List<Node> nodes) {
+    return nodes.stream()
+        .filter(node -> "up".equals(node.state()))
+        .flatMap(node -> Optional.ofNullable(node.endpoints()).map(all -> all.get("node")).stream())
+        .toList();
+  }
+
+  /**
+   * Returns the addresses at which a program can join the cluster of an {@code up}.
    *
    * @throws RuntimeFailure.Unavailable if there is none
    */
-  public static List<String> addressesIn(Path directory) {
-    List<String> addresses =
-        read(directory).map(Cluster::nodes).orElse(List.of()).stream()
-            .filter(node -> "up".equals(node.state()))
-            .flatMap(
-                node -> Optional.ofNullable(node.endpoints()).map(all -> all.get("node")).stream())
-            .toList();
-    if (addresses.isEmpty()) {
-      throw new RuntimeFailure.Unavailable(
-          "no node of %s is up; start `cusinart up`, and wait until it reports its nodes"
-              .formatted(directory),
-          Duration.ofSeconds(2));
+  public static List<String> seedsOf(ClusterFinder.Up up) {
+    List<String> addresses = readAddresses(up.directory()).orElse(List.of());
+    if (!addresses.isEmpty()) {
+      return addresses;
     }
-    return addresses;
+    throw up.isFallback()
+        ? new RuntimeFailure.Unavailable(
+            "no cluster of `cusinart up` runs on this machine; start one with `cusinart up --nodes 3`, or give the HOST:PORT of a node",
+            Duration.ofSeconds(1))
+        : new RuntimeFailure.Unavailable(
+            "no node of %s is up; start `cusinart up`, and wait until it reports its nodes"
+                .formatted(up.directory()),
+            Duration.ofSeconds(2));
   }
 }

@@ -27,19 +27,25 @@ final class UpClustersTest {
       throws IOException {
     var clusters = new UpClusters(root.resolve("registry"));
     long alive = ProcessHandle.current().pid();
-    Path work = root.resolve("work");
-    cluster(work.resolve("cusinart-data"), Integer.MAX_VALUE);
-    assertThatThrownBy(() -> clusters.find(work)).hasMessageContaining("cusinart up --nodes 3");
+    Path here = root.resolve("cusinart-data");
+    ClusterFinder finder = clusters.finderIn(root);
+    assertThatThrownBy(() -> UpClusters.seedsOf(finder.findUp(null)))
+        .hasMessageContaining("cusinart up --nodes 3");
+    assertThatThrownBy(() -> UpClusters.seedsOf(finder.findUp(here)))
+        .hasMessageContaining("no node of " + here);
+    cluster(here, Integer.MAX_VALUE);
+    assertThatThrownBy(() -> UpClusters.seedsOf(finder.findUp(null)))
+        .hasMessageContaining("an `up` that was killed");
 
     Path elsewhere = cluster(root.resolve("elsewhere"), alive);
     var _ = clusters.register(elsewhere);
-    assertThat(clusters.find(work)).isEqualTo(elsewhere);
-    assertThat(UpClusters.addressesIn(elsewhere)).containsExactly("127.0.0.1:1");
+    assertThat(finder.findUp(null).directory()).isEqualTo(elsewhere);
+    assertThat(UpClusters.seedsOf(finder.findUp(null))).containsExactly("127.0.0.1:1");
 
     Files.writeString(
         clusters.registry().resolve("1"), "" + cluster(root.resolve("second"), alive));
-    assertThatThrownBy(() -> clusters.find(work)).hasMessageContaining("several clusters");
-    Path here = cluster(work.resolve("cusinart-data"), alive);
-    assertThat(clusters.find(work)).isEqualTo(here);
+    assertThatThrownBy(() -> finder.findUp(null)).hasMessageContaining("several clusters");
+    cluster(here, alive);
+    assertThat(finder.findUp(null).directory()).isEqualTo(here);
   }
 }
