@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.events.Event;
 import io.cusinart.core.events.EventLog;
 import io.cusinart.core.events.EventPage;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.node.FilesServeCommand;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.files.internal.repair.StoreStatus;
 import java.io.PrintWriter;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.healing.HealingStatus;

@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.ProgramStatus;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.jobs.JobReporter;

@@ -6,6 +6,7 @@ import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.CommandJvm;
 import io.cusinart.cli.options.ProgramFailure;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Replay;
 import io.cusinart.core.datadir.TemporaryDirectory;

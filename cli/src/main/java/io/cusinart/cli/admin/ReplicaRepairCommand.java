@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.admin.ShardList.Report;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;
 import java.io.PrintWriter;

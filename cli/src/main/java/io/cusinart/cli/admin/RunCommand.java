@@ -1,5 +1,6 @@
 package io.cusinart.cli.admin;
 
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.TextInput;
 import io.cusinart.core.operator.OperatorReply.RunReply;

@@ -1,5 +1,6 @@
 package io.cusinart.cli.admin;
 
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.sharding.replication.ShardStatus;

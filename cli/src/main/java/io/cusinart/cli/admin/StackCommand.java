@@ -3,6 +3,7 @@ package io.cusinart.cli.admin;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.cli.admin.WorkerQueries.Answer;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.internal.debug.StackCommands;
 import io.cusinart.core.internal.debug.StackCommands.Attempt;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;

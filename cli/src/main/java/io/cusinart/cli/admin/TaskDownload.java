@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.ReplayCommands.Chunk;

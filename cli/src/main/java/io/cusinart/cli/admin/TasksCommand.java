@@ -1,6 +1,7 @@
 package io.cusinart.cli.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.execution.RunningTaskSummary;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.Tasks;

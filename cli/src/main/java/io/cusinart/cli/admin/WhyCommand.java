@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.TaskId;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.internal.history.TraceReport;
 import io.cusinart.core.internal.history.TraceService;
 import io.cusinart.core.operator.OperatorReply.Explained;

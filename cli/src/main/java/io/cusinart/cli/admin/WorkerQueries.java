@@ -4,6 +4,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;

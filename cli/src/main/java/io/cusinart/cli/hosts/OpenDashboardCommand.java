@@ -1,8 +1,8 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.admin.Endpoint;
 import io.cusinart.cli.remote.ClusterAccess;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.core.security.NodeIdentity;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.admin.Endpoint;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.log.internal.client.LogConnection;
 import java.time.Duration;

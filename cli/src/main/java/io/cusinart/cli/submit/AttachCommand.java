@@ -1,8 +1,8 @@
 package io.cusinart.cli.submit;
 
-import io.cusinart.cli.admin.Endpoint;
 import io.cusinart.cli.driver.ProgramName;
 import io.cusinart.cli.remote.ClusterAccess;
+import io.cusinart.cli.remote.Endpoint;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;

@@ -1,11 +1,11 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.admin.Endpoint;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.ProgramName;
 import io.cusinart.cli.driver.ProgramStatus;
 import io.cusinart.cli.remote.ClusterAccess;
+import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import java.time.Duration;
 import java.util.concurrent.Callable;

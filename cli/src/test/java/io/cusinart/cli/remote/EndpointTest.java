@@ -1,4 +1,4 @@
-package io.cusinart.cli.admin;
+package io.cusinart.cli.remote;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

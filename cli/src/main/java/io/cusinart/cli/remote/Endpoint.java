@@ -1,8 +1,7 @@
-package io.cusinart.cli.admin;
+package io.cusinart.cli.remote;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.TlsOption;
-import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.ClusterFinder.Choice;
 import io.cusinart.core.internal.client.ClusterFinder.Preset;
@@ -54,7 +53,7 @@ public final class Endpoint {
   }
 
   /** Selects the node at this address, like {@code --at}. */
-  void setAddress(String hostPort) {
+  public void setAddress(String hostPort) {
     at = hostPort;
   }
 
@@ -90,7 +89,7 @@ public final class Endpoint {
    *
    * @throws RuntimeFailure.Unavailable if no node replies
    */
-  <R> R ask(Function<OperatorClient, R> request) {
+  public <R> R ask(Function<OperatorClient, R> request) {
     try (OperatorClient client = openClient()) {
       return request.apply(client);
     }
@@ -106,14 +105,14 @@ public final class Endpoint {
   }
 
   /** Sends one request to the node at this address. */
-  <R> R askAt(String hostPort, Function<OperatorClient, R> request) {
+  public <R> R askAt(String hostPort, Function<OperatorClient, R> request) {
     try (OperatorClient client = client(hostPort)) {
       return request.apply(client);
     }
   }
 
   /** Tests if a node replies at this address. */
-  boolean isReachable(String hostPort) {
+  public boolean isReachable(String hostPort) {
     try {
       var _ = askAt(hostPort, OperatorClient::introduction);
       return true;
@@ -122,7 +121,8 @@ public final class Endpoint {
     }
   }
 
-  OperatorClient client(String hostPort) {
+  /** Creates a client of the member with this address. */
+  public OperatorClient client(String hostPort) {
     return access().openClient(hostPort);
   }
 
