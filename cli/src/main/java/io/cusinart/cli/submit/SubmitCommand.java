@@ -2,20 +2,15 @@ package io.cusinart.cli.submit;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.ProgramLaunch;
-import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
-import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.remote.ClusterAccess;
-import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
-import io.cusinart.core.internal.code.BuildClassLoader;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
@@ -24,22 +19,15 @@ import io.cusinart.testkit.process.ParentWatch;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.Stack;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -134,30 +122,21 @@ public final class SubmitCommand implements Callable<Integer> {
     }
     placement.check();
     files.forEach(SubmitCommand::requireExists);
-    if (!Files.isRegularFile(file) || !(isSource() || hasExtension(".jar"))) {
-      throw new IllegalArgumentException(
-          "FILE must be a .java file or a jar, but %s %s"
-              .formatted(file, Files.exists(file) ? "is neither" : "does not exist"));
-    }
-    environment.apply(spec.commandLine().getErr());
+    LocalProgram.checkFile(file);
+    PrintWriter err = spec.commandLine().getErr();
+    environment.apply(err);
     configureConnection();
-    List<Path> entries = libraries.entries();
     try {
-      Path classes =
-          isSource()
-              ? Files.createDirectory(
-                  TemporaryDirectory.deleteOnExit(TemporaryDirectory.create()).resolve("classes"))
-              : file.toAbsolutePath();
-      List<String> candidates =
-          isSource() ? compile(entries, classes) : MainMethod.classNameIn(file).stream().toList();
-      List<Path> classPath = Stream.concat(Stream.of(classes), entries.stream()).toList();
-      // The loader stays open, because the program's shutdown hooks may still load classes.
-      var loader = new BuildClassLoader(classPath, SubmitCommand.class.getClassLoader(), Set.of());
-      MainMethod main = findMain(mainClass == null ? candidates : List.of(mainClass), loader);
+      LocalProgram program =
+          LocalProgram.load(file, libraries.entries(), mainClass, arguments, err);
       // From here on, settings include the program's application.conf.
-      Thread.currentThread().setContextClassLoader(loader);
-      OptionalInt remote = runInClusterIfNeeded(main, classPath);
-      return remote.isPresent() ? remote.getAsInt() : run(main, loader);
+      Thread.currentThread().setContextClassLoader(program.loader());
+      OptionalInt remote = runInClusterIfNeeded(program);
+      if (remote.isPresent()) {
+        return remote.getAsInt();
+      }
+      environment.exportToTasks();
+      return program.run(arguments, err);
     } catch (IOException failed) {
       throw new UncheckedIOException("%s cannot be prepared: %s".formatted(file, failed), failed);
     }
@@ -177,8 +156,7 @@ public final class SubmitCommand implements Callable<Integer> {
   }
 
   /** Returns the exit status if the program has run on a worker; empty if it is to run here. */
-  private OptionalInt runInClusterIfNeeded(MainMethod main, List<Path> classPath)
-      throws IOException {
+  private OptionalInt runInClusterIfNeeded(LocalProgram program) throws IOException {
     Optional<ClusterAccess> found = findCluster();
     if (found.isEmpty()) {
       return OptionalInt.empty();
@@ -196,10 +174,11 @@ public final class SubmitCommand implements Callable<Integer> {
       }
       var contents = new ProgramFiles(remote::notice);
       contents.addClassPath(
-          classPath, TemporaryDirectory.deleteOnExit(TemporaryDirectory.create()));
+          program.classPath(), TemporaryDirectory.deleteOnExit(TemporaryDirectory.create()));
       contents.addFiles(files, Path.of("").toAbsolutePath());
       return OptionalInt.of(
-          remote.run(file, launchOf(main, contents), contents, obstacle, placement.detaches()));
+          remote.run(
+              file, launchOf(program.main(), contents), contents, obstacle, placement.detaches()));
     }
   }
 
@@ -258,14 +237,6 @@ public final class SubmitCommand implements Callable<Integer> {
     System.setProperty("cusinart.tls.directory", certificate.toString());
   }
 
-  private boolean isSource() {
-    return hasExtension(".java");
-  }
-
-  private boolean hasExtension(String extension) {
-    return file.toString().toLowerCase(Locale.ROOT).endsWith(extension);
-  }
-
   private void configureConnection() {
     if (at != null) {
       System.setProperty(ClientSettings.ADDRESSES, HostPort.of(at).toString());
@@ -281,88 +252,5 @@ public final class SubmitCommand implements Callable<Integer> {
       System.setProperty(CodeSettings.TASK_OUTPUT, "off");
     }
     ConfigFactory.invalidateCaches();
-  }
-
-  /** Returns the names of the classes that may have the main method, the most likely one first. */
-  private List<String> compile(List<Path> entries, Path classes) throws IOException {
-    Optional<List<String>> compiled =
-        new SourceCompiler(file, entries, classes, spec.commandLine().getErr()).compile();
-    if (compiled.isEmpty()) {
-      throw new RuntimeFailure.Invalid(
-          file
-              + " does not compile"
-              + (arguments.contains("--lib") ? "; put --lib before the file" : ""));
-    }
-    SerializerIndex.write(classes, entries);
-    String named = "." + String.valueOf(file.getFileName()).replaceFirst("(?i)\\.java$", "");
-    return compiled.get().stream()
-        .filter(name -> !name.contains("$"))
-        .sorted(
-            Comparator.comparing((String name) -> !("." + name).endsWith(named))
-                .thenComparing(Comparator.naturalOrder()))
-        .toList();
-  }
-
-  private MainMethod findMain(List<String> candidates, ClassLoader loader) {
-    for (String name : candidates) {
-      try {
-        Optional<MainMethod> main = MainMethod.of(Class.forName(name, false, loader));
-        if (main.isPresent()) {
-          return main.get();
-        }
-      } catch (ClassNotFoundException | LinkageError missing) {
-        throw new RuntimeFailure.Invalid(
-            "the class %s cannot be loaded (%s); check --main, and pass dependencies with --lib"
-                .formatted(name, missing));
-      }
-    }
-    throw new RuntimeFailure.Invalid(
-        file + " has no main method; add one, or name its class with --main");
-  }
-
-  private int run(MainMethod main, ClassLoader loader) throws InterruptedException {
-    environment.exportToTasks();
-    ProgramLogging.enable(loader);
-    return ProgramThreads.run(() -> invoke(main), spec.commandLine().getErr());
-  }
-
-  /** Tests if the JVM is stopping, as after Ctrl-C, which cancels the program's tasks. */
-  private static boolean isShuttingDown() {
-    try {
-      var _ = Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
-      return false;
-    } catch (IllegalStateException _) {
-      return true;
-    }
-  }
-
-  private int invoke(MainMethod main) {
-    PrintWriter err = spec.commandLine().getErr();
-    try {
-      main.invoke(arguments);
-      return ExitStatus.DONE;
-    } catch (InvocationTargetException | ExceptionInInitializerError failed) {
-      Throwable thrown = Objects.requireNonNullElse(failed.getCause(), failed);
-      if (thrown instanceof CancellationException && isShuttingDown()) {
-        return ExitStatus.FAILED;
-      }
-      Thread thread = Thread.currentThread();
-      // Without a handler of the program, that of a thread is its group.
-      if (thread.getUncaughtExceptionHandler() instanceof ThreadGroup
-          && Thread.getDefaultUncaughtExceptionHandler() == null) {
-        ProgramFailure.print(thrown, err);
-      } else {
-        thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
-      }
-      if (thrown instanceof RuntimeFailure.ComputationFailed) {
-        err.println(
-            "cusinart submit: `cusinart replay` lists the failed tasks and runs them again locally");
-      }
-      return ExitStatus.FAILED;
-    } catch (ReflectiveOperationException unusable) {
-      throw new RuntimeFailure.Invalid(
-          "%s needs a static main method, or a constructor without parameters"
-              .formatted(main.type().getName()));
-    }
   }
 }
