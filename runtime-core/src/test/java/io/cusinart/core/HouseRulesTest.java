@@ -73,8 +73,8 @@ final class HouseRulesTest {
           "KeyedComputation.withRetries",
           "WorkerPool.awaitReclaim",
           // On a pool's own thread while its queue is empty.
-          "WorkerPool.awaitStartable",
-          "WorkerPool.awaitAndCheckBodies",
+          "IdleThreads.awaitTask",
+          "IdleThreads.awaitAndCheckBodies",
           // On the threads that load and unload builds, and when a worker closes.
           "BuildCleanup.awaitEnd",
           "BuildCleanup.runHooks",

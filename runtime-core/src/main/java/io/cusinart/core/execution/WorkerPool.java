@@ -12,15 +12,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Threads that run task bodies. {@link PoolAdmission} decides which tasks are admitted, and {@link
  * TaskSlots} and {@link MemoryGate} which start. Thread-safe.
  *
- * <p>The pool starts a thread when a task may start and no thread is idle. A thread ends after ten
- * idle seconds. Bodies of three kinds hold no slot, so that others can run beside them:
+ * <p>{@link IdleThreads} starts a thread when a task may start and no thread is idle. A thread ends
+ * after ten idle seconds. Bodies of three kinds hold no slot, so that others can run beside them:
  *
  * <ul>
  *   <li><b>Bodies that wait for tasks.</b> A {@code Future} of the engine announces the wait to the
@@ -35,8 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 final class WorkerPool {
 
-  private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
-
   private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
@@ -44,9 +40,6 @@ final class WorkerPool {
    * without a free slot.
    */
   private static final long RECLAIM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  private static final long MIN_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final long MAX_CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /**
    * Size of a pool.
@@ -67,27 +60,19 @@ final class WorkerPool {
   }
 
   private Size size;
-  private final ThreadFactory factory;
   private final MemoryGate memory;
   private final Consumer<TaskAttempt> onAnswered;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition taskMayStart = lock.newCondition();
   private final Condition slotReleased = lock.newCondition();
   private final Runnable wakeIdleThreads = this::signalIdleThreads;
   private final PoolAdmission admission;
   private final NestedQueue<TaskAttempt> queue;
   private final TaskSlots<TaskAttempt> slots;
   private final WorkerRegistry workers;
+  private final IdleThreads idle;
   private final BusyTime busyTime = new BusyTime(System::nanoTime);
   private LaneSettings limits;
-  private int idleThreads;
-  private int startingThreads;
-
-  /** True while an idle thread checks for bodies that wait for tasks. */
-  private boolean checking;
-
-  private long checkIntervalNanos = MIN_CHECK_INTERVAL_NANOS;
   private boolean closed;
 
   /**
@@ -103,13 +88,15 @@ final class WorkerPool {
       Consumer<TaskAttempt> onAnswered) {
     this.size = size;
     this.limits = limits;
-    this.factory = factory;
     this.memory = memory;
     this.onAnswered = onAnswered;
     this.admission = new PoolAdmission(size.threads(), size.queueBound(), limits);
     this.queue = admission.queue();
     this.slots = new TaskSlots<>(size.threads(), limits.maxWaiting(), queue);
     this.workers = new WorkerRegistry(slots, slotReleased);
+    this.idle =
+        new IdleThreads(
+            queue, slots, workers, lock.newCondition(), () -> factory.newThread(this::runAttempts));
   }
 
   private <T extends @Nullable Object> T locked(Supplier<T> action) {
@@ -139,7 +126,7 @@ final class WorkerPool {
       slots.setMaxWaiting(newLimits.maxWaiting());
       admission.adapt(newSize.threads(), newSize.queueBound(), newLimits);
       // Surplus threads end; missing ones are started by the next sweep.
-      taskMayStart.signalAll();
+      idle.wakeAll();
     });
   }
 
@@ -152,7 +139,7 @@ final class WorkerPool {
       }
       PoolAdmission.Result result = admission.offer(attempt, workers.stuckCount());
       if (result == PoolAdmission.Result.ADMITTED) {
-        wakeOrStartThread();
+        idle.wakeOrStartThread();
       }
       return result;
     } finally {
@@ -186,7 +173,7 @@ final class WorkerPool {
   void resume(TaskAttempt attempt) {
     locked(() -> {
       if (queue.resume(attempt)) {
-        wakeOrStartThread();
+        idle.wakeOrStartThread();
       }
     });
   }
@@ -200,7 +187,7 @@ final class WorkerPool {
   void close() {
     locked(() -> {
       closed = true;
-      taskMayStart.signalAll();
+      idle.wakeAll();
       slotReleased.signalAll();
     });
   }
@@ -226,35 +213,7 @@ final class WorkerPool {
   }
 
   private void signalIdleThreads() {
-    locked(taskMayStart::signalAll);
-  }
-
-  /** Wakes an idle thread for a task that may start, or starts a thread if there are too few. */
-  private void wakeOrStartThread() {
-    int startable = slots.startable();
-    if (startable > idleThreads + startingThreads) {
-      startThread();
-    } else if (startable > 0) {
-      taskMayStart.signal();
-    } else if (idleThreads + startingThreads == 0 && slots.isStarved()) {
-      // The new thread checks whether the bodies that hold the slots wait for tasks of this queue.
-      startThread();
-    }
-  }
-
-  private void startThread() {
-    startingThreads++;
-    boolean started = false;
-    try {
-      factory.newThread(this::runAttempts).start();
-      started = true;
-    } catch (OutOfMemoryError e) {
-      // The existing threads continue to run the queued tasks, and the next sweep tries again to
-      // start a thread.
-      LOG.warn("No thread could be started for [{}] waiting tasks", queue.size(), e);
-    } finally {
-      startingThreads -= started ? 0 : 1;
-    }
+    locked(idle::wakeAll);
   }
 
   private void runAttempts() {
@@ -281,7 +240,7 @@ final class WorkerPool {
   private @Nullable TaskAttempt awaitNext(Worker self) {
     lock.lock();
     try {
-      register(self);
+      idle.register(self);
       workers.releaseEndedSlot(self);
       self.setCurrent(null);
       if (!self.stuck && !self.builds.hasUnloaded()) {
@@ -291,19 +250,11 @@ final class WorkerPool {
         workers.remove(self);
       }
       if (queue.hasNested()) {
-        wakeOrStartThread();
+        idle.wakeOrStartThread();
       }
       return self.current;
     } finally {
       lock.unlock();
-    }
-  }
-
-  private void register(Worker self) {
-    if (!self.registered) {
-      self.registered = true;
-      workers.add(self);
-      startingThreads--;
     }
   }
 
@@ -325,15 +276,11 @@ final class WorkerPool {
 
   private @Nullable TaskAttempt awaitStartable(UsedBuilds builds) {
     long remainingNanos = IDLE_TIMEOUT_NANOS;
-    idleThreads++;
-    checkIntervalNanos = MIN_CHECK_INTERVAL_NANOS;
+    idle.enter();
     try {
       TaskAttempt next = startNext();
       while (next == null && !closed && remainingNanos > 0) {
-        remainingNanos =
-            checking || !slots.isStarved()
-                ? taskMayStart.awaitNanos(remainingNanos)
-                : remainingNanos - awaitAndCheckBodies();
+        remainingNanos = idle.awaitTask(remainingNanos);
         if (builds.hasUnloaded()) {
           return null;
         }
@@ -345,38 +292,8 @@ final class WorkerPool {
       // simpler than distinguishing such interrupts from others.
       return null;
     } finally {
-      idleThreads--;
+      idle.leave();
     }
-  }
-
-  /**
-   * Waits for one check interval, then checks whether bodies wait for tasks. The interval doubles
-   * after each check that finds none. Returns the time that has passed.
-   */
-  @SuppressWarnings("WaitNotInLoop") // the caller loops
-  private long awaitAndCheckBodies() throws InterruptedException {
-    checking = true;
-    try {
-      long remainingNanos = taskMayStart.awaitNanos(checkIntervalNanos);
-      boolean found = detectWaits();
-      long passedNanos = checkIntervalNanos - remainingNanos;
-      checkIntervalNanos =
-          found
-              ? MIN_CHECK_INTERVAL_NANOS
-              : Math.min(2 * checkIntervalNanos, MAX_CHECK_INTERVAL_NANOS);
-      return passedNanos;
-    } finally {
-      checking = false;
-    }
-  }
-
-  /** Returns whether a body that waits without having announced it has freed a slot. */
-  private boolean detectWaits() {
-    boolean found = workers.detectWaits();
-    if (found) {
-      wakeOrStartThread();
-    }
-    return found;
   }
 
   /** The slot of the body that a thread runs. */
@@ -393,7 +310,7 @@ final class WorkerPool {
         worker.setAnnounced(true);
         if (worker.isRunning() && !worker.isWaiting()) {
           workers.setWaiting(worker, true);
-          wakeOrStartThread();
+          idle.wakeOrStartThread();
         }
       });
     }
@@ -436,7 +353,7 @@ final class WorkerPool {
   private void removeThread(Worker self) {
     locked(() -> {
       workers.remove(self);
-      wakeOrStartThread();
+      idle.wakeOrStartThread();
     });
   }
 
@@ -456,17 +373,10 @@ final class WorkerPool {
     lock.lock();
     try {
       workers.detachStuck(limits);
-      detectWaits();
+      idle.detectWaits();
       addSlots();
       countBusyThreads();
-      for (int missing = slots.startable() - idleThreads - startingThreads;
-          missing > 0;
-          missing--) {
-        startThread();
-      }
-      if (idleThreads > 0 && queue.size() > 0) {
-        taskMayStart.signalAll();
-      }
+      idle.wakeOrStartAll();
       return hasOnlyStuckThreads() ? queue.drain() : List.of();
     } finally {
       lock.unlock();
@@ -485,8 +395,8 @@ final class WorkerPool {
       int wanted = allParked ? 2 * parked : parked;
       slots.setSlots(size.threads() + Math.min(wanted, size.maxThreads() - size.threads()));
     }
-    if (slots.openSpareIfBlocked(allParked) && idleThreads + startingThreads == 0) {
-      startThread();
+    if (slots.openSpareIfBlocked(allParked)) {
+      idle.startThreadIfNone();
     }
   }
 
