@@ -3,6 +3,8 @@ package io.cusinart.core.task;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.Receipt.End;
+import io.cusinart.api.RuntimeFailure;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,12 +13,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** The attempts of one task in order, numbered from 1. Not thread-safe. */
+/**
+ * The attempts of one task in order, numbered from 1, and what their ends prove: whether the task
+ * has started, who has refused it, how it last failed, and whether it kills nodes. {@link
+ * TaskStateMachine} decides what happens next. Not thread-safe.
+ */
 final class Attempts {
 
   private final List<Attempt> all = new ArrayList<>(1);
+  private final PoisonTaskGuard poisonGuard = new PoisonTaskGuard();
+  private NodeRefusals refusals = NodeRefusals.NONE;
   private int sent;
+  private int failures;
+  private boolean startedSomewhere;
+
+  /** The failure of the attempt that ended last; null if that attempt did not fail. */
+  private @Nullable RuntimeFailure lastFailure;
 
   boolean isEmpty() {
     return all.isEmpty();
@@ -31,7 +45,7 @@ final class Attempts {
     sent++;
   }
 
-  Optional<Attempt> find(int number, long incarnation) {
+  private Optional<Attempt> find(int number, long incarnation) {
     for (Attempt attempt : all) {
       if (attempt.number() == number && attempt.incarnation() == incarnation) {
         return Optional.of(attempt);
@@ -40,8 +54,95 @@ final class Attempts {
     return Optional.empty();
   }
 
+  /** Returns the named attempt, if a reply to it would count. */
+  Optional<Attempt> findOutstanding(int number, long incarnation) {
+    return find(number, incarnation).filter(Attempt::outstanding);
+  }
+
+  /**
+   * Records the result that a node has reported.
+   *
+   * @param cancelled whether the submitter has requested the task's cancellation
+   */
+  void recordResult(
+      Attempt attempt, AttemptResult result, long queuedNanos, long ranNanos, boolean cancelled) {
+    switch (result) {
+      case AttemptResult.Returned _ -> replace(attempt.ended(End.COMPLETED, queuedNanos, ranNanos));
+      case AttemptResult.Failed _ -> {
+        replace(attempt.ended(End.FAILED, queuedNanos, ranNanos));
+        startedSomewhere = true;
+      }
+      case AttemptResult.Refused refused -> {
+        replace(attempt.ended(End.REFUSED, 0, 0));
+        refusals = refusals.with(attempt.incarnation(), refused);
+      }
+      case AttemptResult.GivenUp(boolean started) -> {
+        startedSomewhere |= started;
+        lastFailure = started ? null : lastFailure;
+        // Without a cancellation, the node is draining. An attempt that had not started there does
+        // not count.
+        replace(attempt.ended(!cancelled && !started ? End.REFUSED : End.CANCELLED, 0, 0));
+      }
+    }
+  }
+
+  /** Keeps a failure that may be retried, and returns the number of such failures. */
+  int keepFailure(RuntimeFailure cause) {
+    lastFailure = cause;
+    return ++failures;
+  }
+
+  /** Marks an attempt as lost; returns whether it was outstanding. */
+  boolean lose(int number, long incarnation) {
+    Optional<Attempt> named = findOutstanding(number, incarnation);
+    if (named.isEmpty()) {
+      return false;
+    }
+    replace(named.get().ended(End.LOST, 0, 0));
+    startedSomewhere = true;
+    lastFailure = null;
+    return true;
+  }
+
+  void recordBodyStarted(int number, long incarnation) {
+    if (find(number, incarnation).isPresent()) {
+      poisonGuard.bodyStarted(number);
+    }
+  }
+
+  /** Marks the open attempts on a node as suspected; returns whether there were any. */
+  boolean suspectAll(long incarnation) {
+    return !poisonGuard.isHeapSuspectOn(incarnation)
+        && endAll(incarnation, End.SUSPECTED, a -> a.end() == End.OPEN);
+  }
+
+  /** Regards the suspected attempts on a node as open again; returns whether there were any. */
+  boolean trustAll(long incarnation) {
+    return endAll(incarnation, End.OPEN, a -> a.end() == End.SUSPECTED);
+  }
+
+  void recordDraining(long incarnation) {
+    if (outstanding().stream().anyMatch(a -> a.incarnation() == incarnation)) {
+      poisonGuard.nodeLeaving(incarnation);
+    }
+  }
+
+  /** Marks the outstanding attempts on a node as lost; returns whether there were any. */
+  boolean loseAll(long incarnation) {
+    List<Attempt> lost =
+        outstanding().stream().filter(a -> a.incarnation() == incarnation).toList();
+    if (lost.isEmpty()) {
+      return false;
+    }
+    endAll(incarnation, End.LOST, Attempt::outstanding);
+    startedSomewhere = true;
+    lastFailure = null;
+    poisonGuard.nodeGone(lost);
+    return true;
+  }
+
   /** Replaces the attempt with the same number. */
-  void replace(Attempt attempt) {
+  private void replace(Attempt attempt) {
     all.replaceAll(each -> each.number() == attempt.number() ? attempt : each);
   }
 
@@ -50,6 +151,12 @@ final class Attempts {
    */
   void forgetRefused() {
     all.removeIf(attempt -> attempt.end() == End.REFUSED);
+    refusals = NodeRefusals.NONE;
+  }
+
+  /** Returns the refusals since the last {@link #forgetRefused}. */
+  NodeRefusals refusals() {
+    return refusals;
   }
 
   /** Removes an attempt that was recalled. Its number is not used again. */
@@ -58,7 +165,7 @@ final class Attempts {
   }
 
   /** Ends the matching attempts on a node; returns whether there were any. */
-  boolean endAll(long incarnation, End how, Predicate<Attempt> which) {
+  private boolean endAll(long incarnation, End how, Predicate<Attempt> which) {
     List<Attempt> hit =
         all.stream().filter(a -> a.incarnation() == incarnation).filter(which).toList();
     hit.forEach(a -> replace(a.ended(how, a.queuedNanos(), a.ranNanos())));
@@ -79,7 +186,7 @@ final class Attempts {
     return open;
   }
 
-  boolean anyEnded(End how) {
+  private boolean anyEnded(End how) {
     return all.stream().anyMatch(a -> a.end() == how);
   }
 
@@ -97,8 +204,47 @@ final class Attempts {
     return all.stream().map(Attempt::incarnation).collect(Collectors.toCollection(HashSet::new));
   }
 
+  PoisonTaskGuard poisonGuard() {
+    return poisonGuard;
+  }
+
+  /** Returns whether one more attempt stays within these limits. */
+  boolean allowAnother(int maxAttempts, int maxNodeDeaths) {
+    return startedOrLost() < maxAttempts
+        && !poisonGuard.isConvicted()
+        && poisonGuard.countPossibleDeaths(outstanding()) < maxNodeDeaths;
+  }
+
+  /** Returns the outcome of a task that may not be started again. */
+  TaskOutcome exhausted(int maxNodeDeaths) {
+    if (lastFailure != null) {
+      return new TaskOutcome.Failed(lastFailure);
+    }
+    return poisonGuard.isConvicted() || poisonGuard.nodes().size() >= maxNodeDeaths
+        ? new TaskOutcome.Failed(poisonGuard.failure())
+        : new TaskOutcome.Unknown(describeLastLoss());
+  }
+
+  /** Returns the outcome of a task whose submitter can no longer receive replies. */
+  TaskOutcome abandoned(String why) {
+    if (lastFailure != null && outstanding().isEmpty()) {
+      return new TaskOutcome.Failed(lastFailure);
+    }
+    return startedOrLost() == 0
+        ? new TaskOutcome.Rejected(Outcome.Reason.SHUTTING_DOWN, why, Duration.ofSeconds(1))
+        : new TaskOutcome.Unknown(why);
+  }
+
+  /** Returns the outcome of a task that is cancelled while no attempt is outstanding. */
+  TaskOutcome cancelledWhileWaiting(Outcome.Cause by) {
+    // The deadline leaves no time for another attempt, so the previous failure is the outcome.
+    return by == Outcome.Cause.DEADLINE && lastFailure != null
+        ? new TaskOutcome.Failed(lastFailure)
+        : cancelled(by);
+  }
+
   /** Returns the outcome of a cancelled task, which is unknown unless every node has confirmed. */
-  TaskOutcome cancelled(Outcome.Cause by, boolean started) {
+  TaskOutcome cancelled(Outcome.Cause by) {
     String hint = by == Outcome.Cause.DEADLINE ? "; allow more time with Options.withTimeout" : "";
     String silent =
         outstanding().stream().map(a -> a.node().value()).collect(Collectors.joining(", "));
@@ -108,10 +254,10 @@ final class Attempts {
     }
     return anyEnded(End.LOST)
         ? new TaskOutcome.Unknown("cancelled by %s; %s%s".formatted(by, describeLastLoss(), hint))
-        : new TaskOutcome.Cancelled(started, by);
+        : new TaskOutcome.Cancelled(startedSomewhere, by);
   }
 
-  String describeLastLoss() {
+  private String describeLastLoss() {
     return all.stream()
         .filter(a -> a.end() == End.LOST)
         .reduce((_, last) -> last)

@@ -5,7 +5,6 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
-import io.cusinart.api.Receipt.End;
 import io.cusinart.api.RuntimeFailure;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one task, as seen by its submitter. Not thread-safe: guarded by the lock of
- * the task.
+ * the task. {@code Attempts} records what has happened, and this class decides what happens next.
  *
  * <p>Invariants, for any order of events:
  *
@@ -49,20 +48,12 @@ public class TaskStateMachine {
 
   private final Options options;
   private final Attempts attempts = new Attempts();
-  private final PoisonTaskGuard poisonGuard = new PoisonTaskGuard();
-  private NodeRefusals refusals = NodeRefusals.NONE;
   private boolean parked;
   private boolean pausing;
   private boolean hedging;
   private boolean hedgeUsed;
   private boolean ended;
-  private boolean startedSomewhere;
   private boolean waitsWhenFull;
-  private int failures;
-
-  /** The failure of the attempt that ended last; null if that attempt did not fail. */
-  private @Nullable RuntimeFailure lastFailure;
-
   private Outcome.@Nullable Cause cancelledBy;
 
   /** Creates the state machine of a task that was not sent yet. */
@@ -99,6 +90,7 @@ public class TaskStateMachine {
     if (hasEnded()) {
       return new TaskAction.Drop();
     }
+    NodeRefusals refusals = attempts.refusals();
     if (hedging) {
       hedging = false;
       if (attempts.incarnations().contains(incarnation)) {
@@ -126,8 +118,9 @@ public class TaskStateMachine {
       hedging = false;
       return new TaskAction.Wait();
     }
-    if (refusals.soonest() != null && attempts.startedOrLost() == 0) {
-      return rejectOrWait(refusals.soonest());
+    TaskOutcome.Rejected soonest = attempts.refusals().soonest();
+    if (soonest != null && attempts.startedOrLost() == 0) {
+      return rejectOrWait(soonest);
     }
     if (attempts.isEmpty() && !mayAppear) {
       return end(
@@ -173,7 +166,7 @@ public class TaskStateMachine {
 
   /** Returns the evidence that this task kills nodes. */
   public final PoisonTaskGuard blame() {
-    return poisonGuard;
+    return attempts.poisonGuard();
   }
 
   /** Places a waiting task again, after a change of the cluster or some time. */
@@ -222,39 +215,29 @@ public class TaskStateMachine {
 
   /** Returns whether a reply of this attempt would count now. */
   public final boolean accepts(int number, long incarnation) {
-    return !hasEnded()
-        && attempts.find(number, incarnation).filter(Attempt::outstanding).isPresent();
+    return !hasEnded() && attempts.findOutstanding(number, incarnation).isPresent();
   }
 
   /** Handles the result of an attempt. */
   public final TaskAction attemptEnded(
       int number, long incarnation, AttemptResult result, long queuedNanos, long ranNanos) {
-    Optional<Attempt> named = attempts.find(number, incarnation);
-    if (named.isEmpty() || hasEnded() || !named.get().outstanding()) {
+    Optional<Attempt> named = attempts.findOutstanding(number, incarnation);
+    if (named.isEmpty() || hasEnded()) {
       return new TaskAction.Drop();
     }
-    Attempt attempt = named.get();
+    attempts.recordResult(named.get(), result, queuedNanos, ranNanos, cancelledBy != null);
     return switch (result) {
-      case AttemptResult.Returned _ -> {
-        attempts.replace(attempt.ended(End.COMPLETED, queuedNanos, ranNanos));
-        yield end(new TaskOutcome.Completed());
-      }
-      case AttemptResult.Failed failed -> {
-        attempts.replace(attempt.ended(End.FAILED, queuedNanos, ranNanos));
-        yield onFailed(failed);
-      }
-      case AttemptResult.Refused refused -> onRefused(attempt, refused);
-      case AttemptResult.GivenUp(boolean started) -> onGivenUp(attempt, started);
+      case AttemptResult.Returned _ -> end(new TaskOutcome.Completed());
+      case AttemptResult.Failed failed -> onFailed(failed);
+      case AttemptResult.Refused _, AttemptResult.GivenUp _ -> continueTask();
     };
   }
 
   private TaskAction onFailed(AttemptResult.Failed failed) {
-    startedSomewhere = true;
     if (!failed.isRetriedWith(options) || cancelledBy != null) {
       return end(new TaskOutcome.Failed(failed.cause()));
     }
-    lastFailure = failed.cause();
-    failures++;
+    int failures = attempts.keepFailure(failed.cause());
     if (!attempts.open().isEmpty() || !mayStart()) {
       return continueTask();
     }
@@ -264,47 +247,26 @@ public class TaskStateMachine {
   }
 
   /**
-   * If the submitter did not request the cancellation, the node is draining. An attempt that had
-   * not started there does not count.
-   */
-  private TaskAction onGivenUp(Attempt attempt, boolean started) {
-    startedSomewhere |= started;
-    lastFailure = started ? null : lastFailure;
-    boolean unasked = cancelledBy == null;
-    attempts.replace(attempt.ended(unasked && !started ? End.REFUSED : End.CANCELLED, 0, 0));
-    return continueTask();
-  }
-
-  /**
    * Handles the reply of a node that does not have the attempt and has not sent its result: the
    * request or the reply was lost.
    */
   public final TaskAction attemptMissing(int number, long incarnation) {
-    Optional<Attempt> named = attempts.find(number, incarnation);
-    if (named.isEmpty() || hasEnded() || !named.get().outstanding()) {
-      return new TaskAction.Wait();
-    }
-    attempts.replace(named.get().ended(End.LOST, 0, 0));
-    startedSomewhere = true;
-    lastFailure = null;
-    return continueTask();
+    return !hasEnded() && attempts.lose(number, incarnation)
+        ? continueTask()
+        : new TaskAction.Wait();
   }
 
   /** Handles the start of a body, which nodes report for every attempt but the first. */
   public final void bodyStarted(int number, long incarnation) {
-    if (attempts.find(number, incarnation).isPresent()) {
-      poisonGuard.bodyStarted(number);
-    }
+    attempts.recordBodyStarted(number, incarnation);
   }
 
   /** Handles the suspicion of a node, which may come back. */
   public final TaskAction nodeSuspected(long incarnation) {
-    if (hasEnded()
-        || options.delivery() instanceof Delivery.AtMostOnce
-        || poisonGuard.isHeapSuspectOn(incarnation)) {
-      return new TaskAction.Wait();
-    }
-    boolean moved = attempts.endAll(incarnation, End.SUSPECTED, a -> a.end() == End.OPEN);
+    boolean moved =
+        !hasEnded()
+            && !(options.delivery() instanceof Delivery.AtMostOnce)
+            && attempts.suspectAll(incarnation);
     return moved ? continueTask() : new TaskAction.Wait();
   }
 
@@ -325,7 +287,7 @@ public class TaskStateMachine {
 
   /** Handles the return of a suspected node: its attempts are regarded as running again. */
   public final TaskAction nodeTrusted(long incarnation) {
-    if (!hasEnded() && attempts.endAll(incarnation, End.OPEN, a -> a.end() == End.SUSPECTED)) {
+    if (!hasEnded() && attempts.trustAll(incarnation)) {
       parked = false;
     }
     return new TaskAction.Wait();
@@ -335,9 +297,8 @@ public class TaskStateMachine {
    * Handles a node that starts to leave in an orderly way. Its end is not attributed to the task.
    */
   public final TaskAction nodeDraining(long incarnation) {
-    if (!hasEnded()
-        && attempts.outstanding().stream().anyMatch(a -> a.incarnation() == incarnation)) {
-      poisonGuard.nodeLeaving(incarnation);
+    if (!hasEnded()) {
+      attempts.recordDraining(incarnation);
     }
     return new TaskAction.Wait();
   }
@@ -347,16 +308,7 @@ public class TaskStateMachine {
    * ignored.
    */
   public final TaskAction nodeGone(long incarnation) {
-    List<Attempt> lost =
-        attempts.outstanding().stream().filter(a -> a.incarnation() == incarnation).toList();
-    if (hasEnded() || lost.isEmpty()) {
-      return new TaskAction.Wait();
-    }
-    attempts.endAll(incarnation, End.LOST, Attempt::outstanding);
-    startedSomewhere = true;
-    lastFailure = null;
-    poisonGuard.nodeGone(lost);
-    return continueTask();
+    return !hasEnded() && attempts.loseAll(incarnation) ? continueTask() : new TaskAction.Wait();
   }
 
   /** Cancels the task on behalf of its caller, its deadline or the closing engine. */
@@ -366,20 +318,16 @@ public class TaskStateMachine {
     }
     cancelledBy = by;
     List<Attempt> outstanding = attempts.outstanding();
-    if (!outstanding.isEmpty()) {
-      return new TaskAction.Revoke(outstanding);
-    }
-    // The deadline leaves no time for another attempt, so the previous failure is the outcome.
-    return by == Outcome.Cause.DEADLINE && lastFailure != null
-        ? end(new TaskOutcome.Failed(lastFailure))
-        : continueTask();
+    return outstanding.isEmpty()
+        ? end(attempts.cancelledWhileWaiting(by))
+        : new TaskAction.Revoke(outstanding);
   }
 
   /** Ends a cancelled task whose nodes have not confirmed in time. */
   public final TaskAction cancelGraceExpired() {
     return hasEnded() || cancelledBy == null
         ? new TaskAction.Wait()
-        : end(attempts.cancelled(cancelledBy, startedSomewhere));
+        : end(attempts.cancelled(cancelledBy));
   }
 
   /**
@@ -387,16 +335,7 @@ public class TaskStateMachine {
    * replies.
    */
   public final TaskAction submitterRemoved(String why) {
-    if (hasEnded()) {
-      return new TaskAction.Wait();
-    }
-    if (lastFailure != null && attempts.outstanding().isEmpty()) {
-      return end(new TaskOutcome.Failed(lastFailure));
-    }
-    return end(
-        attempts.startedOrLost() == 0
-            ? new TaskOutcome.Rejected(Outcome.Reason.SHUTTING_DOWN, why, Duration.ofSeconds(1))
-            : new TaskOutcome.Unknown(why));
+    return hasEnded() ? new TaskAction.Wait() : end(attempts.abandoned(why));
   }
 
   /** Returns whether the task has an outcome, so that no further reply counts. */
@@ -422,20 +361,13 @@ public class TaskStateMachine {
     return attempts.outstanding();
   }
 
-  private TaskAction onRefused(Attempt attempt, AttemptResult.Refused refused) {
-    attempts.replace(attempt.ended(End.REFUSED, 0, 0));
-    refusals = refusals.with(attempt.incarnation(), refused);
-    return continueTask();
-  }
-
   private TaskAction rejectOrWait(TaskOutcome.Rejected because) {
-    if (attempts.startedOrLost() == 0 && !(waitsWhenFull && refusals.areTemporary())) {
+    if (attempts.startedOrLost() == 0 && !(waitsWhenFull && attempts.refusals().areTemporary())) {
       return end(because);
     }
     // An attempt may have run before it was lost, so the task cannot be called rejected.
     parked = true;
     attempts.forgetRefused();
-    refusals = NodeRefusals.NONE;
     return new TaskAction.Wait();
   }
 
@@ -446,7 +378,7 @@ public class TaskStateMachine {
   private TaskAction continueTask() {
     if (cancelledBy != null) {
       return attempts.outstanding().isEmpty()
-          ? end(attempts.cancelled(cancelledBy, startedSomewhere))
+          ? end(attempts.cancelled(cancelledBy))
           : new TaskAction.Wait();
     }
     if (!attempts.open().isEmpty()) {
@@ -456,16 +388,9 @@ public class TaskStateMachine {
       return parked || pausing ? new TaskAction.Wait() : dispatch();
     }
     // A suspected node may still reply.
-    return attempts.outstanding().isEmpty() ? end(finalOutcome()) : new TaskAction.Wait();
-  }
-
-  private TaskOutcome finalOutcome() {
-    if (lastFailure != null) {
-      return new TaskOutcome.Failed(lastFailure);
-    }
-    return poisonGuard.isConvicted() || poisonGuard.nodes().size() >= maxNodeDeaths()
-        ? new TaskOutcome.Failed(poisonGuard.failure())
-        : new TaskOutcome.Unknown(attempts.describeLastLoss());
+    return attempts.outstanding().isEmpty()
+        ? end(attempts.exhausted(maxNodeDeaths()))
+        : new TaskAction.Wait();
   }
 
   private TaskAction dispatch() {
@@ -481,9 +406,7 @@ public class TaskStateMachine {
 
   /** Returns whether one more attempt may be started. */
   public final boolean mayStart() {
-    return attempts.startedOrLost() < maxAttempts()
-        && !poisonGuard.isConvicted()
-        && poisonGuard.countPossibleDeaths(attempts.outstanding()) < maxNodeDeaths();
+    return attempts.allowAnother(maxAttempts(), maxNodeDeaths());
   }
 
   /** Returns the maximum number of attempts. */
