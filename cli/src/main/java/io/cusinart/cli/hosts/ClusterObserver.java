@@ -12,6 +12,7 @@ import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -24,8 +25,10 @@ final class ClusterObserver implements AutoCloseable {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
   private final ClusterAccess access;
+  private final ProgressReporter progress;
 
-  ClusterObserver(ClusterProfile profile) {
+  ClusterObserver(ClusterProfile profile, ProgressReporter progress) {
+    this.progress = progress;
     // The profile's certificate is used even if CUSINART_OPTS names another.
     this.access =
         ClusterAccess.of(profile, NodeSettings.defaults().withTls(profile.tls().toString()));
@@ -33,7 +36,8 @@ final class ClusterObserver implements AutoCloseable {
 
   /** Returns the cluster as a member sees it; empty if none replies. */
   Optional<Status> findStatus() {
-    try (OperatorClient client = access.openClient()) {
+    try (var _ = progress.start(() -> "asking the nodes for their status");
+        OperatorClient client = access.openClient()) {
       return Optional.of(client.status());
     } catch (RuntimeFailure.Unavailable _) {
       return Optional.empty();
@@ -43,7 +47,8 @@ final class ClusterObserver implements AutoCloseable {
   /** Tests if a node is known not to be up: by its own reply, or without one by another node's. */
   boolean isOutside(String node, String address) {
     Optional<Status> status;
-    try (OperatorClient client = access.openClient(address)) {
+    try (var _ = progress.start(() -> node + ": asking for its status");
+        OperatorClient client = access.openClient(address)) {
       status = Optional.of(client.status());
     } catch (RuntimeFailure.Unavailable _) {
       status = findStatus();
@@ -60,29 +65,32 @@ final class ClusterObserver implements AutoCloseable {
   Status await(
       String address, Function<ClusterReadiness, Optional<String>> obstacle, String advice) {
     long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      String reason;
-      try (OperatorClient client = access.openClient(address)) {
-        Status status = client.status();
-        Optional<String> found = obstacle.apply(new ClusterReadiness(status));
-        if (found.isEmpty()) {
-          return status;
+    var reason = new AtomicReference<>(address + " has not replied yet");
+    try (var _ = progress.start(() -> "waiting for the cluster: " + reason.get())) {
+      while (true) {
+        try (OperatorClient client = access.openClient(address)) {
+          Status status = client.status();
+          Optional<String> found = obstacle.apply(new ClusterReadiness(status));
+          if (found.isEmpty()) {
+            return status;
+          }
+          reason.set(found.get());
+        } catch (RuntimeFailure.Unavailable silent) {
+          reason.set(String.valueOf(silent.getMessage()));
         }
-        reason = found.get();
-      } catch (RuntimeFailure.Unavailable silent) {
-        reason = String.valueOf(silent.getMessage());
+        if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
+          throw new HostFailureException(
+              List.of("after %s s, %s; %s".formatted(TIMEOUT.toSeconds(), reason.get(), advice)));
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
-      if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
-        throw new HostFailureException(
-            List.of("after %s s, %s; %s".formatted(TIMEOUT.toSeconds(), reason, advice)));
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 
   /** Returns the names of the programs whose {@code main} runs on a node. */
   List<String> programsOn(String node, String address) {
-    try (OperatorClient client = access.openClient(address)) {
+    try (var _ = progress.start(() -> node + ": asking for its programs");
+        OperatorClient client = access.openClient(address)) {
       String reply = client.query(DriverProtocol.SERVICE, DriverProtocol.LIST, "{}", REPLY_TIMEOUT);
       return Stream.of(CommandJson.read(reply, ProgramStatus[].class))
           .filter(each -> each.runs() && each.name().endsWith("@" + node))

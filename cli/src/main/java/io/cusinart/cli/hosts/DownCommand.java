@@ -32,6 +32,8 @@ public final class DownCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private final ProgressReporter progress = new ProgressReporter(this::println);
+
   @Override
   public Integer call() {
     Path directory = ClusterProfile.directoryOfUser();
@@ -58,7 +60,7 @@ public final class DownCommand implements Callable<Integer> {
   }
 
   private void stopAll(ProfileStore store, HostInventory inventory) {
-    var shell = new HostShell(store.name(), "", List.of());
+    var shell = new HostShell(store.name(), "", List.of(), progress);
     var settings = new HostedSettings(inventory.options());
     HostShell.forEach(
         inventory.hosts(),
@@ -90,10 +92,11 @@ public final class DownCommand implements Callable<Integer> {
           "%s is the only host; run `cusinart down`, and delete %s to forget the cluster"
               .formatted(host.name(), store.directory()));
     }
-    var shell = new HostShell(store.name(), "", List.of());
+    var shell = new HostShell(store.name(), "", List.of(), progress);
     var settings = new HostedSettings(inventory.options());
     Optional<Status> status;
-    try (var cluster = new ClusterObserver(store.profileOf(inventory.hosts(), settings, false))) {
+    try (var cluster =
+        new ClusterObserver(store.profileOf(inventory.hosts(), settings, false), progress)) {
       status = cluster.findStatus();
     }
     if (status.filter(each -> new ClusterReadiness(each).isUp(host.name())).isPresent()) {

@@ -68,11 +68,27 @@ final class HostShell {
     Step plusTime(Duration more) {
       return new Step(words, input, timeout.plus(more));
     }
+
+    /** Returns what the step does, for the user. */
+    String activity() {
+      return switch (words.getFirst()) {
+        case "inspect" -> "checking the host";
+        case "route", "probe" -> "checking the connections to the other hosts";
+        case "install" -> "copying and unpacking the installation";
+        case "certify" -> "writing the certificate";
+        case "configure" -> "writing the settings";
+        case "start" -> "starting the node";
+        case "stop" -> "stopping the node";
+        case "resize" -> "setting cluster.size";
+        default -> "running the step " + words.getFirst();
+      };
+    }
   }
 
   private final String profile;
   private final String functions;
   private final List<String> members;
+  private final ProgressReporter progress;
 
   /** The destinations that have refused a separate login. */
   private final Set<String> refusing = ConcurrentHashMap.newKeySet();
@@ -83,7 +99,8 @@ final class HostShell {
    * @param launcher the functions of the launcher, which only the step {@code inspect} needs
    * @param members the hosts that the profile has
    */
-  HostShell(String profile, String launcher, List<SshHost> members) {
+  HostShell(String profile, String launcher, List<SshHost> members, ProgressReporter progress) {
+    this.progress = progress;
     this.members = members.stream().map(SshHost::name).toList();
     this.profile = profile;
     this.functions = launcher + resource("host.sh");
@@ -116,6 +133,12 @@ final class HostShell {
    * @throws HostFailureException if it fails, or SSH does
    */
   HostFacts run(SshHost host, Step step) {
+    try (var _ = progress.start(() -> host.name() + ": " + step.activity())) {
+      return runOverSsh(host, step);
+    }
+  }
+
+  private HostFacts runOverSsh(SshHost host, Step step) {
     Instant asked = Instant.now();
     Login login = loginOf(host);
     Process ssh = host.destination().start(login, List.of(), "bash -s");
@@ -136,7 +159,7 @@ final class HostShell {
             && ssh.exitValue() == SshDestination.FAILED
             && SshDestination.isLoginRefused(errors)) {
           refusing.add(host.ssh());
-          return run(host, step);
+          return runOverSsh(host, step);
         }
         throw failure(host, ssh.exitValue(), errors.lastLineOr("status " + ssh.exitValue()));
       }
@@ -185,7 +208,7 @@ final class HostShell {
   /** Tests if a host's {@code sshd} refuses to forward connections to an address. */
   boolean refusesTunnels(SshHost host, String target) {
     Process ssh = host.destination().start(loginOf(host), List.of("-W", target), "true");
-    try {
+    try (var _ = progress.start(() -> host.name() + ": checking that SSH forwards ports")) {
       ssh.getOutputStream().close();
       return OutputTail.of(ssh.getErrorStream())
           .await("administratively prohibited", TIMEOUT.dividedBy(4));

@@ -56,7 +56,8 @@ final class Rollout {
     install(all);
     store.certifyUser(known.user(), survey.ownAddresses());
     certify(all);
-    try (var cluster = new ClusterObserver(store.profileOf(all, settings, false))) {
+    try (var cluster =
+        new ClusterObserver(store.profileOf(all, settings, false), new ProgressReporter(out))) {
       List<SshHost> outdated = known.hosts().stream().filter(this::isOutdated).toList();
       outdated.forEach(host -> requireNoPrograms(host, cluster));
       var _ = store.save(known, settings, false);

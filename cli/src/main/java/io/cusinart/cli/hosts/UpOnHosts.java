@@ -62,7 +62,8 @@ public record UpOnHosts(
     var settings =
         new HostedSettings(withSettings(options, command.findOption("--config").getValue()));
     Release release = Release.ofThisProcess(libraries);
-    var shell = new HostShell(store.name(), release.launcher(), before.hosts());
+    var shell =
+        new HostShell(store.name(), release.launcher(), before.hosts(), new ProgressReporter(out));
     var survey = new HostSurvey(shell, settings);
 
     out.accept("checking " + namesOf(wanted));

@@ -28,7 +28,7 @@ final class HostShellTest {
     Process bash = builder.start();
     try (OutputStream in = bash.getOutputStream()) {
       in.write(
-          new HostShell("default", "", List.of())
+          new HostShell("default", "", List.of(), new ProgressReporter(_ -> {}))
               .scriptOf(ADA, step)
               .getBytes(StandardCharsets.UTF_8));
       in.write(input);
