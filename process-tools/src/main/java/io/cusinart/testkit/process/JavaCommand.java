@@ -1,5 +1,6 @@
 package io.cusinart.testkit.process;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -124,8 +125,12 @@ public record JavaCommand(
     return folder == null ? this : AotCaches.speedUp(this, Path.of(folder));
   }
 
-  /** Returns this command with the given AOT cache. */
+  /** Returns this command with the given AOT cache, if that exists by now. */
   JavaCommand withAotCache(Path cache) {
+    // Naming a missing cache would also turn off the JDK's own archive of classes.
+    if (!Files.exists(cache)) {
+      return this;
+    }
     // Cached adapters are machine code, possibly for another CPU model.
     return plusJvmArgs(
         "-XX:AOTCache=" + cache,

@@ -57,6 +57,17 @@ final class AotCachesIT {
   }
 
   @Test
+  void aotCacheIsNamedOnlyOnceItExists(@TempDir Path directory) throws IOException {
+    JavaCommand command = JavaCommand.of(ExitsWith7.class);
+    Path cache = directory.resolve("node.aot");
+    assertThat(command.withAotCache(cache)).isEqualTo(command);
+
+    Files.createFile(cache);
+
+    assertThat(command.withAotCache(cache).jvmArgs()).contains("-XX:AOTCache=" + cache);
+  }
+
+  @Test
   void commandIsUnchangedIfNoAotCacheCanBeCreated(@TempDir Path directory) throws IOException {
     JavaCommand command = JavaCommand.of(ExitsWith7.class).quickJvm();
     Path file = Files.createFile(directory.resolve("no-folder"));
