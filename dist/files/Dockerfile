@@ -4,11 +4,11 @@ FROM eclipse-temurin:25-jre
 COPY . /opt/cusinart
 ENV PATH=/opt/cusinart/bin:$PATH
 
-# The first command makes the AOT caches, which thereby become part of the image.
+# The last command creates the AOT caches, which thereby become part of the image.
 RUN groupadd --gid 10001 cusinart \
  && useradd --uid 10001 --gid 10001 --home-dir /var/lib/cusinart --no-create-home cusinart \
  && install -d -o cusinart -g cusinart -m 0700 /var/lib/cusinart \
- && cusinart --help >/dev/null
+ && CUSINART_TRAINING=foreground cusinart --version
 
 USER 10001:10001
 WORKDIR /var/lib/cusinart

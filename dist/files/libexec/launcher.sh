@@ -79,50 +79,29 @@ aot_key() {
 }
 
 is_trained() { # FOLDER
-  [[ -s $1/command.aot && -s $1/node.aot || -e $1/given-up ]]
+  [[ -s $1/command.aot && -s $1/node.aot ]]
 }
 
-# A JVM as all that use a cache, whatever the environment adds.
-java_of_caches() {
-  env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "$jdk/bin/java" "${flags[@]}" -XX:+UseSerialGC \
-    "${aot_flags[@]}" -XX:TieredStopAtLevel=1 -cp "$class_path" "$@"
+asks_for_help() {
+  local word
+  for word in "${arguments[@]:---help}"; do
+    case $word in -h | --help | -V | --version) return 0 ;; esac
+  done
+  [[ ${arguments[0]} == help ]]
 }
 
-# Does the JDK take this cache? Not one that was cut off.
-is_whole() { # FILE
-  [[ -s $1 ]] && java_of_caches "-XX:AOTCache=$1" -XX:AOTMode=on -Xlog:disable -version >/dev/null 2>&1
-}
-
-# Classes that are loaded and linked already: two thirds of a start. Only one process makes them at
-# a time; another starts slowly meanwhile, and never fails for it. A training that was cut off is
-# made again, at most three times.
-train() {
-  local folder=$1 all new tries
-  all=$(dirname "$folder")
-  new=$all/new
-  mkdir -p "$all" 2>/dev/null && [[ -w $all ]] || return 0
-  (
-    exec 9>"$all/.lock"
-    flock -n 9 2>/dev/null || ! command -v flock >/dev/null || exit 0
-    ! is_trained "$folder" || exit 0
-    tries=$(cat "$all/tries-${folder##*/}" 2>/dev/null || true)
-    echo "cusinart: preparing fast starts (once, some seconds)" >&2
-    # Nodes that still run keep the files they have opened.
-    rm -rf "${all:?}"/*
-    mkdir "$new" || exit 0
-    echo "x$tries" >"$all/tries-${folder##*/}"
-    java_of_caches "-XX:AOTCacheOutput=$new/command.aot" io.cusinart.cli.LauncherTraining \
-      "$new/data" "$new/program.aot" "$new/node.aot" >"$all/training.log" 2>&1 9>&- || true
-    rm -rf "$new/data"
-    if ! is_whole "$new/command.aot" || ! is_whole "$new/node.aot"; then
-      [[ $tries == xx* ]] || exit 0
-      touch "$new/given-up"
-    fi
-    is_whole "$new/program.aot" || rm -f "$new/program.aot"
-    # Half a file after a power cut would be believed.
-    sync "$new"/* 2>/dev/null || true
-    mv "$new" "$folder"
-  ) || true
+# Creates the AOT caches if they are missing, at the time that CUSINART_TRAINING chooses.
+train() { # FOLDER
+  local mode=${CUSINART_TRAINING:-background}
+  case $mode in
+    background) ! asks_for_help || return 0 ;;
+    foreground) ;;
+    off) return 0 ;;
+    *) fail "CUSINART_TRAINING must be background, foreground or off but is [$mode]" ;;
+  esac
+  is_trained "$1" ||
+    "$BASH" "${BASH_SOURCE[0]%/*}/training.sh" "$mode" "$1" "$jdk" "$class_path" </dev/null ||
+    [[ $mode == background ]] || exit 1
 }
 
 use_aot_cache() { # DIRECTORY-OF-CACHES FILE
@@ -132,9 +111,11 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
     *-XX:AOT* | *-Xshare:* | *-XX:SharedArchiveFile*) return ;;
   esac
   folder=$1/$(aot_key)
-  is_trained "$folder" || train "$folder"
-  # For the nodes that a command starts. A file that does not fit is passed over, and in silence.
+  train "$folder"
+  # For the nodes that a command starts, which use the file as soon as it exists.
   export CUSINART_AOT_CACHE=$folder/node.aot
+  # Naming a missing cache would also turn off the JDK's own archive of classes.
+  is_trained "$folder" || return 0
   # A Java without a compiler has no cache for programs.
   [[ $file != program.aot || -s $folder/$file ]] || file=node.aot
   flags+=("-XX:AOTCache=$folder/$file" -Xlog:aot=off "${aot_flags[@]}")

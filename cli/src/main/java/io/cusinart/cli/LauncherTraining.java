@@ -29,10 +29,11 @@ import java.util.regex.Pattern;
  */
 final class LauncherTraining {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  /** The run has the lowest priority, and may get little processor time. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /** Two JVMs write their caches at the same time when they exit. */
-  private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(15);
 
   private static final Pattern UP = Pattern.compile("node \\S+ is up at (\\S+), .*");
 
@@ -70,8 +71,9 @@ final class LauncherTraining {
       Path nodes = Path.of(args[0]);
       JavaProcess seed = startSeed(group, nodes.resolve("seed"));
       JavaProcess node = startNode(group, nodes.resolve("node"), args[2], awaitAddress(seed));
+      boolean compiles = ModuleLayer.boot().findModule("jdk.compiler").isPresent();
       Optional<JavaProcess> program =
-          runProgram(group, Path.of(args[0]), args[1], awaitAddress(node));
+          compiles ? runProgram(group, nodes, args[1], awaitAddress(node)) : Optional.empty();
       boolean done =
           typicalCommands(awaitAddress(node)).stream().allMatch(LauncherTraining::succeeds);
       // Also runs commands that fail, because the cache contains only classes that were loaded, and
@@ -81,7 +83,7 @@ final class LauncherTraining {
       int _ = node.awaitExit(DUMP_TIMEOUT);
       seed.kill();
       program.ifPresent(each -> each.awaitExit(DUMP_TIMEOUT));
-      System.exit(done && refused ? 0 : 1);
+      System.exit(done && refused && program.isPresent() == compiles ? 0 : 1);
     }
   }
 
@@ -107,8 +109,8 @@ final class LauncherTraining {
   }
 
   /**
-   * Submits a source file, and returns its process, which goes on to write the cache. Empty if this
-   * Java has no compiler or the program has failed; programs then use the node's cache.
+   * Submits a source file, and returns its process, which goes on to write the cache. Empty if the
+   * program has failed; programs then use the node's cache.
    *
    * <p>The run uses only C1. A JVM compiles the methods that were hot in it with C1 too, without
    * the cost of profiling, and never with C2. That suits the start-up code, but not the class
@@ -116,9 +118,6 @@ final class LauncherTraining {
    */
   private static Optional<JavaProcess> runProgram(
       ProcessGroup group, Path directory, String cache, String address) throws IOException {
-    if (ModuleLayer.boot().findModule("jdk.compiler").isEmpty()) {
-      return Optional.empty();
-    }
     Path folder = Files.createDirectories(directory.resolve("program"));
     Path source = Files.writeString(folder.resolve("Training.java"), PROGRAM);
     JavaProcess program =

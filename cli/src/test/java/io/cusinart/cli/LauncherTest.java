@@ -30,17 +30,11 @@ final class LauncherTest {
   private static final String JAVA =
       """
       #!/usr/bin/env bash
-      for word in "$@"; do case $word in -XX:AOTCacheOutput=*) made=${word#*=} ;; esac; done
       case " $* " in
-        *LauncherTraining*)
-          echo trained >>"$(dirname "$0")/trainings"
-          [[ -n ${CUT_OFF:-} ]] || echo made | tee "$made" >"${!#}"
-          ;;
         *SubmitArguments*)
           while [[ $1 != *SubmitArguments ]]; do shift; done
           CLASSPATH=$REAL_CLASS_PATH exec "$REAL_JAVA" "$@"
           ;;
-        *" -version "*) ;;
         *" @/dev/fd/"*)
           printf '%s\\n' "$@" "GREETING=${GREETING:-}"
           for word; do [[ $word != @* ]] || "$REAL_JAVA" "$word" -XshowSettings:properties -version 2>&1; done
@@ -131,6 +125,7 @@ final class LauncherTest {
     Map<String, String> all = builder.environment();
     Stream.of("LANG", "LC_ALL", "LC_CTYPE", "TZ", "CUSINART_OPTS").forEach(all::remove);
     all.put("JAVA_HOME", jdk.toString());
+    all.put("CUSINART_TRAINING", "off");
     all.put("CHECKOUT", checkout.toString());
     all.put("PATH", tools + ":" + all.get("PATH"));
     all.putAll(environment);
@@ -148,18 +143,6 @@ final class LauncherTest {
   private void changeSources() throws IOException {
     Path source = Files.writeString(checkout.resolve("cli/src/main/A.java"), "");
     Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(60)));
-  }
-
-  private long trainings() throws IOException {
-    Path file = jdk.resolve("bin/trainings");
-    return Files.exists(file) ? Files.readAllLines(file).size() : 0;
-  }
-
-  private static String cacheIn(Result result) {
-    return result.lines().stream()
-        .filter(line -> line.startsWith("-XX:AOTCache="))
-        .findFirst()
-        .orElseThrow();
   }
 
   @Test
@@ -231,30 +214,6 @@ final class LauncherTest {
     changeSources();
 
     assertThat(run(link, Map.of(), "status").lines()).contains("new", "status");
-  }
-
-  @Test
-  void timeZoneLocaleAndOptionsDoNotInvalidateTheAotCache() throws IOException {
-    String cache = cacheIn(run(Map.of(), "status"));
-
-    assertThat(cacheIn(run(Map.of("TZ", "Asia/Tokyo"), "status"))).isEqualTo(cache);
-    assertThat(cacheIn(run(Map.of("LC_ALL", "C.UTF-8"), "status"))).isEqualTo(cache);
-    assertThat(cacheIn(run(Map.of("CUSINART_OPTS", "-XX:+UseG1GC"), "status"))).isEqualTo(cache);
-    assertThat(trainings()).isEqualTo(1);
-  }
-
-  @Test
-  void interruptedAotTrainingIsRetriedAFewTimes() throws IOException {
-    run(Map.of("CUT_OFF", "yes"), "status");
-    run(Map.of(), "status");
-    run(Map.of(), "status");
-    assertThat(trainings()).isEqualTo(2);
-
-    Files.writeString(checkout.resolve("cli/target/cusinart-cli.jar"), "another build\n");
-    for (int i = 0; i < 5; i++) {
-      run(Map.of("CUT_OFF", "yes"), "status");
-    }
-    assertThat(trainings()).isEqualTo(5);
   }
 
   @Test
@@ -336,18 +295,6 @@ final class LauncherTest {
     assertThat(runInstalled(Map.of(), "status")).doesNotContain(heap);
     assertThat(runInstalled(Map.of("JAVA_TOOL_OPTIONS", "-XX:MaxRAMPercentage=30"), "node"))
         .doesNotContain(heap);
-  }
-
-  @Test
-  void aotTrainingKeepsOtherFilesInTheCacheDirectory() throws IOException {
-    Path cache = Files.createDirectory(directory.resolve("cache"));
-    Path other = Files.writeString(cache.resolve("other"), "");
-
-    assertThat(runInstalled(Map.of("CUSINART_CACHE", cache.toString()), "status"))
-        .contains("-XX:-AOTAdapterCaching")
-        .anyMatch(line -> line.startsWith("-XX:AOTCache=" + cache));
-    assertThat(trainings()).isEqualTo(1);
-    assertThat(other).exists();
   }
 
   @Test

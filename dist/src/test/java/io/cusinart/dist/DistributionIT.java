@@ -41,7 +41,8 @@ final class DistributionIT {
   private static final int ENDED_BY_SIGTERM = 143;
 
   /** The environment of a user who has no place for AOT caches. */
-  private static final Map<String, String> NO_CACHE = Map.of("CUSINART_CACHE", "/dev/null");
+  private static final Map<String, String> NO_CACHE =
+      Map.of("CUSINART_CACHE", "/dev/null", "CUSINART_TRAINING", "background");
 
   private Installation installation;
 
@@ -114,8 +115,9 @@ final class DistributionIT {
   @Test
   @Tag("long")
   void demoNodeChatAndUpRunWithAotCachesInTheUsersHome() throws IOException {
-    assertThat(installation.cusinart("demo --below 1000000").awaitExit(0))
-        .contains("preparing fast starts", "78498");
+    var foreground = Map.of("CUSINART_TRAINING", "foreground");
+    assertThat(installation.cusinart(foreground, "demo --below 1000000").awaitExit(0))
+        .contains("creating AOT caches", "78498");
     checkNodeWithAMemoryLimit();
     Started chat = installation.cusinart("chat --port 0");
     assertThat(firstReply(chat, "")).contains("name");
@@ -129,7 +131,7 @@ final class DistributionIT {
     Started node = installation.cusinart(Map.of("CUSINART_OPTS", options), "node --name a");
     node.awaitOutput("node a is up");
 
-    assertThat(stop(node)).contains("-XX:MaxHeapSize=" + (600 << 20)).doesNotContain("preparing");
+    assertThat(stop(node)).contains("-XX:MaxHeapSize=" + (600 << 20));
     assertThat(
             Files.readString(installation.work().resolve("classes.log"))
                 .lines()

@@ -103,6 +103,8 @@ final class Installation implements AutoCloseable {
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("HOME", work.toString());
     builder.environment().put("XDG_CONFIG_HOME", work.resolve(".config").toString());
+    // A training in the background would outlive the test.
+    builder.environment().put("CUSINART_TRAINING", "off");
     builder.environment().putAll(environment);
     processes.add(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start());
     return new Started(processes.getLast(), log);

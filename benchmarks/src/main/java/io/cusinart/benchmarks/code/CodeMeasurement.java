@@ -180,16 +180,17 @@ public final class CodeMeasurement {
     Path source =
         Files.writeString(
             directory.resolve("App.java"), PROGRAM.replace("EDIT", Integer.toString(edit)));
-    long start = System.nanoTime();
-    Process submit =
+    ProcessBuilder command =
         new ProcessBuilder(
                 launcher.toString(),
                 "submit",
                 "--at",
                 cluster.addresses().getFirst(),
                 source.toString())
-            .redirectErrorStream(true)
-            .start();
+            .redirectErrorStream(true);
+    command.environment().put("CUSINART_TRAINING", "foreground");
+    long start = System.nanoTime();
+    Process submit = command.start();
     var _ =
         submit
             .onExit()

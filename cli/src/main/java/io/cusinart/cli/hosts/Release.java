@@ -53,7 +53,8 @@ final class Release {
   static Release of(List<Path> jars, List<Path> libraries) {
     Path home = homeOf(jars.getFirst());
     var files = new LinkedHashMap<String, Path>();
-    Stream.of("bin/cusinart", LAUNCHER).forEach(name -> files.put(name, home.resolve(name)));
+    Stream.of("bin/cusinart", LAUNCHER, "libexec/training.sh")
+        .forEach(name -> files.put(name, home.resolve(name)));
     jars.forEach(jar -> files.put("lib/" + nameOf(jar), jar));
     libraries.forEach(jar -> files.put(LIBRARIES + files.size() + "-" + nameOf(jar), jar));
     try {

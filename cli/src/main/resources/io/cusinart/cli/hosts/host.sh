@@ -142,8 +142,6 @@ step_install() { # RELEASE
     sync -f releases/new
     must "$dir/releases cannot be written" mv releases/new "releases/$1"
   fi
-  # The first command creates the AOT caches, which would otherwise prolong the node's restart.
-  "releases/$1/bin/cusinart" --version </dev/null >/dev/null 2>&1 7>&- || true
 }
 
 # The certificate is replaced last, because the next run compares only that file.

@@ -50,7 +50,8 @@ final class HostShellTest {
 
   @Test
   void releaseIsInstalledOnlyIfItArrivesWhole() throws Exception {
-    for (String name : List.of("bin/cusinart", "libexec/launcher.sh", "lib/a.jar")) {
+    for (String name :
+        List.of("bin/cusinart", "libexec/launcher.sh", "libexec/training.sh", "lib/a.jar")) {
       Path file = directory.resolve("archive").resolve(name);
       Files.createDirectories(file.resolveSibling(""));
       Files.writeString(file, "# " + name);
@@ -65,5 +66,6 @@ final class HostShellTest {
     assertThat(node().resolve("releases")).isEmptyDirectory();
     assertThat(run(install, archive)).isEqualTo("0");
     assertThat(node().resolve("releases/" + release.id() + "/lib/a.jar")).hasContent("# lib/a.jar");
+    assertThat(node().resolve("releases/" + release.id() + "/libexec/training.sh")).exists();
   }
 }
