@@ -47,6 +47,10 @@ final class LauncherTest {
       """
       #!/usr/bin/env bash
       [[ -z ${FAILS:-} ]] || { echo "[ERROR] it does not compile"; exit 1; }
+      echo "[INFO] Building runtime-core 1.0-SNAPSHOT          [4/18]"
+      echo "[INFO] Downloading from central: a.pom"
+      echo "[INFO] Downloading from central: a.jar"
+      echo "[INFO] Building jar: runtime-core.jar"
       mkdir -p cli/target/lib
       echo new >cli/target/cusinart-cli.jar
       touch cli/target/lib/a.jar
@@ -189,6 +193,18 @@ final class LauncherTest {
         .anyMatch(line -> line.startsWith("cusinart: compiling cli"));
     assertThat(run(Map.of(), "status").lines())
         .noneMatch(line -> line.startsWith("cusinart: compiling"));
+  }
+
+  @Test
+  void buildNamesEachModuleAndItsFirstDownload() throws IOException {
+    changeSources();
+
+    assertThat(run(Map.of(), "status").lines())
+        .filteredOn(line -> line.startsWith("cusinart: ") || line.startsWith("[INFO]"))
+        .containsExactly(
+            "cusinart: compiling cli and what it needs",
+            "cusinart: module 4 of 18: runtime-core",
+            "cusinart: downloading libraries and Maven plugins");
   }
 
   @Test
