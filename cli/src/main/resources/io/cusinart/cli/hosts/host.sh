@@ -211,7 +211,7 @@ await_node() { # LOG-OFFSET SECONDS
   until [[ -n $problem ]]; do
     sleep 0.3
     (($(stat -c %s node.log) >= $1)) || set -- 0 "$2"
-    output=$(tail -c "+$(($1 + 1))" node.log)
+    output=$(tail -c "+$(($1 + 1))" node.log | sed '/^cusinart: creating AOT caches/d')
     if [[ $output == *'supervisor: the node has exited'* ]]; then
       problem=$(grep '^cusinart' <<<"$output" || grep -v '^supervisor: ' <<<"$output")
       problem="has not started: ${problem##*$'\n'}"

@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the script of a step in a local {@code bash}, as {@code sshd} would. */
@@ -46,6 +48,19 @@ final class HostShellTest {
     String text = "it's \"$HOME\" `date` $(date) \\ * ; %s \u00e4\n'\n";
     assertThat(run(Step.of("configure", text), new byte[0])).isEqualTo("0");
     assertThat(node().resolve("cluster.toml")).content(StandardCharsets.UTF_8).isEqualTo(text);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void noticeOfTheTrainingIsNotTakenForTheReasonOfAFailedStart() throws Exception {
+    String supervisor =
+        """
+        printf '%s\\n' 'cusinart: creating AOT caches in the background' 'Too small maximum heap' \\
+          'supervisor: the node has exited with status 1' >>node.log
+        """;
+
+    assertThat(run(Step.of("start", "release", "1", supervisor, "", ""), new byte[0]))
+        .startsWith("the node has not started: Too small maximum heap;");
   }
 
   @Test
