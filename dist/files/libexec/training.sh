@@ -18,7 +18,7 @@ attempts=$all/attempts-$key
 log=$all/training.log
 
 deadline_seconds=1800
-# A training in the background needs about 1 GiB, and leaves the rest to the user's nodes.
+# A training needs about 1.5 GiB. In the background, it leaves the rest to the user's nodes.
 start_free_mib=2560
 stop_free_mib=512
 
@@ -61,17 +61,18 @@ is_due() {
   ((count == 0)) || [[ -z $(find "$attempts" -mmin "-$((4 ** (count > 6 ? 5 : count - 1)))") ]]
 }
 
-# Takes the lock on descriptor 9. Without flock, the process id of a running training stands for it.
+# Without flock, the process id of a running training stands for the lock.
+try_lock() {
+  if command -v flock >/dev/null; then flock -n 9; else ! kill -0 "$(cat "$all/new/pid")"; fi
+} 2>/dev/null
+
+# Takes the lock of the directory on descriptor 9.
 lock() { # SECONDS
   local end=$((SECONDS + $1))
   { command exec 9>>"$all/.lock"; } 2>/dev/null || return
-  if command -v flock >/dev/null; then
-    flock -w "$1" 9
-  else
-    while kill -0 "$(cat "$all/new/pid")"; do
-      ((SECONDS < end)) && sleep 1 || return
-    done 2>/dev/null
-  fi
+  until try_lock; do
+    ((SECONDS < end)) && sleep 1 || return
+  done
 }
 
 # Counts the attempt in advance, because a process that is killed cannot do so.

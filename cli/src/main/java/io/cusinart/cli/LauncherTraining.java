@@ -32,12 +32,15 @@ final class LauncherTraining {
   /** The run has the lowest priority, and may get little processor time. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  /** Two JVMs write their caches at the same time when they exit. */
+  /** A JVM writes its cache when it exits. */
   private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(15);
 
   private static final Pattern UP = Pattern.compile("node \\S+ is up at (\\S+), .*");
 
   private static final String SHIPPING = "-D" + CodeSettings.SHIPPING + "=on";
+
+  /** The default grows with the machine, and the run shares its memory with the user's nodes. */
+  private static final String SMALL_HEAP = "-Xms32m";
 
   private static final String PROGRAM =
       """
@@ -79,10 +82,11 @@ final class LauncherTraining {
       // Also runs commands that fail, because the cache contains only classes that were loaded, and
       // exceptions are needed too.
       boolean refused = run(List.of("status", "--none")) != 0 && run(List.of("none")) != 0;
+      // One JVM at a time writes its cache, which takes much memory.
+      program.ifPresent(each -> each.awaitExit(DUMP_TIMEOUT));
       node.terminate();
       int _ = node.awaitExit(DUMP_TIMEOUT);
       seed.kill();
-      program.ifPresent(each -> each.awaitExit(DUMP_TIMEOUT));
       System.exit(done && refused && program.isPresent() == compiles ? 0 : 1);
     }
   }
@@ -95,7 +99,7 @@ final class LauncherTraining {
   /** A node that is alone never loads the classes that connect it to others. */
   private static JavaProcess startSeed(ProcessGroup group, Path directory) {
     return group.start(
-        new NodeProcessCommands(List.of("-XX:TieredStopAtLevel=1", SHIPPING))
+        new NodeProcessCommands(List.of("-XX:TieredStopAtLevel=1", SMALL_HEAP, SHIPPING))
             .command(new NodeSpec("seed", 0, List.of(), directory)));
   }
 
@@ -103,7 +107,7 @@ final class LauncherTraining {
       ProcessGroup group, Path directory, String cache, String seed) {
     var training = new NodeSpec("training", 0, List.of(seed), directory);
     return group.start(
-        new NodeProcessCommands(List.of("-XX:AOTCacheOutput=" + cache, SHIPPING))
+        new NodeProcessCommands(List.of("-XX:AOTCacheOutput=" + cache, SMALL_HEAP, SHIPPING))
             .plusArgs(List.of("--http-port", "0"))
             .command(training));
   }
@@ -125,6 +129,7 @@ final class LauncherTraining {
             JavaCommand.of(Main.class)
                 .quickJvm()
                 .plusJvmArgs(
+                    SMALL_HEAP,
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-AOTAdapterCaching",
                     "-XX:CompileCommand=quiet",
