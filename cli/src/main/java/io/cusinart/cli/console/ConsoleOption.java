@@ -142,8 +142,10 @@ final class ConsoleOption {
         .findFirst()
         .orElseThrow(() ->
             new RuntimeFailure.Unavailable(
-                "%s is not up; `cusinart status --dir %s` shows the nodes, try again in a few seconds"
-                    .formatted(node == null ? "no node of " + directory : node, directory),
+                "%s; `cusinart status --dir %s` shows the nodes, try again in a few seconds"
+                    .formatted(
+                        node == null ? "no node of " + directory + " is up" : node + " is not up",
+                        directory),
                 Duration.ofSeconds(2)));
   }
 }

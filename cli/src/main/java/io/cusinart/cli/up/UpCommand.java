@@ -262,6 +262,8 @@ public final class UpCommand implements Callable<Integer> {
                 directory,
                 directory,
                 nodes));
+      } else {
+        supervisor.printLine(count == 1 ? "starting 1 node" : "starting " + count + " nodes");
       }
       warnIfCrowded(supervisor, count);
       register(supervisor);
