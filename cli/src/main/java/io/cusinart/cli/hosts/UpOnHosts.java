@@ -6,8 +6,8 @@ import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.configuration.SettingsFile;
+import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.ClusterProfile;
-import io.cusinart.core.internal.client.UpClusters;
 import io.cusinart.core.internal.plugins.PluginCatalog;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
@@ -98,7 +98,7 @@ public record UpOnHosts(
           "after a reboot of %s, repeat this command; systemd starts the nodes of users with `loginctl enable-linger`"
               .formatted(namesOf(manual)));
     }
-    if (UpClusters.ofUser().findProfile(Path.of("")).isEmpty()) {
+    if (ClusterFinder.ofUser().findProfile().isEmpty()) {
       out.accept(
           "commands in this directory use the `up` that runs here, unless %s is %s"
               .formatted(ClusterProfile.VARIABLE, store.name()));

@@ -73,11 +73,6 @@ public record UpClusters(Path registry) implements ClusterFinder.Ups {
         ClusterProfile::ofUser);
   }
 
-  /** Returns the user's profile, if commands in this directory use it. */
-  public Optional<ClusterProfile> findProfile(Path workingDirectory) {
-    return finderIn(workingDirectory).findProfile();
-  }
-
   @Override
   public boolean runsIn(Path directory) {
     return read(directory).filter(cluster -> isAlive(cluster.pid())).isPresent();
