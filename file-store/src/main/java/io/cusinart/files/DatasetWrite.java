@@ -1,15 +1,17 @@
 package io.cusinart.files;
 
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.JobOptions;
 import io.cusinart.api.Options;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.api.TaskHandle;
 import io.cusinart.dataflow.Dataset;
 import io.cusinart.files.WriteSteps.Start;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,22 +52,34 @@ final class DatasetWrite<T> {
     };
   }
 
+  /**
+   * Workers of an earlier version refuse the task that begins a write. That looks like the absence
+   * of workers, until a task that every version knows has run.
+   */
   private Start begin(boolean onlyIfEmpty) {
-    try {
-      return Stages.join(submit(new WriteSteps.Begin(onlyIfEmpty), taskOptions()));
-    } catch (RuntimeFailure.Unavailable refused) {
-      if (!refused.getMessage().contains(WriteSteps.class.getName())) {
-        throw refused;
-      }
-      // All workers have an earlier version, which can neither begin nor look for parts.
-      return onlyIfEmpty ? Start.NOT_EMPTY : Start.NOT_SUPPORTED;
+    Optional<Start> start = tryBegin(onlyIfEmpty);
+    if (start.isEmpty()) {
+      JobOptions options = JobOptions.DEFAULT.withTasks(taskOptions());
+      long _ = Dataset.of(elements.engine(), List.of(), 1).withJobOptions(options).count();
+      start = tryBegin(onlyIfEmpty);
     }
+    // Such workers cannot look for parts either, so a missing input must not replace any.
+    return start.orElse(onlyIfEmpty ? Start.NOT_EMPTY : Start.NOT_SUPPORTED);
+  }
+
+  /** Returns empty if no worker is eligible for the task. */
+  private Optional<Start> tryBegin(boolean onlyIfEmpty) {
+    TaskHandle<Start> task = submit(new WriteSteps.Begin(onlyIfEmpty), taskOptions());
+    return Stages.join(task.outcome()) instanceof Outcome.Rejected<Start> rejected
+            && rejected.reason() == Outcome.Reason.NO_ELIGIBLE_NODE
+        ? Optional.empty()
+        : Optional.of(task.join());
   }
 
   private List<String> writeAtomically(long upload) {
     try {
       int count = elements.collectPartitions(new WriteSteps.Write<>(writer, upload)).size();
-      var _ = Stages.join(submit(new WriteSteps.Commit(upload, count), taskOptions()));
+      var _ = submit(new WriteSteps.Commit(upload, count), taskOptions()).join();
       return IntStream.range(0, count).mapToObj(place.names()::keyOf).toList();
     } catch (RuntimeException failed) {
       abort(upload);
@@ -75,9 +89,7 @@ final class DatasetWrite<T> {
 
   private void abort(long upload) {
     try {
-      var _ =
-          Stages.join(
-              submit(new WriteSteps.Abort(upload), taskOptions().withTimeout(ABORT_TIMEOUT)));
+      var _ = submit(new WriteSteps.Abort(upload), taskOptions().withTimeout(ABORT_TIMEOUT)).join();
     } catch (RuntimeException failed) {
       // The upload expires by itself, and the caller needs the cause of the write's failure.
       LOG.debug("Could not abort the write to [{}]", place, failed);
@@ -101,8 +113,8 @@ final class DatasetWrite<T> {
     return elements.jobOptions().tasks();
   }
 
-  private <R> CompletionStage<R> submit(
+  private <R> TaskHandle<R> submit(
       DistributedComputation<WriteSteps.Place, R> step, Options options) {
-    return elements.engine().submit(step, place, options).result();
+    return elements.engine().submit(step, place, options);
   }
 }
