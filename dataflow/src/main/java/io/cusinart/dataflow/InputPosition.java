@@ -131,7 +131,7 @@ final class InputPosition {
     public boolean tryAdvance(Consumer<? super E> action) {
       try {
         return elements.tryAdvance(action);
-      } catch (Throwable thrown) {
+      } catch (Exception | AssertionError | StackOverflowError thrown) {
         addTo(thrown);
         throw thrown;
       }
@@ -142,7 +142,7 @@ final class InputPosition {
     public void forEachRemaining(Consumer<? super E> action) {
       try {
         elements.forEachRemaining(action);
-      } catch (Throwable thrown) {
+      } catch (Exception | AssertionError | StackOverflowError thrown) {
         addTo(thrown);
         throw thrown;
       }

@@ -31,7 +31,7 @@ record Stage<R>(
     var position = new InputPosition(reader, partition, task);
     try {
       return run(partition, position, task);
-    } catch (Throwable thrown) {
+    } catch (Exception | AssertionError | StackOverflowError thrown) {
       position.addTo(thrown);
       throw thrown;
     }
