@@ -1,6 +1,9 @@
 package io.cusinart.cli.hosts;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -13,35 +16,31 @@ final class ProgressReporter {
   /** The reports about one operation. None is printed after {@link #close} has returned. */
   final class Reports implements AutoCloseable {
 
-    private final Thread timer;
-    private boolean closed;
+    private final CountDownLatch ended = new CountDownLatch(1);
 
-    private Reports(Supplier<String> activity) {
-      timer = Thread.ofPlatform().daemon().name("progress").unstarted(() -> repeat(activity));
-    }
+    private Reports() {}
 
     private void repeat(Supplier<String> activity) {
       try {
-        Thread.sleep(delay);
-        for (Duration elapsed = delay; ; elapsed = elapsed.plus(interval)) {
+        Duration elapsed = Duration.ZERO;
+        for (Duration wait = delay; !ended.await(wait.toNanos(), NANOSECONDS); wait = interval) {
+          elapsed = elapsed.plus(wait);
           print("%s (%s s so far)".formatted(activity.get(), elapsed.toSeconds()));
-          Thread.sleep(interval);
         }
       } catch (InterruptedException _) {
-        // The operation has ended.
+        Thread.currentThread().interrupt();
       }
     }
 
     private synchronized void print(String line) {
-      if (!closed) {
+      if (ended.getCount() > 0) {
         out.accept(line);
       }
     }
 
     @Override
     public synchronized void close() {
-      closed = true;
-      timer.interrupt();
+      ended.countDown();
     }
   }
 
@@ -62,8 +61,8 @@ final class ProgressReporter {
 
   /** Starts to report an operation. Another thread asks for its activity before each line. */
   Reports start(Supplier<String> activity) {
-    var reports = new Reports(activity);
-    reports.timer.start();
+    var reports = new Reports();
+    Thread.ofPlatform().daemon().name("progress").start(() -> reports.repeat(activity));
     return reports;
   }
 }
