@@ -167,6 +167,10 @@ final class DriverHostTest {
         .collect(Collectors.joining());
   }
 
+  private Path workingDirectory() {
+    return directory.resolve(Path.of("programs", "App-1", "work"));
+  }
+
   @Test
   void aProgramRunsOnceAndIsKeptForTheRetention() throws Exception {
     DriverHost host = open(directory);
@@ -176,7 +180,7 @@ final class DriverHostTest {
 
     assertThat(last).isEqualTo(new ProgramStatus("App-1@ada", "me", "failed", 7, 0, 0, ""));
     assertThat(host.list()).containsExactly(last);
-    assertThat(bytesIn(directory.resolve("programs/App-1/work"))).isZero();
+    assertThat(bytesIn(workingDirectory())).isZero();
     assertThat(directory.resolve("uploads/" + CodeFile.hashOf(large))).exists();
     DriverHost restarted = open(directory);
     assertThat(restarted.list()).containsExactly(last);
@@ -227,8 +231,8 @@ final class DriverHostTest {
 
     assertThatThrownBy(() -> smaller.start(second, "me", launch, SEEDS))
         .hasMessageContainingAll("max-store-bytes 1048576", "cancel --delete App-1@ada");
-    assertThat(directory.resolve("programs/App-1/work/in/data")).hasContent("TEXT");
-    assertThat(directory.resolve("programs/App-1/work/result")).hasSize(500 << 10);
+    assertThat(workingDirectory().resolve("in/data")).hasContent("TEXT");
+    assertThat(workingDirectory().resolve("result")).hasSize(500 << 10);
     smaller.delete(NAME);
     assertThat(directory.resolve("programs")).isEmptyDirectory();
     assertThat(smaller.start(second, "me", launch, SEEDS).missing()).isEmpty();
@@ -243,13 +247,13 @@ final class DriverHostTest {
 
     assertThat(last.state()).isEqualTo("failed");
     assertThat(last.detail()).contains("max-store-bytes 1048576");
-    assertThat(directory.resolve("programs/App-1/work/result")).hasContent("early");
+    assertThat(workingDirectory().resolve("result")).hasContent("early");
     assertThat(bytesIn(directory)).isLessThan(1 << 20);
   }
 
   @Test
   void aProgramThatWritesIntoTheReserveOfServicesIsKilled() throws Exception {
-    File flood = directory.resolve("programs/App-1/work/flood").toFile();
+    File flood = workingDirectory().resolve("flood").toFile();
     long total = 1L << 40;
     long usable = ServiceReserve.DEFAULT.bytesOn(total) + (1 << 20);
     var disk =
@@ -268,7 +272,7 @@ final class DriverHostTest {
         """
         "name":"App-1@ada","owner":"me","state":"finished","exitStatus":0,"startedMillis":0,"elapsedMillis":9,"detail":""}\
         """;
-    Path work = Files.createDirectories(directory.resolve("programs/App-1/work"));
+    Path work = Files.createDirectories(workingDirectory());
     Path record = Files.writeString(work.resolveSibling("status.json"), "{" + status);
     Path later = Files.createDirectory(directory.resolve("programs/App-2")).resolve("status.json");
     Files.writeString(later, "{\"version\":3," + status.replace("App-1", "App-2"));
@@ -301,7 +305,7 @@ final class DriverHostTest {
     start(host, launchOf(given, "properties"));
     Awaitility.await().forever().until(() -> outputOf(host).contains("stored"));
     var seen = new Properties();
-    try (var in = Files.newInputStream(directory.resolve("programs/App-1/work/properties"))) {
+    try (var in = Files.newInputStream(workingDirectory().resolve("properties"))) {
       seen.load(in);
     }
 
