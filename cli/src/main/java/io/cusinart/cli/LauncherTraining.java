@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  */
 final class LauncherTraining {
 
-  /** The run has the lowest priority, and may get little processor time. */
+  /** The run has the lowest priority, and may get little CPU time. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   /** A JVM writes its cache when it exits. */
