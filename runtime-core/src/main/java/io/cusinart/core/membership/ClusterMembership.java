@@ -94,6 +94,11 @@ public final class ClusterMembership implements Membership {
     return !removed && incarnation == view.self().incarnation();
   }
 
+  /** Returns whether an incarnation is a thin client, to which no node can connect. */
+  public boolean isThin(long incarnation) {
+    return nodes.isThin(incarnation);
+  }
+
   @Override
   public MembershipView now() {
     return view;

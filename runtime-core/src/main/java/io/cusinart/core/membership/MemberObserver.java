@@ -2,8 +2,6 @@ package io.cusinart.core.membership;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.internal.monitoring.MemberProfile;
-import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.serialization.LocalMessage;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -128,11 +126,7 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
    */
   private void onChanged(Member member) {
     NodeInfo node = describe(member);
-    nodes.register(
-        node,
-        actorsOf(member.address()),
-        MemberProfile.of(member.getRoles()),
-        NodeVersion.of(member.getRoles()));
+    nodes.register(node, actorsOf(member.address()), member.getRoles());
     members.put(node.incarnation(), member);
     updateSuspicions();
     for (Member other : cluster.state().getMembers()) {

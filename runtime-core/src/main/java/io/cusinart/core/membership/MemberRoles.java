@@ -23,6 +23,9 @@ public final class MemberRoles {
   /** Role of workers that load the builds of clients, and accept their ordinary classes. */
   public static final String SHIPPING = "cusinart-shipping";
 
+  /** Role of workers that grant leases to thin clients, unlike earlier releases. */
+  public static final String LEASES = "cusinart-leases";
+
   private static final String NAME = "cusinart-name-";
   private static final String LABEL = "cusinart-label-";
   private static final String PORT = "cusinart-port-";

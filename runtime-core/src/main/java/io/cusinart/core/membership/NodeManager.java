@@ -5,10 +5,13 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure.NoAvailableNodes;
 import io.cusinart.api.RuntimeFailure.NodeNotFound;
+import io.cusinart.core.internal.monitoring.KnownNode;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.monitoring.MonitoringRing;
+import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.internal.monitoring.RingMember;
 import io.cusinart.core.internal.monitoring.WatchList;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -44,6 +48,7 @@ public final class NodeManager implements NodeDirectory {
           .thenComparingLong(NodeInfo::incarnation);
 
   private final Map<Long, Entry> entries = new HashMap<>();
+  private final Map<Long, Duration> leases = new ConcurrentHashMap<>();
   private final Set<Long> knownExecutors = new HashSet<>();
   private final Set<Long> draining = new HashSet<>();
   private final List<Registration> listeners = new CopyOnWriteArrayList<>();
@@ -53,6 +58,12 @@ public final class NodeManager implements NodeDirectory {
   private volatile List<NodeInfo> nodes = List.of();
   private volatile Set<Long> members = Set.of();
   private volatile boolean leaving;
+
+  /** The number of running calls of {@link #changeAtOnce}. */
+  private int deferring;
+
+  /** True if one of these calls has changed something. */
+  private boolean deferred;
 
   /**
    * A registration, compared by identity: one listener may be registered twice, and each
@@ -81,12 +92,13 @@ public final class NodeManager implements NodeDirectory {
   }
 
   private record Entry(
-      NodeInfo info,
-      String actors,
-      Optional<MemberProfile> profile,
-      Optional<String> version,
-      Set<Suspicion> suspicions) {
+      KnownNode node, String actors, Optional<MemberProfile> profile, Set<Suspicion> suspicions) {
+    NodeInfo info() {
+      return node.info();
+    }
+
     NodeInfo describe(boolean hasExecutor, boolean drains) {
+      NodeInfo info = info();
       if (info.state() != NodeState.UP) {
         return info;
       }
@@ -106,14 +118,65 @@ public final class NodeManager implements NodeDirectory {
    * @param actors prefix of the paths of its actors; empty if they cannot be addressed
    */
   public void register(NodeInfo info, String actors) {
-    register(info, actors, Optional.empty(), Optional.empty());
+    register(info, actors, Set.of());
   }
 
-  /** Adds or updates a node together with the profile and the version that it has announced. */
-  synchronized void register(
-      NodeInfo info, String actors, Optional<MemberProfile> profile, Optional<String> version) {
-    Entry known = entries.get(info.incarnation());
-    put(new Entry(info, actors, profile, version, known == null ? Set.of() : known.suspicions()));
+  /** Adds or updates a node together with the member roles that it has announced. */
+  public void register(NodeInfo info, String actors, Set<String> roles) {
+    register(info, actors, roles, Optional.empty());
+  }
+
+  /** Adds or updates a thin client, which holds a lease of this length instead of a membership. */
+  public void registerThin(NodeInfo info, Set<String> roles, Duration lease) {
+    register(info, "", roles, Optional.of(lease));
+  }
+
+  private synchronized void register(
+      NodeInfo info, String actors, Set<String> roles, Optional<Duration> lease) {
+    var node = new KnownNode(info, roles, lease);
+    if (lease.isPresent()) {
+      leases.put(info.incarnation(), lease.get());
+    }
+    put(new Entry(node, actors, MemberProfile.of(roles), suspicionsOf(info.incarnation())));
+  }
+
+  /** Makes several changes at once: listeners are called once, after the last of them. */
+  public synchronized void changeAtOnce(Runnable changes) {
+    deferring++;
+    try {
+      changes.run();
+    } finally {
+      if (--deferring == 0 && deferred) {
+        deferred = false;
+        publish();
+      }
+    }
+  }
+
+  /** Returns whether an incarnation is a thin client whose lease has not ended. Never blocks. */
+  public boolean isThin(long incarnation) {
+    return leases.containsKey(incarnation);
+  }
+
+  /** Returns the length of a thin client's lease; empty for other nodes. Never blocks. */
+  public Optional<Duration> leaseOf(long incarnation) {
+    return Optional.ofNullable(leases.get(incarnation));
+  }
+
+  /** Returns whether an incarnation is known and has announced a member role. */
+  public synchronized boolean hasRole(long incarnation, String role) {
+    Entry known = entries.get(incarnation);
+    return known != null && known.node().roles().contains(role);
+  }
+
+  /** Returns whether any known node has announced a member role. */
+  public synchronized boolean anyHasRole(String role) {
+    return entries.values().stream().anyMatch(each -> each.node().roles().contains(role));
+  }
+
+  /** Returns all nodes as they were registered; empty unless the registry {@link #isCurrent}. */
+  public synchronized List<KnownNode> snapshot() {
+    return leaving ? List.of() : entries.values().stream().map(Entry::node).toList();
   }
 
   /** Returns the profile of an incarnation; empty if it has none or is not known. */
@@ -123,7 +186,8 @@ public final class NodeManager implements NodeDirectory {
 
   /** Returns the version of an incarnation; empty if it has announced none or is not known. */
   public synchronized Optional<String> versionOf(long incarnation) {
-    return Optional.ofNullable(entries.get(incarnation)).flatMap(Entry::version);
+    return Optional.ofNullable(entries.get(incarnation))
+        .flatMap(each -> NodeVersion.of(each.node().roles()));
   }
 
   /**
@@ -139,7 +203,7 @@ public final class NodeManager implements NodeDirectory {
     List<RingMember> up =
         entries.values().stream()
             .map(Entry::info)
-            .filter(each -> each.state() == NodeState.UP)
+            .filter(each -> each.state() == NodeState.UP && !isThin(each.incarnation()))
             .map(each -> new RingMember(each.incarnation(), each.worker(), RingMember.Phase.UP))
             .toList();
     return new MonitoringRing(self, up)
@@ -266,6 +330,7 @@ public final class NodeManager implements NodeDirectory {
    */
   public synchronized void removeAll() {
     entries.clear();
+    leases.clear();
     knownExecutors.clear();
     draining.clear();
     publish();
@@ -293,6 +358,7 @@ public final class NodeManager implements NodeDirectory {
   public synchronized void forget(long incarnation) {
     knownExecutors.remove(incarnation);
     draining.remove(incarnation);
+    leases.remove(incarnation);
     if (entries.remove(incarnation) != null) {
       publish();
     }
@@ -340,9 +406,7 @@ public final class NodeManager implements NodeDirectory {
       Set<Suspicion> reasons = EnumSet.noneOf(Suspicion.class);
       reasons.addAll(known.suspicions());
       change.accept(reasons);
-      put(
-          new Entry(
-              known.info(), known.actors(), known.profile(), known.version(), Set.copyOf(reasons)));
+      put(new Entry(known.node(), known.actors(), known.profile(), Set.copyOf(reasons)));
     }
   }
 
@@ -354,6 +418,10 @@ public final class NodeManager implements NodeDirectory {
   }
 
   private void publish() {
+    if (deferring > 0) {
+      deferred = true;
+      return;
+    }
     members =
         entries.values().stream()
             .map(Entry::info)

@@ -9,5 +9,7 @@ public enum Suspicion {
   /** Its connection broke, and new connections to its address are refused. */
   DISCONNECTED,
   /** This node is a client and misses its heartbeats, which it does not report to other nodes. */
-  SILENT
+  SILENT,
+  /** The lease stream between a thin client and a worker is closed or silent. */
+  LEASE
 }
