@@ -10,7 +10,9 @@ import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
+import io.cusinart.core.node.NodeHooks;
 import io.cusinart.core.node.RunningNode;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * A node of a cluster, running in this JVM. Thread-safe.
@@ -52,8 +55,13 @@ public final class Cusinart implements AutoCloseable {
 
   /** Starts a node with the program's own extensions. */
   public static Cusinart start(NodeSettings settings, Extensions extensions) {
+    return start(settings, extensions, NodeHooks.NONE);
+  }
+
+  /** Starts a node with the program's own extensions, and with hooks into the application. */
+  public static Cusinart start(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
     return ProgramClassLoader.callWith(
-        () -> new Cusinart(RunningNode.start(settings, extensions)).startPlugins());
+        () -> new Cusinart(RunningNode.start(settings, extensions, hooks)).startPlugins());
   }
 
   private Cusinart startPlugins() {
@@ -102,7 +110,15 @@ public final class Cusinart implements AutoCloseable {
    *     answers
    */
   public static Cusinart connect(NodeSettings settings) {
-    Cusinart client = start(ClientSettings.complete(settings));
+    return connect(settings, Extensions.NONE, NodeHooks.NONE);
+  }
+
+  /**
+   * Starts a client with the program's own extensions, and with hooks into the application. See
+   * {@link #connect(NodeSettings)}.
+   */
+  public static Cusinart connect(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
+    Cusinart client = start(ClientSettings.complete(settings), extensions, hooks);
     client.services().service(ClientSupport.class).announceBuild();
     return client;
   }
@@ -155,6 +171,20 @@ public final class Cusinart implements AutoCloseable {
    */
   public Optional<InetSocketAddress> probes() {
     return node.probes();
+  }
+
+  /**
+   * Returns the node's current health issues, as {@code /ready} lists them, also without an HTTP
+   * port. The node is ready if none of them is blocking. Does not block.
+   */
+  public List<HealthIssue> healthIssues() {
+    List<HealthIssue> issues = node.healthIssues();
+    if (!node.whenEnded().toCompletableFuture().isDone()) {
+      return List.copyOf(issues);
+    }
+    // The checks have stopped, so their last results may not show the end.
+    var ended = HealthIssue.blocks("ended", "the node has ended and does not rejoin");
+    return Stream.concat(Stream.of(ended), issues.stream()).toList();
   }
 
   /**

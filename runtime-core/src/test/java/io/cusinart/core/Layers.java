@@ -27,7 +27,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.blocks"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
-          Set.of("protocol", "task", "scheduling"),
+          Set.of("protocol", "task", "scheduling", "internal.context"),
           Set.of("balancing"),
           Set.of("events", "peers", "probes"),
           Set.of("health"),

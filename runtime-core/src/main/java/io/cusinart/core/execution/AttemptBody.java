@@ -87,11 +87,19 @@ final class AttemptBody {
     if (type == ProgramEnvironment.class) {
       return context.services().scopes().get().environmentOf(task);
     }
-    Object service = views.viewOf(context.services().byType().apply(type));
+    Object service = views.viewOf(requireService(type));
     // A view of the state keeps the codec of its creator, whichever thread uses it later.
     return type == StateManager.class && build != null
         ? BodyThreads.as(attempt, () -> ((StateManager) service).with(StateOptions.DEFAULT))
         : service;
+  }
+
+  private Object requireService(Class<?> type) {
+    try {
+      return context.services().byType().apply(type);
+    } catch (TaskRefusedException missing) {
+      throw new RuntimeFailure.Invalid(String.valueOf(missing.getMessage()));
+    }
   }
 
   /** Records that the thread of the body is about to be interrupted. */

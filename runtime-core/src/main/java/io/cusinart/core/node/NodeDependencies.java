@@ -6,6 +6,7 @@ import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
@@ -41,8 +42,16 @@ record NodeDependencies(
     Optional<TlsIdentity> identity,
     LiveSettings live) {
 
-  /** The registries that services fill, and the options that select their plugins. */
-  record Registries(KeyOwnerRegistry keyOwners, ServiceRegistry services, PluginOptions plugins) {}
+  /**
+   * The registries that services fill, and the options that select their plugins.
+   *
+   * @param metrics the application's registry
+   */
+  record Registries(
+      KeyOwnerRegistry keyOwners,
+      ServiceRegistry services,
+      PluginOptions plugins,
+      Metrics metrics) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeDependencies.class);
 
@@ -55,6 +64,7 @@ record NodeDependencies(
   static NodeDependencies of(
       LiveSettings live,
       Extensions extensions,
+      NodeHooks hooks,
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
     ClassLoader ofCaller = Thread.currentThread().getContextClassLoader();
@@ -64,7 +74,10 @@ record NodeDependencies(
     var keyOwners = new KeyOwnerRegistry(extensions.owners());
     return new NodeDependencies(
         new Registries(
-            keyOwners, new ServiceRegistry(extensions.readyAfter()), extensions.plugins()),
+            keyOwners,
+            hooks.createRegistry(extensions.readyAfter(), loader),
+            extensions.plugins(),
+            hooks.metrics()),
         liveScheduler(live, extensions, keyOwners),
         new ProgramServices(settings, loader, extensions.plugins(), identity.isPresent()),
         budget,

@@ -61,6 +61,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private final EventLog events;
   private final CollectionPauses pauses;
   private final Optional<HealthServer> probeServer;
+  private final NodeMetrics metrics;
   private final MembershipDiff membershipDiff = new MembershipDiff();
   private final AtomicReference<NodeDirectory.Listening> nodeListener =
       new AtomicReference<>(() -> {});
@@ -77,6 +78,7 @@ final class NodeDiagnostics implements AutoCloseable {
       Optional<DataDirectory> data,
       Optional<TlsIdentity> identity,
       OperatorService operators,
+      Metrics applicationMetrics,
       Supplier<Optional<String>> outsideReason) {
     InstantSource clock = InstantSource.system();
     NodeSettings settings = live.now();
@@ -99,6 +101,9 @@ final class NodeDiagnostics implements AutoCloseable {
       runner.close();
       throw failed;
     }
+    this.metrics =
+        new NodeMetrics(
+            probeServer.map(HealthServer::metrics).orElse(Metrics.NONE), applicationMetrics);
     this.pauses = CollectionPauses.watch(LONG_PAUSE, this::recordPause);
     var _ =
         metrics()
@@ -111,7 +116,7 @@ final class NodeDiagnostics implements AutoCloseable {
   }
 
   /** Returns the issues that the probes report. */
-  private List<HealthIssue> probeIssues() {
+  List<HealthIssue> probeIssues() {
     boolean started = servicesStarted && runner.hasAllResults();
     var issues = new ArrayList<>(runner.reasons());
     watchdog
@@ -132,9 +137,9 @@ final class NodeDiagnostics implements AutoCloseable {
     return watchdog;
   }
 
-  /** Returns the node's metrics, which are discarded if it has no server for probes. */
+  /** Returns the node's metrics, which go to its server for probes and to the application. */
   Metrics metrics() {
-    return probeServer.map(HealthServer::metrics).orElse(Metrics.NONE);
+    return metrics.registry();
   }
 
   private Optional<HealthServer> startProbeServer(HttpSettings settings) {
@@ -251,6 +256,7 @@ final class NodeDiagnostics implements AutoCloseable {
   @Override
   public void close() {
     pauses.close();
+    metrics.close();
     probeServer.ifPresent(HealthServer::close);
     runner.close();
   }

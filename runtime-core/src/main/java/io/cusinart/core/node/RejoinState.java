@@ -103,7 +103,12 @@ final class RejoinState {
     try {
       this.diagnostics =
           new NodeDiagnostics(
-              dependencies.live(), data, dependencies.identity(), operators, () -> outsideReason());
+              dependencies.live(),
+              data,
+              dependencies.identity(),
+              operators,
+              dependencies.registries().metrics(),
+              () -> outsideReason());
     } catch (RuntimeException failed) {
       streams.close();
       data.ifPresent(DataDirectory::close);

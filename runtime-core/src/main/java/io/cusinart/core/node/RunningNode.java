@@ -18,6 +18,7 @@ import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
@@ -30,6 +31,7 @@ import io.cusinart.core.transport.NegotiationFailure;
 import io.cusinart.core.transport.StreamManager;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -103,18 +105,23 @@ public final class RunningNode implements AutoCloseable {
    *     reason
    */
   public static RunningNode start(NodeSettings settings, Extensions extensions) {
-    return start(settings, extensions, fullBudget(), TaskStateMachine::new);
+    return start(settings, extensions, NodeHooks.NONE);
+  }
+
+  /** Starts a node with hooks into the application. */
+  public static RunningNode start(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
+    return start(settings, extensions, hooks, fullBudget(), TaskStateMachine::new);
   }
 
   /** Starts a node with another task state machine. For tests. */
   public static RunningNode start(
       NodeSettings settings, Function<Options, TaskStateMachine> stateMachines) {
-    return start(settings, Extensions.NONE, fullBudget(), stateMachines);
+    return start(settings, Extensions.NONE, NodeHooks.NONE, fullBudget(), stateMachines);
   }
 
   /** Starts a node with another budget for moving attempts away from suspected nodes. For tests. */
   public static RunningNode start(NodeSettings settings, RetryBudget budget) {
-    return start(settings, Extensions.NONE, budget, TaskStateMachine::new);
+    return start(settings, Extensions.NONE, NodeHooks.NONE, budget, TaskStateMachine::new);
   }
 
   private static RetryBudget fullBudget() {
@@ -124,15 +131,17 @@ public final class RunningNode implements AutoCloseable {
   private static RunningNode start(
       NodeSettings requested,
       Extensions extensions,
+      NodeHooks hooks,
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
     return ProgramClassLoader.callWith(
-        () -> startInLoader(requested, extensions, budget, stateMachines));
+        () -> startInLoader(requested, extensions, hooks, budget, stateMachines));
   }
 
   private static RunningNode startInLoader(
       NodeSettings requested,
       Extensions given,
+      NodeHooks hooks,
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
     ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
@@ -146,7 +155,8 @@ public final class RunningNode implements AutoCloseable {
     LiveSettings live = LiveSettings.open(requested, extensions);
     NodeSettings settings = live.now();
     var rejoinState =
-        new RejoinState(settings, NodeDependencies.of(live, extensions, budget, stateMachines));
+        new RejoinState(
+            settings, NodeDependencies.of(live, extensions, hooks, budget, stateMachines));
     var _ = extensions.readyAfter().thenRun(rejoinState.diagnostics()::onServicesStarted);
     live.onChange(kernel -> kernel.cluster().size(), _ -> rejoinState.membership().update());
     live.onChange(
@@ -378,6 +388,11 @@ public final class RunningNode implements AutoCloseable {
   /** Returns the directory of known nodes, which lasts through all incarnations. */
   public NodeDirectory nodes() {
     return rejoinState.nodes();
+  }
+
+  /** Returns the issues that the probes report. Does not block. */
+  public List<HealthIssue> healthIssues() {
+    return rejoinState.diagnostics().probeIssues();
   }
 
   /** Returns the address of the HTTP server for probes; empty if it is off. */

@@ -185,21 +185,21 @@ public final class PluginHost {
     announcer.announce(key);
   }
 
-  /** Returns the object of a type, after starting the plugins that may provide it. */
+  /** Starts the plugins that may provide a type. The future completes when they have started. */
   CompletableFuture<Object> startProviderOf(Class<?> type) {
     Supplier<Object> start =
         () -> {
           if (registry.find(type).isEmpty()) {
             catalog().candidatesFor(type).forEach(this::startEverywhere);
           }
-          return registry.find(type).orElseThrow(() -> new RuntimeFailure.Invalid(missing(type)));
+          return type;
         };
     return starting.isHeldByCurrentThread()
         ? CompletableFuture.completedFuture(start.get())
         : runExclusively(type, start);
   }
 
-  private String missing(Class<?> type) {
+  String missing(Class<?> type) {
     return "no service on node %s provides %s; %s"
         .formatted(node.membership().now().self().id(), type.getName(), catalog().adviceFor(type));
   }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.execution.TaskRefusedException;
 import io.cusinart.core.services.Registration;
 import java.time.Duration;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * The objects that services provide on a node, by type. It exists before the node's {@link
@@ -27,6 +29,10 @@ public final class ServiceRegistry {
   /** The types for which the host need not be asked while they are provided. */
   private final Set<Class<?>> known = ConcurrentHashMap.newKeySet();
 
+  /** The types that no plugin provides and the application's lookup has found before. */
+  private final Set<Class<?>> lookedUp = ConcurrentHashMap.newKeySet();
+
+  private final Function<Class<?>, Optional<?>> lookup;
   private final CompletableFuture<PluginHost> host = new CompletableFuture<>();
   private final CompletableFuture<PluginHost> readyHost;
   private final StartProgress progress;
@@ -35,8 +41,10 @@ public final class ServiceRegistry {
    * Creates an empty registry.
    *
    * @param programReady completes when the program has started its own services on the node
+   * @param lookup finds the application's objects for tasks
    */
-  public ServiceRegistry(CompletionStage<?> programReady) {
+  public ServiceRegistry(CompletionStage<?> programReady, Function<Class<?>, Optional<?>> lookup) {
+    this.lookup = lookup;
     this.readyHost = host.thenCombine(programReady.handle((_, _) -> true), (first, _) -> first);
     this.progress = new StartProgress(programReady, System::nanoTime);
   }
@@ -65,25 +73,42 @@ public final class ServiceRegistry {
 
   /** Returns an object for the program or a plugin, and starts its service if necessary. Blocks. */
   public <T> T require(Class<T> type) {
-    return require(type, host);
+    return findOrStart(type, host)
+        .orElseThrow(() -> new RuntimeFailure.Invalid(host.resultNow().missing(type)));
   }
 
-  /** Like {@link #require}, but starts nothing before the program has started its own services. */
+  /**
+   * Like {@link #require}, but starts nothing before the program has started its own services, and
+   * also finds the objects of the application.
+   *
+   * @throws TaskRefusedException if this node has no such object
+   */
   public <T> T requireForTask(Class<T> type) {
-    return require(type, readyHost);
+    Optional<T> own = lookedUp.contains(type) ? find(type) : findOrStart(type, readyHost);
+    return own.or(() -> lookUp(type))
+        .orElseThrow(() -> new TaskRefusedException(host.resultNow().missing(type)));
   }
 
-  private <T> T require(Class<T> type, CompletableFuture<PluginHost> starter) {
+  private <T> Optional<T> lookUp(Class<T> type) {
+    Optional<T> found = lookup.apply(type).map(type::cast);
+    if (found.isPresent()) {
+      lookedUp.add(type);
+    }
+    return found;
+  }
+
+  private <T> Optional<T> findOrStart(Class<T> type, CompletableFuture<PluginHost> starter) {
     Object present = provided.get(type);
     if (present != null) {
       if (!known.contains(type) && known.add(type)) {
         var _ = host.thenAccept(each -> each.onFirstUse(type));
       }
-      return type.cast(present);
+      return Optional.of(type.cast(present));
     }
     // Not thenCompose: a starting plugin must call the host on its own thread.
     PluginHost running = awaitStart(starter, type);
-    return type.cast(awaitStart(running.startProviderOf(type), type));
+    var _ = awaitStart(running.startProviderOf(type), type);
+    return find(type);
   }
 
   private static <T> T awaitStart(CompletableFuture<T> start, Class<?> type) {
