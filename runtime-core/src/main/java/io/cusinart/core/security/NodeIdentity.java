@@ -1,5 +1,6 @@
 package io.cusinart.core.security;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
@@ -14,6 +15,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeIdentity {
 
+  private static final NodeId DEFAULT_NAME = new NodeId("node");
   private static final int HANDSHAKE_TIMEOUT_MILLIS = 5_000;
   private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
 
@@ -39,12 +43,12 @@ public final class NodeIdentity {
   public static Optional<TlsIdentity> of(NodeSettings settings) {
     TlsSettings tls = settings.kernel().tls();
     if (!tls.enabled()) {
-      requireLoopback("cusinart.node.host", settings.host());
-      requireLoopback("cusinart.node.bind", settings.bindHost());
-      return Optional.empty();
+      return withoutTls(settings);
     }
-    TlsIdentity identity =
-        TlsIdentity.of(settings.name(), Path.of(tls.directory()), InstantSource.system());
+    TlsIdentity identity = load(settings);
+    if (settings.worker() && !identity.self().mayBeWorkerNamed(settings.name())) {
+      throw identity.wrongName(settings.name());
+    }
     if (!identity.self().may(Role.NODE)) {
       throw new RuntimeFailure.Invalid(
           "the certificate is of %s, but a node takes the role node, even one that only submits; `cusinart ca issue %s --role node` makes one"
@@ -59,6 +63,66 @@ public final class NodeIdentity {
       LOG.warn("No other node can join this one: {}", lacking.getMessage());
     }
     return Optional.of(identity);
+  }
+
+  /**
+   * Returns the identity of a client that is not a member; empty if TLS is off. Workers never
+   * connect to such a client, so its certificate needs no host.
+   *
+   * @throws RuntimeFailure.Invalid if the files are invalid or another node's, no worker would
+   *     accept the certificate's roles, or TLS is off and the client's host or bind address is not
+   *     a loopback address
+   */
+  public static Optional<TlsIdentity> ofThinClient(NodeSettings settings) {
+    if (!settings.kernel().tls().enabled()) {
+      return withoutTls(settings);
+    }
+    TlsIdentity identity = load(settings);
+    PeerIdentity self = identity.self();
+    if (!self.mayBeClient(true)) {
+      throw new RuntimeFailure.Invalid(
+          "the certificate is of %s, but a client needs the role node, or deploy if the workers have code shipping on; `cusinart ca issue %s --force --role node` makes one"
+              .formatted(self.described(), self.name()));
+    }
+    return Optional.of(identity);
+  }
+
+  private static Optional<TlsIdentity> withoutTls(NodeSettings settings) {
+    requireLoopback("cusinart.node.host", settings.host());
+    requireLoopback("cusinart.node.bind", settings.bindHost());
+    return Optional.empty();
+  }
+
+  private static TlsIdentity load(NodeSettings settings) {
+    Path directory = Path.of(settings.kernel().tls().directory());
+    return TlsIdentity.of(settings.name(), directory, InstantSource.system());
+  }
+
+  /**
+   * Gives a node with a certificate of replicas a name of its own, if its name is the default or
+   * that of the certificate. Returns the settings of other nodes unchanged.
+   *
+   * @param former returns the name in the node's data directory, which the node keeps
+   * @throws RuntimeFailure.Invalid if the certificate's files are invalid
+   */
+  public static NodeSettings withReplicaName(
+      NodeSettings settings, Supplier<Optional<NodeId>> former) {
+    TlsSettings tls = settings.kernel().tls();
+    if (!tls.enabled()) {
+      return settings;
+    }
+    NodeId given = settings.name();
+    Path directory = TlsIdentity.directoryOf(given, Path.of(tls.directory()));
+    PeerIdentity self = TlsIdentity.load(directory, InstantSource.system()).self();
+    if (!self.isOfReplicas() || !(given.equals(DEFAULT_NAME) || given.equals(self.name()))) {
+      return settings;
+    }
+    NodeId name =
+        former
+            .get()
+            .filter(self::mayBeNamed)
+            .orElseGet(() -> self.replicaName(ThreadLocalRandom.current().nextInt()));
+    return settings.withTls(directory.toString()).withName(name.value());
   }
 
   /**

@@ -31,10 +31,16 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
-  private static final int DRIVER_DIGITS = 6;
+  private static final String DRIVER = ".driver-";
+  private static final String CLIENT = ".client-";
+  private static final int SUFFIX_DIGITS = 6;
+  private static final String SUFFIX = "[0-9a-f]{" + SUFFIX_DIGITS + "}";
 
-  /** Leaves room for the suffix of a driver in the 64 characters of a name. */
-  private static final int MAX_DRIVER_PREFIX = 50;
+  /** Leaves room for the suffix of a driver or client in the 64 characters of a name. */
+  private static final int MAX_PREFIX = 50;
+
+  /** Leaves room for the suffix of a replica, followed by that of a driver. */
+  public static final int MAX_REPLICAS_NAME = 40;
 
   public PeerIdentity {
     roles = Set.copyOf(roles);
@@ -116,21 +122,54 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
     return hosts;
   }
 
-  /** Returns whether the peer has this role. The role of a node includes all others but deploy. */
+  /**
+   * Returns whether the peer has this role. The role of a node includes all others but deploy and
+   * replicas.
+   */
   public boolean may(Role needed) {
-    return roles.contains(needed) || (roles.contains(Role.NODE) && needed != Role.DEPLOY);
+    return roles.contains(needed)
+        || (roles.contains(Role.NODE) && needed != Role.DEPLOY && needed != Role.REPLICAS);
   }
 
   /**
-   * Returns whether a node with this certificate may have this name: the certificate's own or, with
+   * Returns whether a worker accepts the peer as a client that is not a member. Such a client can
+   * use all protocols between nodes. The role deploy therefore suffices only where it can already
+   * run any code.
+   *
+   * @param codeShipping whether the worker runs code that clients ship
+   */
+  public boolean mayBeClient(boolean codeShipping) {
+    return may(Role.NODE) || (codeShipping && may(Role.DEPLOY));
+  }
+
+  /** Returns whether the certificate is shared by the replicas of an application. */
+  public boolean isOfReplicas() {
+    return may(Role.REPLICAS);
+  }
+
+  /**
+   * Returns whether a node with this certificate may have this name: one that a {@linkplain
+   * #mayBeWorkerNamed worker} may have, that of a {@linkplain #clientName further client} or, with
    * the role deploy, that of a {@linkplain #driverName driver}.
    */
   public boolean mayBeNamed(NodeId node) {
-    String prefix = driverPrefix(name);
-    return node.equals(name)
-        || (may(Role.DEPLOY)
-            && node.value().startsWith(prefix)
-            && node.value().substring(prefix.length()).matches("[0-9a-f]{" + DRIVER_DIGITS + "}"));
+    return mayBeWorkerNamed(node)
+        || (may(Role.DEPLOY) && hasSuffix(node, DRIVER))
+        || (mayBeClient(true) && hasSuffix(node, CLIENT));
+  }
+
+  /**
+   * Returns whether a worker with this certificate may have this name: the certificate's own or,
+   * with the role replicas, that name followed by a hyphen and any suffix.
+   */
+  public boolean mayBeWorkerNamed(NodeId node) {
+    return node.equals(name) || (isOfReplicas() && node.value().startsWith(name + "-"));
+  }
+
+  private boolean hasSuffix(NodeId node, String kind) {
+    String prefix = prefix(name, kind);
+    return node.value().startsWith(prefix)
+        && node.value().substring(prefix.length()).matches(SUFFIX);
   }
 
   /**
@@ -138,12 +177,25 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
    * runs the {@code main} of a program. A driver uses the certificate of its worker.
    */
   public static NodeId driverName(NodeId worker, int random) {
-    return new NodeId(driverPrefix(worker) + HexFormat.of().toHexDigits(random, DRIVER_DIGITS));
+    return new NodeId(prefix(worker, DRIVER) + HexFormat.of().toHexDigits(random, SUFFIX_DIGITS));
   }
 
-  private static String driverPrefix(NodeId worker) {
-    String name = worker.value();
-    return name.substring(0, Math.min(name.length(), MAX_DRIVER_PREFIX)) + ".driver-";
+  /**
+   * Returns a name such as {@code ada.client-3f9a2c} for a client that cannot have the name of its
+   * certificate, because another node has it.
+   */
+  public NodeId clientName(int random) {
+    return new NodeId(prefix(name, CLIENT) + HexFormat.of().toHexDigits(random, SUFFIX_DIGITS));
+  }
+
+  /** Returns a name such as {@code shop-3f9a2c01} for a replica. */
+  NodeId replicaName(int random) {
+    return new NodeId(name + "-" + HexFormat.of().toHexDigits(random));
+  }
+
+  private static String prefix(NodeId owner, String kind) {
+    String name = owner.value();
+    return name.substring(0, Math.min(name.length(), MAX_PREFIX)) + kind;
   }
 
   /** Returns the name and roles for messages, as in {@code a (node)}. */
@@ -153,9 +205,10 @@ public record PeerIdentity(NodeId name, Set<Role> roles, Set<String> hosts) {
   }
 
   /**
-   * Returns whether the certificate is valid for this host name or address. Does not look up names.
+   * Returns whether the certificate is valid for this host name or address. That of replicas is
+   * valid for all. Does not look up names.
    */
   public boolean isAt(String host) {
-    return hosts.contains(HostName.normalize(host));
+    return isOfReplicas() || hosts.contains(HostName.normalize(host));
   }
 }

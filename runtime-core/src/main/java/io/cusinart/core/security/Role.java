@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** The role of a certificate's owner in the cluster. */
 public enum Role {
-  /** A member of the cluster: a worker or a client. Includes all other roles except deploy. */
+  /** A worker or a client of the cluster. Includes all other roles except deploy and replicas. */
   NODE,
   /** May submit computations by their names. */
   SUBMIT,
@@ -17,7 +17,12 @@ public enum Role {
   /** May ship code to workers, which run it with the permissions of their process. */
   DEPLOY,
   /** May fetch the inputs and the code of tasks, in order to replay them. */
-  DEBUG;
+  DEBUG,
+  /**
+   * The certificate is shared by the replicas of an application. Each may be at any address, and be
+   * named as the certificate followed by a hyphen and any suffix.
+   */
+  REPLICAS;
 
   /** Returns the name of this role in certificates. */
   public String word() {

@@ -87,15 +87,29 @@ public final class TlsIdentity {
    * @throws RuntimeFailure.Invalid as for {@link #load}, and if the certificate is another node's
    */
   public static TlsIdentity of(NodeId node, Path directory, InstantSource clock) {
-    Path own = directory.resolve(node.value());
-    TlsIdentity identity = load(Files.isDirectory(own) ? own : directory, clock);
-    NodeId certified = identity.self().name();
+    TlsIdentity identity = load(directoryOf(node, directory), clock);
     if (!identity.self().mayBeNamed(node)) {
-      throw new RuntimeFailure.Invalid(
-          "cusinart.node.name is %s but %s is of %s; start it under that name, or `cusinart ca issue %s`"
-              .formatted(node, identity.directory.resolve(CERTIFICATE_FILE), certified, node));
+      throw identity.wrongName(node);
     }
     return identity;
+  }
+
+  /** Returns the subdirectory with the node's name if there is one, or else the directory. */
+  static Path directoryOf(NodeId node, Path directory) {
+    Path own = directory.resolve(node.value());
+    return Files.isDirectory(own) ? own : directory;
+  }
+
+  /** Returns the failure for a node whose name the certificate does not allow. */
+  RuntimeFailure.Invalid wrongName(NodeId node) {
+    NodeId certified = self().name();
+    String remedy =
+        self().isOfReplicas()
+            ? "use a name that begins with %s-, or remove the setting".formatted(certified)
+            : "start it under that name, or `cusinart ca issue %s`".formatted(node);
+    return new RuntimeFailure.Invalid(
+        "cusinart.node.name is %s but %s is of %s; %s"
+            .formatted(node, directory.resolve(CERTIFICATE_FILE), certified, remedy));
   }
 
   /** Returns the identity that this node presents to its peers. */
@@ -149,6 +163,11 @@ public final class TlsIdentity {
       throw new RuntimeFailure.Invalid(
           "%s is now the certificate of %s, but this node is %s; replace it by one of this node"
               .formatted(directory.resolve(CERTIFICATE_FILE), next.self().name(), self().name()));
+    }
+    if (self().isOfReplicas() && !next.self().isOfReplicas()) {
+      throw new RuntimeFailure.Invalid(
+          "%s no longer has the role replicas; replace it: `cusinart ca issue %s --force --replicas`"
+              .formatted(directory.resolve(CERTIFICATE_FILE), self().name()));
     }
   }
 
