@@ -35,6 +35,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("membership"),
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
           Set.of("security", "datadir", "configuration", "internal.handles"),
+          Set.of("internal.seeds"),
           Set.of("settings"),
           Set.of("services", "json", "internal.files", "internal.exit"),
           Set.of("records", "program", "internal.heap"));
