@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.code;
 
 import io.cusinart.core.serialization.Payload;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -13,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
 
 /**
  * The result of reading a class path. Immutable.
@@ -47,9 +51,20 @@ record BuildScan(
   /** Reads jars and folders, and those that the manifests of the jars name. Blocks. */
   static BuildScan read(List<Path> classPath, Options options) throws IOException {
     var reader = new EntryReader(options);
+    Set<Path> executable =
+        classPath.stream()
+            .flatMap(entry -> NestedEntry.at(entry).stream())
+            .map(NestedEntry::archive)
+            .collect(Collectors.toSet());
+    long maxBytes = options.maxFolderBytes();
     for (Path entry : ClassPath.withManifestEntries(classPath)) {
+      Optional<NestedEntry> nested = NestedEntry.at(entry);
       if (Files.isDirectory(entry)) {
-        reader.readFolder(entry);
+        reader.addFolder(entry, ClassFolder.read(entry, maxBytes));
+      } else if (executable.contains(entry)) {
+        reader.addFolder(entry, NestedEntry.readMetadata(entry, maxBytes));
+      } else if (nested.isPresent()) {
+        reader.readNested(entry, nested.get());
       } else {
         reader.readJar(entry);
       }
@@ -73,8 +88,8 @@ record BuildScan(
       this.options = options;
     }
 
-    void readFolder(Path folder) throws IOException {
-      var contents = new TreeMap<>(ClassFolder.read(folder, options.maxFolderBytes()));
+    void addFolder(Path folder, SortedMap<String, byte[]> files) throws IOException {
+      var contents = new TreeMap<>(files);
       var search = new SecretFiles(folder);
       for (Map.Entry<String, byte[]> file : Map.copyOf(contents).entrySet()) {
         if (!file.getKey().endsWith(".class")) {
@@ -131,6 +146,34 @@ record BuildScan(
       if (isShipped(file, keys, ofRuntime)) {
         entries.put(file, Optional.empty());
       }
+    }
+
+    void readNested(Path path, NestedEntry nested) throws IOException {
+      if (nested.jarSize().isEmpty()) {
+        addFolder(path, nested.readFolder(options.maxFolderBytes()));
+      } else if (nested.readJar(in -> readJarStream(path, in))) {
+        entries.put(path, Optional.empty());
+      }
+    }
+
+    /** Reads a jar that is not a file, as {@link #readJar} does. Returns true if it is shipped. */
+    private boolean readJarStream(Path path, InputStream bytes) throws IOException {
+      var keys = new HashSet<String>();
+      boolean ofRuntime = false;
+      try (var jar = new ZipInputStream(new BufferedInputStream(bytes))) {
+        for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
+          String name = entry.getName();
+          if (name.equals(BuildDigest.APPLICATION_CONF)) {
+            digest.addSettings(jar.readAllBytes()).ifPresent(keys::add);
+          } else if (!entry.isDirectory()) {
+            // The checksum may follow the contents.
+            jar.closeEntry();
+            digest.add(name, entry.getCrc()).ifPresent(keys::add);
+            ofRuntime |= BuildClassLoader.isApi(name.replace('/', '.'));
+          }
+        }
+      }
+      return isShipped(path, keys, ofRuntime);
     }
 
     /** Records the keys of an entry. It is shipped unless it has only the runtime's own files. */

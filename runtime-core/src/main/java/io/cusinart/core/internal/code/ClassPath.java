@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 /**
  * The jars and folders from which a class loader and its parents load classes. Immutable.
  *
+ * @param entries in the order in which they are searched; some may name a {@link NestedEntry}
  * @param problem the reason why the entries are not all known; empty if they are
  * @param stamp a hash of the host and of the paths, sizes and modification times; never 0. Nodes
  *     with equal stamps use the same files, and need not compare their contents
@@ -91,7 +92,7 @@ public record ClassPath(
     try {
       return url.getProtocol().equals("file")
           ? Optional.of(Path.of(url.toURI()))
-          : Optional.empty();
+          : NestedEntry.pathOf(url);
     } catch (URISyntaxException | IllegalArgumentException _) {
       return Optional.of(Path.of(url.getPath()));
     }
@@ -100,7 +101,7 @@ public record ClassPath(
   private static long stampOf(String prefix, List<Path> entries, Map<Path, Long> folders) {
     var text = new StringBuilder(prefix);
     for (Path entry : entries) {
-      File file = entry.toFile();
+      File file = NestedEntry.at(entry).map(NestedEntry::archive).orElse(entry).toFile();
       text.append('\n').append(entry).append(' ').append(folders.getOrDefault(entry, 0L));
       if (file.isFile()) {
         text.append(' ').append(file.length()).append(' ').append(file.lastModified());
@@ -131,7 +132,7 @@ public record ClassPath(
   }
 
   private static void add(Path entry, Set<Path> all) {
-    if (Files.isDirectory(entry)) {
+    if (Files.isDirectory(entry) || NestedEntry.at(entry).isPresent()) {
       all.add(entry);
     } else if (!all.contains(entry)) {
       try (var jar = new JarFile(entry.toFile(), false)) {

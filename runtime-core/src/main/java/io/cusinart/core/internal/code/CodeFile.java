@@ -41,10 +41,14 @@ public record CodeFile(String name, String hash, long size) {
 
   /** Returns the hash of a file's content. Blocks. */
   public static String hashOf(Path file) throws IOException {
-    MessageDigest digest = newDigest();
     try (InputStream in = Files.newInputStream(file)) {
-      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      return hashOf(in);
     }
+  }
+
+  static String hashOf(InputStream content) throws IOException {
+    MessageDigest digest = newDigest();
+    content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     return HexFormat.of().formatHex(digest.digest());
   }
 

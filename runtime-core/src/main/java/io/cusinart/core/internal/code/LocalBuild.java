@@ -86,8 +86,7 @@ final class LocalBuild {
       }
       if (classPath.hasChanged()
           || (mayBeShipped && !classPath.findRecompiledFolders().isEmpty())) {
-        throw new RuntimeFailure.Invalid(
-            "a jar or class on its class path has changed since it started; start the program again");
+        throw changed();
       }
       try {
         scan =
@@ -99,6 +98,11 @@ final class LocalBuild {
       }
     }
     return scan;
+  }
+
+  private static RuntimeFailure changed() {
+    return new RuntimeFailure.Invalid(
+        "a jar or class on its class path has changed since it started; start the program again");
   }
 
   private static RuntimeFailure unreadable(IOException failed) {
@@ -116,6 +120,10 @@ final class LocalBuild {
             entriesByHash.put(file.hash(), entry);
             hashed.add(file);
           });
+      // A jar that was replaced after the scan would be shipped as if the program had loaded it.
+      if (classPath.hasChanged()) {
+        throw changed();
+      }
       files = List.copyOf(hashed);
       if (!scan().secrets().isEmpty()) {
         LOG.warn(
@@ -134,7 +142,10 @@ final class LocalBuild {
           name, HexFormat.of().formatHex(CodeFile.newDigest().digest(jar)), jar.length);
     }
     try {
-      return new CodeFile(name, CodeFile.hashOf(entry), Files.size(entry));
+      NestedEntry nested = NestedEntry.at(entry).orElse(null);
+      return nested == null
+          ? new CodeFile(name, CodeFile.hashOf(entry), Files.size(entry))
+          : new CodeFile(name, nested.readJar(CodeFile::hashOf), nested.jarSize().orElse(0L));
     } catch (IOException failed) {
       throw unreadable(failed);
     }
@@ -151,7 +162,8 @@ final class LocalBuild {
           jar, start, start + Math.min(CodeFile.CHUNK_BYTES, jar.length - start));
     }
     try {
-      return CodeFile.readChunk(entry, offset);
+      NestedEntry nested = NestedEntry.at(entry).orElse(null);
+      return nested == null ? CodeFile.readChunk(entry, offset) : nested.readChunk(offset);
     } catch (IOException _) {
       throw new RuntimeFailure.Invalid(
           entry + " has changed since the program started; start the program again");

@@ -1,15 +1,22 @@
 package io.cusinart.core.internal.code;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.net.URLStreamHandler;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +95,83 @@ final class LocalBuildTest {
     assertThatThrownBy(build::digest).hasMessageContaining("start the program again");
     assertThatThrownBy(buildOf(folder(directory, "big=" + "x".repeat(1_001)))::digest)
         .hasMessageContaining("max-build-bytes");
+  }
+
+  @Test
+  void aJarThatIsRebuiltAfterTheComparisonIsNotShipped(@TempDir Path directory) throws IOException {
+    Path jar = jar(directory, "app/A.class=1");
+    LocalBuild build = buildOf(jar);
+    var _ = build.digest();
+    Files.copy(
+        jar(directory, "app/A.class=2", "app/B.class=2"), jar, StandardCopyOption.REPLACE_EXISTING);
+
+    assertThatThrownBy(build::files).hasMessageContaining("start the program again");
+  }
+
+  /** Returns the class path that Boot's launcher makes of an archive with one library. */
+  private static ClassPath launch(Path archive) throws IOException {
+    var unused =
+        new URLStreamHandler() {
+          @Override
+          protected URLConnection openConnection(URL url) throws IOException {
+            throw new IOException("the build must be read without Boot's handler");
+          }
+        };
+    String prefix =
+        "jar:nested:" + archive.toUri().getRawPath().replace("!", "%21") + "/!BOOT-INF/";
+    URL[] nested = {
+      URL.of(URI.create(prefix + "classes/!/"), unused),
+      URL.of(URI.create(prefix + "lib/lib.jar!/"), unused)
+    };
+    try (var outer = new URLClassLoader(BuildClassLoader.urlsOf(List.of(archive)), null);
+        var launched = new URLClassLoader(nested, outer)) {
+      return ClassPath.of(launched, "host");
+    }
+  }
+
+  private static Path executableJar(Path file, Path library, String content) throws IOException {
+    var contents = new TreeMap<String, byte[]>();
+    contents.put("BOOT-INF/classes/app/A.class", content.getBytes(UTF_8));
+    contents.put("BOOT-INF/lib/lib.jar", Files.readAllBytes(library));
+    contents.put("META-INF/services/app.Plugin", "app.A".getBytes(UTF_8));
+    contents.put("META-INF/services/java.nio.file.spi.FileSystemProvider", new byte[1]);
+    contents.put("org/springframework/boot/loader/launch/JarLauncher.class", new byte[1]);
+    return Files.write(file, ClassFolder.pack(contents));
+  }
+
+  @Test
+  void anExecutableJarEqualsItsParts(@TempDir Path directory) throws IOException {
+    Path library = jar(directory, "lib/B.class=2", "application.conf=shop.vat=19");
+    Path archive = executableJar(directory.resolve("my shop+100%!.jar"), library, "1");
+    LocalBuild parts =
+        buildOf(
+            folder(directory, "META-INF/services/app.Plugin=app.A"),
+            folder(directory, "app/A.class=1"),
+            library);
+
+    var build = new LocalBuild(launch(archive), 1_000, true);
+
+    assertThat(build.digest()).isEqualTo(parts.digest());
+    assertThat(CodeFile.idOf(build.files())).isEqualTo(CodeFile.idOf(parts.files()));
+    CodeFile shipped = build.files().getLast();
+    assertThat(library)
+        .hasSize(shipped.size())
+        .hasBinaryContent(build.readChunk(shipped.hash(), 0));
+    assertThat(build.readChunk(shipped.hash(), shipped.size() - 1)).hasSize(1);
+  }
+
+  @Test
+  void anExecutableJarThatIsRebuiltOrTooLargeIsReported(@TempDir Path directory)
+      throws IOException {
+    Path library = jar(directory, "lib/B.class=2");
+    Path archive = executableJar(directory.resolve("shop.jar"), library, "1");
+    var running = new LocalBuild(launch(archive), 1_000, true);
+
+    executableJar(archive, library, "x".repeat(1_001));
+
+    assertThatThrownBy(running::digest).hasMessageContaining("start the program again");
+    assertThatThrownBy(new LocalBuild(launch(archive), 1_000, true)::digest)
+        .hasMessageContainingAll("BOOT-INF/classes", "max-build-bytes");
   }
 
   @Test
