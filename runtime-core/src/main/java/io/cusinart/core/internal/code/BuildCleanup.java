@@ -44,6 +44,7 @@ final class BuildCleanup {
           attempt(
               "Removing its providers", () -> JdkRegistries.deregisterSecurityProviders(loader));
           attempt("Removing its MBeans", () -> JdkRegistries.deregisterMBeans(loader));
+          attempt("Stopping its logging", loader.logging());
         });
     attempt("Stopping its processes", resources::stopProcesses);
     attempt("Deleting its temporary files", resources::deleteFiles);

@@ -16,9 +16,12 @@ import java.lang.classfile.MethodBuilder;
 import java.lang.classfile.MethodElement;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.ConstantPool;
 import java.lang.classfile.constantpool.LoadableConstantEntry;
 import java.lang.classfile.constantpool.MemberRefEntry;
 import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
@@ -34,7 +37,8 @@ import java.util.Set;
 /**
  * Makes a class of a shipped build call {@link ProgramCalls} wherever it uses a method of the JDK
  * that ends the JVM, or whose effect lasts until then. The JDK offers no other way to tell which of
- * several programs in one JVM a process, a temporary file or a shutdown hook belongs to. Stateless.
+ * several programs in one JVM a process, a temporary file or a shutdown hook belongs to. Calls that
+ * would configure the node's Logback are changed too, see {@link BuildLogging}. Stateless.
  */
 final class CallSiteRewriter {
 
@@ -46,7 +50,11 @@ final class CallSiteRewriter {
     /** Like {@link #REDIRECT}, but also in method references. */
     REDIRECT_ALL,
     /** Passes the argument through {@link ProgramCalls#nativeLibrary}. */
-    MAP_LIBRARY
+    MAP_LIBRARY,
+    /** Passes the receiver through {@link ProgramCalls#logging}. For at most one argument. */
+    MAP_LOGGING_RECEIVER,
+    /** Passes the result through {@link ProgramCalls#logging}, in classes that use Logback. */
+    MAP_LOGGING_RESULT
   }
 
   private record Rule(String owner, Set<String> methods, Change change) {}
@@ -79,7 +87,25 @@ final class CallSiteRewriter {
           new Rule("java/lang/System", Set.of("exit"), Change.REDIRECT_ALL),
           new Rule("java/lang/Runtime", Set.of("exit", "halt"), Change.REDIRECT_ALL),
           new Rule("java/lang/System", Set.of("load"), Change.MAP_LIBRARY),
-          new Rule("java/lang/Runtime", Set.of("load"), Change.MAP_LIBRARY));
+          new Rule("java/lang/Runtime", Set.of("load"), Change.MAP_LIBRARY),
+          new Rule(
+              "org/slf4j/LoggerFactory", Set.of("getILoggerFactory"), Change.MAP_LOGGING_RESULT),
+          new Rule(
+              "ch/qos/logback/classic/LoggerContext",
+              Set.of("reset", "stop"),
+              Change.MAP_LOGGING_RECEIVER),
+          new Rule(
+              "ch/qos/logback/classic/Logger",
+              Set.of(
+                  "getLoggerContext",
+                  "setLevel",
+                  "setAdditive",
+                  "addAppender",
+                  "getAppender",
+                  "iteratorForAppenders",
+                  "detachAppender",
+                  "detachAndStopAllAppenders"),
+              Change.MAP_LOGGING_RECEIVER));
 
   private static final ClassDesc CALLS = ClassDesc.of(ProgramCalls.class.getName());
 
@@ -130,7 +156,12 @@ final class CallSiteRewriter {
   }
 
   private static boolean isChangedCall(CodeElement element) {
-    return element instanceof InvokeInstruction call && changeOf(call.method()).isPresent();
+    // The receiver of a call with super cannot be replaced.
+    return element instanceof InvokeInstruction call
+        && changeOf(call.method())
+            .filter(each ->
+                each != Change.MAP_LOGGING_RECEIVER || call.opcode() != Opcode.INVOKESPECIAL)
+            .isPresent();
   }
 
   private static boolean hasChangedReference(CodeElement element) {
@@ -152,7 +183,18 @@ final class CallSiteRewriter {
         .filter(rule -> call.owner().name().equalsString(rule.owner()))
         .filter(rule -> rule.methods().contains(call.name().stringValue()))
         .map(Rule::change)
+        .filter(change -> change != Change.MAP_LOGGING_RESULT || usesLogback(call.constantPool()))
         .findFirst();
+  }
+
+  /** A class that knows only SLF4J wants the factory for its loggers, which must be the node's. */
+  private static boolean usesLogback(ConstantPool constants) {
+    for (PoolEntry each : constants) {
+      if (each instanceof ClassEntry type && type.asInternalName().startsWith("ch/qos/logback/")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void rewriteMethod(MethodBuilder method, MethodElement element) {
@@ -183,6 +225,14 @@ final class CallSiteRewriter {
         case MAP_LIBRARY ->
             code.invokestatic(CALLS, "nativeLibrary", MethodTypeDesc.of(CD_String, CD_String))
                 .with(call);
+        case MAP_LOGGING_RECEIVER -> {
+          if (call.typeSymbol().parameterCount() == 0) {
+            mapLogging(code, call.owner().asSymbol()).with(call);
+          } else {
+            mapLogging(code.swap(), call.owner().asSymbol()).swap().with(call);
+          }
+        }
+        case MAP_LOGGING_RESULT -> mapLogging(code.with(call), call.typeSymbol().returnType());
       }
     } else if (element instanceof InvokeDynamicInstruction site && hasChangedReference(site)) {
       code.invokedynamic(
@@ -196,6 +246,11 @@ final class CallSiteRewriter {
     } else {
       code.with(element);
     }
+  }
+
+  private static CodeBuilder mapLogging(CodeBuilder code, ClassDesc type) {
+    return code.invokestatic(CALLS, "logging", MethodTypeDesc.of(CD_Object, CD_Object))
+        .checkcast(type);
   }
 
   private static ConstantDesc rewriteArgument(LoadableConstantEntry constant) {

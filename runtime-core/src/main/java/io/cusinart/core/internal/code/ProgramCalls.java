@@ -53,6 +53,11 @@ public final class ProgramCalls {
     ExitTrap.failTask("Runtime.halt", status);
   }
 
+  /** Returns the object that the caller configures in place of a Logback context or logger. */
+  public static Object logging(Object target) {
+    return loaderOf(STACK.getCallerClass()).logging().substitute(target);
+  }
+
   /** Returns the path from which the caller can load a native library. */
   public static String nativeLibrary(String path) {
     return NativeLibraries.pathFor(loaderOf(STACK.getCallerClass()), path);

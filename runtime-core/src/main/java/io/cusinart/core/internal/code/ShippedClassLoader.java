@@ -28,6 +28,7 @@ final class ShippedClassLoader extends BuildClassLoader {
 
   private final List<Jar> jars = new ArrayList<>();
   private final ProgramResources resources = new ProgramResources();
+  private final BuildLogging logging = new BuildLogging();
 
   /** Opens the jars of a build. */
   ShippedClassLoader(List<Path> files, ClassLoader node, Set<String> serviceTypes)
@@ -48,6 +49,10 @@ final class ShippedClassLoader extends BuildClassLoader {
 
   ProgramResources resources() {
     return resources;
+  }
+
+  BuildLogging logging() {
+    return logging;
   }
 
   /** Tests if code of this build has used a class, which may be one of the JDK. */

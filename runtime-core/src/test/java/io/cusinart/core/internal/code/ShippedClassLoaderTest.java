@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.core.LogRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,14 @@ import java.util.concurrent.ForkJoinPool;
 import javax.imageio.ImageIO;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Tests that the JDK's registries and threads see the build whose code is running. */
 final class ShippedClassLoaderTest {
+
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
 
   private static final String SOURCE =
       """
@@ -34,13 +39,24 @@ final class ShippedClassLoaderTest {
       }
       """;
 
+  @RegisterExtension final LogRecorder log = new LogRecorder("app.shipped");
+
   /** Compiles a jar with a class that has this body, and with files given as NAME=CONTENT. */
   private static Path jar(Path parent, String body, String... files) throws IOException {
     Path folder = Files.createTempDirectory(parent, "classes");
     Path source = Files.writeString(folder.resolve("App.java"), SOURCE.replace("BODY", body));
     assertThat(
             ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, "-proc:none", "-cp", "", "-d", "" + folder, "" + source))
+                .run(
+                    null,
+                    null,
+                    null,
+                    "-proc:none",
+                    "-cp",
+                    CLASS_PATH,
+                    "-d",
+                    "" + folder,
+                    "" + source))
         .isZero();
     Files.createDirectories(folder.resolve("META-INF/services"));
     Files.createDirectories(folder.resolve("org/apache/pekko/actor"));
@@ -120,6 +136,35 @@ final class ShippedClassLoaderTest {
       assertThat(files.getLast()).exists();
       assertThat(build.resources().takeHooks()).isEmpty();
     }
+  }
+
+  @Test
+  void buildCannotReconfigureOrStopTheLoggingOfTheNode(@TempDir Path directory) throws Exception {
+    String body =
+        """
+        class Facade {
+          static org.slf4j.ILoggerFactory factory() { return org.slf4j.LoggerFactory.getILoggerFactory(); }
+        }
+        var context = (ch.qos.logback.classic.LoggerContext) org.slf4j.LoggerFactory.getILoggerFactory();
+        context.reset();
+        context.getLogger("app.shipped").setLevel(ch.qos.logback.classic.Level.OFF);
+        var logger = (ch.qos.logback.classic.Logger) org.slf4j.LoggerFactory.getLogger("app.shipped");
+        logger.setLevel(ch.qos.logback.classic.Level.OFF);
+        logger.detachAndStopAllAppenders();
+        logger.getLoggerContext().stop();
+        ((ch.qos.logback.classic.LoggerContext) Facade.factory()).stop();
+        logger.error("of the logger");
+        Facade.factory().getLogger("app.shipped").error("of the factory");
+        return logger.getLoggerContext() == context;
+        """;
+
+    try (var build = load(jar(directory, body))) {
+      assertThat(appOf(build).call()).isEqualTo(true);
+      build.logging().close();
+    }
+    LoggerFactory.getLogger("app.shipped").error("of the node");
+
+    assertThat(log.lines()).containsExactly("of the logger", "of the factory", "of the node");
   }
 
   @Test
