@@ -27,6 +27,9 @@ final class BuildComparisonTest {
 
   @RegisterExtension final LogRecorder log = new LogRecorder(BuildServer.class.getName());
 
+  @RegisterExtension
+  final LogRecorder workerLog = new LogRecorder("io.cusinart.core.internal.code.PeerBuilds");
+
   private static Cusinart startWorker(TestBuild build, NodeSettings settings, Extensions extensions)
       throws Exception {
     return build.asProgram(() -> Cusinart.start(settings.withName("worker"), extensions));
@@ -55,6 +58,54 @@ final class BuildComparisonTest {
           .asString()
           .contains("[app.*]", "" + old.classes(), "" + edited.classes(), "cusinart.code.shipping");
     }
+  }
+
+  /** Returns the build behind a class loader whose files cannot be listed. */
+  private static TestBuild opaque(TestBuild build) {
+    return new TestBuild(build.classes(), new ClassLoader(build.loader()) {});
+  }
+
+  @Test
+  void aBuildThatCannotBeReadIsRefusedWithShipping(@TempDir Path directory) throws Exception {
+    TestBuild old = TestBuild.compile(directory, 1);
+    TestBuild edited = opaque(TestBuild.compile(directory, 2));
+
+    try (Cusinart worker = startWorker(old, NodeSettings.defaults(), SHIPPING);
+        Cusinart client = old.asProgram(() -> Cusinart.connect(worker.self().address()))) {
+      assertThatThrownBy(() -> run(client, edited))
+          .hasMessageContainingAll("is not shipped", "does not load from plain jars");
+    }
+  }
+
+  @Test
+  void aBuildThatCannotBeReadIsReportedWithoutShipping(@TempDir Path directory) throws Exception {
+    TestBuild old = TestBuild.compile(directory, 1);
+
+    try (Cusinart worker = startWorker(old, NodeSettings.defaults(), Extensions.NONE);
+        Cusinart client = old.asProgram(() -> Cusinart.connect(worker.self().address()))) {
+      assertThat(run(client, opaque(old))).isEqualTo(1);
+      await().atMost(PATIENCE).until(() -> !log.lines().isEmpty());
+      assertThat(log.lines()).singleElement().asString().contains("does not load from plain jars");
+    }
+  }
+
+  @Test
+  void workersWithDifferentBuildsWarnAboutEachOther(@TempDir Path directory) throws Exception {
+    TestBuild old = TestBuild.compile(directory, 1);
+    TestBuild edited = TestBuild.compile(directory, 2);
+
+    try (Cusinart worker = startWorker(old, NodeSettings.defaults(), Extensions.NONE)) {
+      NodeSettings seeded =
+          NodeSettings.defaults().withName("edited").withSeeds(List.of(worker.self().address()));
+      try (Cusinart _ = edited.asProgram(() -> Cusinart.start(seeded))) {
+        await().atMost(PATIENCE).until(() -> workerLog.lines().size() >= 2);
+      }
+    }
+
+    assertThat(workerLog.lines())
+        .satisfiesExactlyInAnyOrder(
+            line -> assertThat(line).contains("[edited", "[app.*]", "" + old.classes()),
+            line -> assertThat(line).contains("[worker", "[app.*]", "" + edited.classes()));
   }
 
   @Test

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The worker uses its own classes if they include the client's. Otherwise it loads the client's
  * build. If shipping is off, it uses its own classes and tells the client of differences. If the
- * build cannot be shipped for a lasting reason, it does the same as long as no package differs, and
- * else refuses the tasks, so that old code never runs unnoticed.
+ * build cannot be shipped for a lasting reason, it does the same if both builds are known and no
+ * package differs, and else refuses the tasks, so that old code never runs unnoticed.
  */
 record BuildNegotiation(
     BuildSelector.Parts worker,
@@ -39,33 +39,43 @@ record BuildNegotiation(
 
   BuildChoice run(LocalBuild own) {
     boolean shipping = worker.settings().shipping();
-    BuildDigest theirs = BuildDigest.EMPTY;
+    CodeMessage.Digest digest;
     try {
-      var digest = call(new CodeMessage.GetDigest(stamp), CodeMessage.Digest.class);
-      theirs = new BuildDigest(digest.sums());
-      if (!shipping) {
-        theirs
-            .findDifferentPackage(digestOf(own))
-            .ifPresent(key -> tellNotShipped(SHIPPING_OFF, key, own.describe(key)));
-        return BuildChoice.OWN;
+      digest = call(new CodeMessage.GetDigest(stamp), CodeMessage.Digest.class);
+    } catch (RuntimeFailure.Invalid unreadable) {
+      String obstacle = String.valueOf(unreadable.getMessage());
+      if (shipping) {
+        throw new TaskRefusedException(recordNotShipped(obstacle));
       }
-      // Looking for one file first usually saves reading the worker's whole class path.
-      boolean mayHaveBuild =
-          digest.sample().isEmpty() || worker.loader().hasOwnFile(digest.sample());
-      return mayHaveBuild && theirs.isContainedIn(digestOf(own))
-          ? BuildChoice.OWN
-          : new BuildChoice(fetch(), "it is not in the jars and class folders of the program");
+      tellNotShipped(obstacle, "", "");
+      return BuildChoice.OWN;
+    }
+    var theirs = new BuildDigest(digest.sums());
+    if (!shipping) {
+      digestOf(own)
+          .flatMap(theirs::findDifferentPackage)
+          .ifPresent(key -> tellNotShipped(SHIPPING_OFF, key, own.describe(key)));
+      return BuildChoice.OWN;
+    }
+    // Looking for one file first usually saves reading the worker's whole class path.
+    boolean mayHaveBuild = digest.sample().isEmpty() || worker.loader().hasOwnFile(digest.sample());
+    if (mayHaveBuild && theirs.isContainedIn(digestOf(own).orElse(BuildDigest.EMPTY))) {
+      return BuildChoice.OWN;
+    }
+    try {
+      return new BuildChoice(fetch(), "it is not in the jars and class folders of the program");
     } catch (RuntimeFailure.Invalid obstacle) {
-      return shipping
-          ? withoutShipping(
-              String.valueOf(obstacle.getMessage()), theirs.findDifferentPackage(digestOf(own)))
-          : BuildChoice.OWN;
+      return withoutShipping(String.valueOf(obstacle.getMessage()), theirs, digestOf(own));
     }
   }
 
-  private BuildChoice withoutShipping(String obstacle, Optional<String> differing) {
-    String why = "the build of %s is not shipped: %s".formatted(client, obstacle);
-    worker.kernel().recordEvent("code", why);
+  private BuildChoice withoutShipping(
+      String obstacle, BuildDigest theirs, Optional<BuildDigest> own) {
+    String why = recordNotShipped(obstacle);
+    if (own.isEmpty()) {
+      throw new TaskRefusedException("its own classes cannot be compared, and " + why);
+    }
+    Optional<String> differing = theirs.findDifferentPackage(own.get());
     if (differing.isPresent()) {
       throw new TaskRefusedException(
           "it has another build of %s, and %s".formatted(differing.get(), why));
@@ -74,13 +84,19 @@ record BuildNegotiation(
     return new BuildChoice(null, why);
   }
 
-  /** Returns the worker's digest. If its classes are unknown, no build counts as equal to them. */
-  private static BuildDigest digestOf(LocalBuild own) {
+  private String recordNotShipped(String obstacle) {
+    String why = "the build of %s is not shipped: %s".formatted(client, obstacle);
+    worker.kernel().recordEvent("code", why);
+    return why;
+  }
+
+  /** Returns the worker's digest; empty if its classes are unknown. */
+  private static Optional<BuildDigest> digestOf(LocalBuild own) {
     own.checkFolders();
     try {
-      return own.digest();
+      return Optional.of(own.digest());
     } catch (RuntimeFailure.Invalid _) {
-      return BuildDigest.EMPTY;
+      return Optional.empty();
     }
   }
 

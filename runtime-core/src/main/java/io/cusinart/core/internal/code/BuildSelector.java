@@ -70,6 +70,8 @@ public final class BuildSelector {
             .membership()
             .onChange(
                 view -> choices.keySet().removeIf(key -> view.member(key.program()).isEmpty()));
+    var _ =
+        parts.kernel().membership().onChange(new PeerBuilds(parts.kernel(), own, peers)::onMembers);
   }
 
   private static boolean isRetired(CompletableFuture<BuildChoice> choice) {
@@ -80,6 +82,10 @@ public final class BuildSelector {
   private CompletionStage<CodeMessage> onRequest(PeerId from, CodeMessage request) {
     if (request instanceof CodeMessage.Read read) {
       return relay.answer(read);
+    }
+    if (request instanceof CodeMessage.GetDigest(long stamp)) {
+      return CompletableFuture.supplyAsync(
+          () -> PeerBuilds.answer(own, stamp), parts.kernel().scheduler()::execute);
     }
     if (request instanceof CodeMessage.Announce(long stamp) && stamp != own.stamp()) {
       var _ = choiceOf(new Key(from.incarnation(), stamp));

@@ -18,7 +18,10 @@ sealed interface CodeMessage {
   /** Tells a worker that a client has connected, so that it can prepare for its tasks. */
   record Announce(long build) implements CodeMessage {}
 
-  /** Asks a client for the {@link Digest} of its build. */
+  /**
+   * Asks a client for the {@link Digest} of its build. A worker that is asked replies with the
+   * digest of its own classes, or with {@link Done} if {@code build} is their stamp.
+   */
   record GetDigest(long build) implements CodeMessage {}
 
   /** The checksums of a build, and the name of one of its files, or an empty one. */
