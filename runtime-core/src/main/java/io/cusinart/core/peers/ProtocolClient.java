@@ -17,7 +17,6 @@ import io.cusinart.core.transport.CommunicationChannel;
 import io.cusinart.core.transport.NegotiationFailure;
 import io.cusinart.core.transport.StreamListener;
 import io.cusinart.core.transport.TransportStream;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -277,7 +276,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
     }
   }
 
-  /** Opens a stream. Uses a virtual thread, because looking up the peer's host may block. */
+  /** Opens a stream. Uses a virtual thread, so that no listener runs on the caller's thread. */
   private CompletionStage<CommunicationChannel<Object, Object>> open(
       PeerId peer, ChannelListener<Object, Object> listener) {
     return CompletableFuture.supplyAsync(
@@ -312,23 +311,22 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
     });
   }
 
-  private InetSocketAddress addressOf(PeerId peer) {
+  private HostPort addressOf(PeerId peer) {
     NodeInfo member =
         memberOf(node.membership().now(), peer)
             .orElseThrow(
                 () -> new RuntimeFailure.Unavailable("it is no longer a member", RETRY_AFTER));
-    HostPort address = HostPort.of(member.address());
-    return new InetSocketAddress(address.host(), address.port());
+    return HostPort.of(member.address());
   }
 
   private CompletionStage<CommunicationChannel<Object, Object>> open(
-      PeerId peer, InetSocketAddress address, ChannelListener<Object, Object> listener) {
+      PeerId peer, HostPort address, ChannelListener<Object, Object> listener) {
     var opening =
         new StreamOpening(peer.incarnation(), node.membership().now().self(), protocol.name());
     return node.streams()
-        .negotiateLongLived(
+        .negotiateWith(
+            peer,
             address,
-            Optional.of(peer.id()),
             opening.magic(),
             opening.toBytes(),
             stream -> {

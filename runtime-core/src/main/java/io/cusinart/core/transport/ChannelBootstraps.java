@@ -85,7 +85,7 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis());
   }
 
-  /** Adds the TLS handler to an empty pipeline, if the node has an identity. */
+  /** Adds a TLS handler to the end of the pipeline, if the node has an identity. */
   void addTls(Channel channel, boolean accepted, Duration timeout) {
     if (identity != null) {
       var handler = new SslHandler(engine(identity, channel, accepted));
@@ -114,11 +114,23 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
   }
 
   /**
+   * Returns the handler whose peer is the other end of the connection, or null without TLS. A
+   * relayed connection has a handler for the relay before it.
+   */
+  static @Nullable SslHandler innermostTls(Channel channel) {
+    SslHandler innermost = null;
+    for (var entry : channel.pipeline()) {
+      innermost = entry.getValue() instanceof SslHandler handler ? handler : innermost;
+    }
+    return innermost;
+  }
+
+  /**
    * Calls {@code done} with null once the connection is usable, after the handshake if it uses TLS;
    * otherwise with the failure.
    */
   static void whenReady(Channel channel, Consumer<@Nullable Throwable> done) {
-    SslHandler handler = channel.pipeline().get(SslHandler.class);
+    SslHandler handler = innermostTls(channel);
     if (handler == null) {
       done.accept(null);
     } else {

@@ -9,6 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,7 +92,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     channel = context.channel();
-    tls = context.pipeline().get(SslHandler.class);
+    tls = ChannelBootstraps.innermostTls(context.channel());
     // With TLS, senders cannot write on their own threads, because only the event loop can encrypt.
     directWriter =
         tls == null && channel instanceof DirectWriteSocketChannel direct ? direct : null;
@@ -252,6 +254,32 @@ final class Connection extends ChannelInboundHandlerAdapter {
         });
   }
 
+  /**
+   * Ends this connection without a frame, and passes its socket on. The handlers are removed in a
+   * later task, because the decoder is still running.
+   */
+  void handOver(Consumer<RawSocket> next) {
+    end(CloseReason.planned("the socket was handed over"));
+    cancelKeepAlive();
+    var _ =
+        execute(() -> {
+          if (channel().isActive()) {
+            closed = true;
+            owner.closed(this);
+            ChannelPipeline pipeline = channel().pipeline();
+            while (pipeline.last() != null && !(pipeline.last() instanceof SslHandler)) {
+              pipeline.removeLast();
+            }
+            next.accept(new RawSocket(channel()));
+          }
+        });
+  }
+
+  /** Keeps the connection open while the peer is silent for at most this time. */
+  void allowSilence(Duration longest) {
+    keepAlive.allowSilence(longest);
+  }
+
   /** Closes the connection without a goodbye. */
   void closeSilently() {
     close(CloseReason.planned("closed without a goodbye by this node"));
@@ -299,7 +327,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
             Duration.ofNanos(keepAlive.nanosToNextCheck(System.nanoTime())), this::checkKeepAlive);
   }
 
+  private void cancelKeepAlive() {
+    if (keepAliveTimer != null) {
+      keepAliveTimer.cancel(false);
+    }
+  }
+
   private void checkKeepAlive() {
+    keepAlive.discountOwnPause(System.nanoTime());
     scheduleKeepAlive();
     boolean unused = pool != null && stream.isFree();
     switch (keepAlive.check(System.nanoTime(), stream.isEnding(), unused)) {
@@ -360,9 +395,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    if (keepAliveTimer != null) {
-      keepAliveTimer.cancel(false);
-    }
+    cancelKeepAlive();
     closed = true;
     // Updates the owner's counts first, because a listener may throw an exception.
     owner.closed(this);

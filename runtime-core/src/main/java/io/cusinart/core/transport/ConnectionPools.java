@@ -21,6 +21,10 @@ final class ConnectionPools {
    */
   static final int MAX_LONG_LIVED = 64;
 
+  static final ConnectionPool.Limit LONG_LIVED =
+      new ConnectionPool.Limit(
+          MAX_LONG_LIVED, "the maximum of long-lived streams to a node", false);
+
   /** Opens connections to a peer. */
   interface Connector {
 
@@ -53,8 +57,7 @@ final class ConnectionPools {
   private ConnectionPool newPool(Key key) {
     ConnectionPool.Limit limit =
         key.longLived()
-            ? new ConnectionPool.Limit(
-                MAX_LONG_LIVED, "the maximum of long-lived streams to a node", false)
+            ? LONG_LIVED
             : new ConnectionPool.Limit(
                 maxShared.getAsInt(), "cusinart.transport.connections-per-peer");
     return new ConnectionPool(

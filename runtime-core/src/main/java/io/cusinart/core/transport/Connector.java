@@ -1,5 +1,6 @@
 package io.cusinart.core.transport;
 
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.PoolSettings;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -121,11 +122,15 @@ final class Connector {
 
   private static NegotiationFailure notConnected(Attempt last, Throwable cause) {
     return new NegotiationFailure(
-        isRefused(cause, last.startedNanos())
-            ? NegotiationFailure.Kind.CONNECTION_REFUSED
-            : NegotiationFailure.Kind.UNREACHABLE,
+        kindOf(cause, last.startedNanos()),
         "no connection to %s after %d attempts: %s"
             .formatted(last.peer(), last.number(), ChannelBootstraps.reason(cause)));
+  }
+
+  private static NegotiationFailure.Kind kindOf(Throwable cause, long startedNanos) {
+    return isRefused(cause, startedNanos)
+        ? NegotiationFailure.Kind.CONNECTION_REFUSED
+        : NegotiationFailure.Kind.UNREACHABLE;
   }
 
   private static boolean isRefused(Throwable cause, long startedNanos) {
@@ -143,13 +148,7 @@ final class Connector {
       return found.minimalCompletionStage();
     }
     long startedNanos = System.nanoTime();
-    ChannelBootstraps.connecting(group, timeout)
-        .handler(
-            new ChannelInitializer<>() {
-              @Override
-              protected void initChannel(Channel channel) {}
-            })
-        .connect(peer)
+    connectBare(peer, timeout)
         .addListener((ChannelFuture done) -> {
           if (done.isSuccess()) {
             var _ = done.channel().close();
@@ -167,6 +166,79 @@ final class Connector {
         .completeOnTimeout(
             StreamManager.Reachability.SILENT, 2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
         .minimalCompletionStage();
+  }
+
+  /**
+   * Makes one attempt to open a socket without TLS or frames. Looks up the host on a virtual
+   * thread. Fails with a {@link NegotiationFailure}.
+   */
+  CompletableFuture<RawSocket> openSocket(HostPort address, Duration timeout) {
+    return resolve(address).thenCompose(peer -> openSocket(peer, timeout));
+  }
+
+  private CompletableFuture<RawSocket> openSocket(InetSocketAddress peer, Duration timeout) {
+    if (closed.getAsBoolean()) {
+      return CompletableFuture.failedFuture(closedFailure());
+    }
+    if (peer.isUnresolved()) {
+      return CompletableFuture.failedFuture(
+          new NegotiationFailure(NegotiationFailure.Kind.UNREACHABLE, "the host is not known"));
+    }
+    var opened = new CompletableFuture<RawSocket>();
+    long startedNanos = System.nanoTime();
+    connectBare(peer, timeout)
+        .addListener((ChannelFuture done) -> {
+          if (done.isSuccess()) {
+            opened.complete(new RawSocket(done.channel()));
+          } else {
+            opened.completeExceptionally(
+                new NegotiationFailure(
+                    kindOf(done.cause(), startedNanos), ChannelBootstraps.reason(done.cause())));
+          }
+        });
+    return opened;
+  }
+
+  private ChannelFuture connectBare(InetSocketAddress peer, Duration timeout) {
+    return ChannelBootstraps.connecting(group, timeout)
+        .handler(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel channel) {}
+            })
+        .connect(peer);
+  }
+
+  /** Looks up the host on a virtual thread. The result is unresolved if the host is not known. */
+  static CompletableFuture<InetSocketAddress> resolve(HostPort address) {
+    return CompletableFuture.supplyAsync(
+        () -> new InetSocketAddress(address.host(), address.port()),
+        task -> Thread.ofVirtual().name("cusinart-lookup").start(task));
+  }
+
+  /** Returns whether a stage has failed because no process listens at a port. */
+  static boolean isRefusal(Throwable failed) {
+    return NegotiationFailure.causeOf(failed) instanceof NegotiationFailure known
+        && known.kind() == NegotiationFailure.Kind.CONNECTION_REFUSED;
+  }
+
+  /**
+   * Runs the task after a delay, unless {@code awaited} is complete by then. Runs it at once if the
+   * event loops have ended.
+   */
+  void unlessComplete(Duration delay, CompletableFuture<?> awaited, Runnable task) {
+    Runnable guarded =
+        () -> {
+          if (!awaited.isDone()) {
+            task.run();
+          }
+        };
+    Future<?> timer = schedule(delay.toNanos(), guarded);
+    if (timer == null) {
+      guarded.run();
+    } else {
+      var _ = awaited.whenComplete((_, _) -> timer.cancel(false));
+    }
   }
 
   /** Schedules a task on an event loop; returns null if they have ended. */

@@ -1,6 +1,7 @@
 package io.cusinart.core.transport;
 
 import io.cusinart.core.settings.PoolSettings;
+import java.time.Duration;
 import java.util.Locale;
 
 /**
@@ -33,6 +34,8 @@ final class KeepAlivePolicy {
   private long lastReadNanos;
   private long lastPingNanos;
   private long lastStreamChangeNanos;
+  private long dueNanos;
+  private long maxSilentNanos;
 
   /** Creates the policy of a connection that was opened at {@code nowNanos}. */
   KeepAlivePolicy(PoolSettings times, long nowNanos) {
@@ -40,6 +43,8 @@ final class KeepAlivePolicy {
     this.lastReadNanos = nowNanos;
     this.lastPingNanos = nowNanos;
     this.lastStreamChangeNanos = nowNanos;
+    this.dueNanos = nowNanos;
+    this.maxSilentNanos = times.silence().toNanos();
   }
 
   /** Returns settings by which an unused connection is closed instead of being pinged. */
@@ -57,7 +62,25 @@ final class KeepAlivePolicy {
   long nanosToNextCheck(long nowNanos) {
     long period =
         Math.max(1, Math.min(times.keepAlive().toNanos(), times.idleClose().toNanos()) / 2);
-    return period - Math.floorMod(nowNanos - ORIGIN_NANOS, period);
+    dueNanos = nowNanos + period - Math.floorMod(nowNanos - ORIGIN_NANOS, period);
+    return dueNanos - nowNanos;
+  }
+
+  /**
+   * Does not count the time by which a check is late as the peer's silence. This node was paused
+   * then, and may not have read the socket since.
+   */
+  void discountOwnPause(long nowNanos) {
+    long late = nowNanos - dueNanos;
+    if (late > times.keepAlive().toNanos()) {
+      lastReadNanos += Math.min(late, nowNanos - lastReadNanos);
+      lastStreamChangeNanos += Math.min(late, nowNanos - lastStreamChangeNanos);
+    }
+  }
+
+  /** Tolerates a pause of the peer of this length, in addition to the time between two pings. */
+  void allowSilence(Duration pause) {
+    maxSilentNanos = Math.max(times.silence().toNanos(), pause.plus(times.keepAlive()).toNanos());
   }
 
   /** Records that the peer has sent something. */
@@ -79,10 +102,10 @@ final class KeepAlivePolicy {
   Action check(long nowNanos, boolean ending, boolean unused) {
     long silent = nowNanos - lastReadNanos;
     long since = nowNanos - lastStreamChangeNanos;
-    if (silent > times.silence().toNanos()) {
+    if (silent > maxSilentNanos) {
       return giveUp("nothing heard", silent);
     }
-    if (ending && since > times.silence().toNanos()) {
+    if (ending && since > maxSilentNanos) {
       return giveUp("the end of a stream not answered", since);
     }
     if (unused && since > times.idleClose().toNanos()) {

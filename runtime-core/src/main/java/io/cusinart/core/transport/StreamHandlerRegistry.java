@@ -6,6 +6,7 @@ import io.cusinart.core.security.Role;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ final class StreamHandlerRegistry {
 
   private final Map<Integer, Entry> entries = new ConcurrentHashMap<>();
   private final AuditLog audit;
+  private volatile Predicate<PeerIdentity> admitted = peer -> peer.may(Role.NODE);
 
   StreamHandlerRegistry(AuditLog audit) {
     this.audit = audit;
@@ -40,6 +42,11 @@ final class StreamHandlerRegistry {
           "magic 0x%02x has a handler; close its registration first".formatted(magic));
     }
     return () -> entries.remove(magic, entry);
+  }
+
+  /** Sets the peers that may open the streams that are not for all. */
+  void admit(Predicate<PeerIdentity> peers) {
+    admitted = peers;
   }
 
   static void checkMagic(int magic) {
@@ -64,8 +71,7 @@ final class StreamHandlerRegistry {
     if (entry == null || entry.forAll()) {
       return;
     }
-    Optional<PeerIdentity> unauthorized =
-        connection.identity().filter(peer -> !peer.may(Role.NODE));
+    Optional<PeerIdentity> unauthorized = connection.identity().filter(admitted.negate());
     if (unauthorized.isPresent()) {
       String why = "it takes the role %s".formatted(Role.NODE.word());
       audit.refused(

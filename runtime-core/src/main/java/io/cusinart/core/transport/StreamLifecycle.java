@@ -107,9 +107,14 @@ final class StreamLifecycle {
     stream = offered;
     try {
       owner.authorize(magic, connection);
-      listener = handler.accept(offered, body);
-      connection.send(FrameKind.ACCEPT, "");
-      connection.permitDirectWrites(offered);
+      StreamListener accepted = handler.accept(offered, body);
+      if (accepted instanceof Handover(Consumer<RawSocket> next)) {
+        connection.handOver(next);
+      } else {
+        listener = accepted;
+        connection.send(FrameKind.ACCEPT, "");
+        connection.permitDirectWrites(offered);
+      }
     } catch (StreamRejectedException refused) {
       stream = null;
       connection.send(FrameKind.REFUSE, refused.why());

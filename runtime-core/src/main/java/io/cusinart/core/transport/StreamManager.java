@@ -2,21 +2,28 @@ package io.cusinart.core.transport;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.core.security.AuditLog;
+import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.TlsIdentity;
+import io.cusinart.core.services.Membership;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.TransportSettings;
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +50,7 @@ public final class StreamManager implements AutoCloseable {
     void close();
   }
 
-  private final ChannelBootstraps bootstraps;
+  private final Pipelines pipelines;
   private final EventLoopGroup group;
   private final AuditLog audit = new AuditLog();
   private final StreamHandlerRegistry handlers = new StreamHandlerRegistry(audit);
@@ -54,7 +61,8 @@ public final class StreamManager implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Connector connector;
   private final ConnectionPools pools;
-  private final boolean readsZstd;
+  private final Routes.Parts parts;
+  private final Routes routes;
   private volatile Optional<String> advertisedHost = Optional.empty();
 
   private StreamManager(
@@ -62,24 +70,33 @@ public final class StreamManager implements AutoCloseable {
     this.settings = settings;
     // If this node is configured to send zstd, the library is loaded now, so that a missing one is
     // logged at startup and not at the first large result.
-    this.readsZstd =
+    boolean readsZstd =
         settings.channel().compression().equals("zstd")
             ? ZstdLibrary.isLoaded()
             : ZstdLibrary.canBeLoaded();
-    this.bootstraps = new ChannelBootstraps(identity.orElse(null));
+    this.pipelines =
+        new Pipelines(
+            new ChannelBootstraps(identity.orElse(null)),
+            connections,
+            () -> settings().pool(),
+            readsZstd);
     this.group =
         new MultiThreadIoEventLoopGroup(
             settings.effectiveEventLoops(),
             new DefaultThreadFactory("cusinart-transport", true),
             NioIoHandler.newFactory());
-    this.connector = new Connector(group, closed::get, this::add);
+    this.connector = new Connector(group, closed::get, pipelines::initialize);
+    this.parts = new Routes.Parts(connector, pipelines, new ReverseConnections(connector, audit));
+    this.routes = new Routes(parts);
     this.pools =
         new ConnectionPools(
             () -> settings().pool().connectionsPerPeer(),
             (peer, pool) -> connector.connect(peer, pool, settings().pool()));
     try {
       this.listening =
-          host.map(each -> new ServerBinding(group, each, port, channel -> add(channel, null)))
+          host.map(each ->
+                  new ServerBinding(
+                      group, each, port, channel -> pipelines.initialize(channel, null)))
               .orElse(null);
     } catch (RuntimeException failed) {
       var _ = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
@@ -113,15 +130,6 @@ public final class StreamManager implements AutoCloseable {
   public static StreamManager clientOnly(
       TransportSettings settings, Optional<TlsIdentity> identity) {
     return new StreamManager(settings, Optional.empty(), 0, identity);
-  }
-
-  private void add(Channel channel, @Nullable ConnectionPool pool) {
-    bootstraps.addTls(channel, pool == null, settings.pool().negotiateTimeout());
-    channel
-        .pipeline()
-        .addLast(new FrameDecoder(pool == null))
-        .addLast(new CompressionNotice(readsZstd))
-        .addLast(new Connection(connections, settings.pool(), pool));
   }
 
   /**
@@ -165,7 +173,7 @@ public final class StreamManager implements AutoCloseable {
    */
   public void moveTo(String host) {
     listening().moveTo(host);
-    pools.close();
+    closePools();
     connections.sayGoodbye("the node has another address");
   }
 
@@ -251,6 +259,82 @@ public final class StreamManager implements AutoCloseable {
     return open(peer, true, wanted, new StreamRequest<>(magic, greeting, listener));
   }
 
+  /**
+   * Opens a long-lived stream to a node of the cluster. Members connect to each other's addresses.
+   * A thin client does so if the node confirms its incarnation there, and otherwise uses a relay. A
+   * thin client is reached in reverse. Looks up hosts on other threads.
+   *
+   * @see #negotiateLongLived
+   */
+  public <L extends StreamListener> CompletionStage<L> negotiateWith(
+      PeerId node,
+      HostPort advertised,
+      int magic,
+      byte[] greeting,
+      Function<TransportStream, L> listener) {
+    var request = new StreamRequest<>(magic, greeting, listener);
+    Optional<NodeId> wanted = Optional.of(node.id());
+    return routes.appliesTo(node)
+        ? open(routes.pool(node, advertised), wanted, request)
+        : Connector.resolve(advertised).thenCompose(peer -> open(peer, true, wanted, request));
+  }
+
+  /**
+   * Starts to accept reverse connections, and to relay connections to the members. Called once.
+   *
+   * @param isThin tests if an incarnation is that of a thin client
+   */
+  public void useMembership(Membership membership, LongPredicate isThin) {
+    LongPredicate thin = isThin.or(parts.reverse()::reaches);
+    var relay = new RelayService(parts, membership, thin, () -> settings().maxAccepted());
+    var _ = membership.onChange(relay::onMembership);
+    var _ = registerHandler(RelayService.MAGIC, relay);
+    var _ = registerHandler(ReverseConnections.MAGIC, parts.reverse());
+    routes.useMembership(membership, thin);
+  }
+
+  /**
+   * Makes this node connect as a thin client, until the registration is closed.
+   *
+   * @param seeds at least one address that leads to a worker, which can relay
+   */
+  public Registration relayThrough(List<HostPort> seeds) {
+    routes.useSeeds(seeds);
+    return () -> routes.useSeeds(List.of());
+  }
+
+  /**
+   * Makes this worker reach a thin client in reverse, until the registration is closed.
+   *
+   * @param lease the client's lease stream, whose certificate its connections must present
+   * @param sendToken sends a token to the client, which passes it to {@link #openReverse}; must not
+   *     block
+   */
+  public Registration reachInReverse(PeerId client, TransportStream lease, LongConsumer sendToken) {
+    return parts.reverse().register(client, lease.peerIdentity(), sendToken);
+  }
+
+  /**
+   * Opens the connection that a worker has asked for with this token. The worker then opens streams
+   * on it, and notices a failure by its timeout. Does not block.
+   */
+  public void openReverse(PeerId worker, HostPort advertised, long token) {
+    routes.openReverse(worker, advertised, token);
+  }
+
+  /**
+   * Asks the peers of later connections to tolerate a pause of this node of this length, even if it
+   * exceeds {@code cusinart.transport.silence}. Zero asks for nothing.
+   */
+  public void announcePauses(Duration longest) {
+    pipelines.announcePauses(longest);
+  }
+
+  /** Replaces the role of a node as the condition for the handlers of {@link #registerHandler}. */
+  public void admit(Predicate<PeerIdentity> peers) {
+    handlers.admit(peers);
+  }
+
   private <L extends StreamListener> CompletionStage<L> open(
       InetSocketAddress peer,
       boolean longLived,
@@ -262,7 +346,11 @@ public final class StreamManager implements AutoCloseable {
               NegotiationFailure.Kind.UNREACHABLE,
               "the host of %s is not known; check the name".formatted(peer)));
     }
-    ConnectionPool pool = pools.pool(peer, longLived);
+    return open(pools.pool(peer, longLived), wanted, request);
+  }
+
+  private <L extends StreamListener> CompletionStage<L> open(
+      ConnectionPool pool, Optional<NodeId> wanted, StreamRequest<L> request) {
     if (closed.get()) {
       pool.close();
     }
@@ -295,6 +383,16 @@ public final class StreamManager implements AutoCloseable {
   }
 
   /**
+   * Like {@link #probe(InetSocketAddress)}, on the route of {@link #negotiateWith}. On a thin
+   * client, the result is {@code REFUSES} only if the node's port has refused a relay.
+   */
+  public CompletionStage<Reachability> probe(PeerId node, HostPort advertised) {
+    return routes.appliesTo(node)
+        ? routes.probe(node, advertised)
+        : Connector.resolve(advertised).thenCompose(this::probe);
+  }
+
+  /**
    * Closes all connections with a goodbye and listens again at the same port with new settings.
    * Handlers stay registered; streams end and can be opened again. Does not block. Fails with
    * {@link io.cusinart.api.RuntimeFailure.Invalid} if the port cannot be bound: streams to other
@@ -315,11 +413,16 @@ public final class StreamManager implements AutoCloseable {
         .name("cusinart-transport-restart")
         .start(() -> {
           listening().stop().awaitUninterruptibly();
-          pools.close();
+          closePools();
           connections.sayGoodbye("the transport restarts");
           listening().rebind(restarted);
         });
     return restarted.minimalCompletionStage();
+  }
+
+  private void closePools() {
+    pools.close();
+    routes.closePools();
   }
 
   /** Returns the number of open connections, inbound and outbound. */
@@ -347,7 +450,7 @@ public final class StreamManager implements AutoCloseable {
       if (listening != null) {
         listening.end().awaitUninterruptibly(1, TimeUnit.SECONDS);
       }
-      pools.close();
+      closePools();
       connections.close();
       var _ = group.shutdownGracefully(0, 1_500, TimeUnit.MILLISECONDS);
     }

@@ -1,0 +1,90 @@
+package io.cusinart.core.transport;
+
+import io.cusinart.core.settings.PoolSettings;
+import io.netty.channel.Channel;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Adds TLS and the handlers of a connection to the sockets of a node. Thread-safe. */
+final class Pipelines {
+
+  private final ChannelBootstraps bootstraps;
+  private final Connection.Owner owner;
+  private final Supplier<PoolSettings> times;
+  private final boolean readsZstd;
+  private volatile Duration longestPause = Duration.ZERO;
+
+  Pipelines(
+      ChannelBootstraps bootstraps,
+      Connection.Owner owner,
+      Supplier<PoolSettings> times,
+      boolean readsZstd) {
+    this.bootstraps = bootstraps;
+    this.owner = owner;
+    this.times = times;
+    this.readsZstd = readsZstd;
+  }
+
+  PoolSettings times() {
+    return times.get();
+  }
+
+  /** Sets the silence that the peers of later connections are asked to tolerate. */
+  void announcePauses(Duration longest) {
+    longestPause = longest;
+  }
+
+  /** Initializes a new socket, as an inbound connection if {@code pool} is null. */
+  void initialize(Channel channel, @Nullable ConnectionPool pool) {
+    bootstraps.addTls(channel, pool == null, times().negotiateTimeout());
+    var _ = addConnection(channel, pool);
+  }
+
+  /** Starts a connection on a socket, an inbound one if {@code pool} is null. */
+  CompletableFuture<Connection> startConnection(RawSocket socket, @Nullable ConnectionPool pool) {
+    return socket.attach(channel -> addConnection(channel, pool));
+  }
+
+  private Connection addConnection(Channel channel, @Nullable ConnectionPool pool) {
+    var connection = new Connection(owner, times(), pool);
+    channel
+        .pipeline()
+        .addLast(new FrameDecoder(pool == null))
+        .addLast(new CompressionNotice(readsZstd))
+        .addLast(new PauseNotice(longestPause, connection::allowSilence))
+        .addLast(connection);
+    return connection;
+  }
+
+  /**
+   * Starts TLS on a socket, inside any TLS that it has, and returns the socket after the handshake.
+   * Does nothing else if this node has no certificate. Fails with a {@link NegotiationFailure}.
+   *
+   * @param asServer whether the other end starts the handshake
+   */
+  CompletableFuture<RawSocket> secure(RawSocket socket, boolean asServer) {
+    return socket
+        .attach(channel -> {
+          bootstraps.addTls(channel, asServer, times().negotiateTimeout());
+          var inner = new RawSocket(channel);
+          var ready = new CompletableFuture<RawSocket>();
+          ChannelBootstraps.whenReady(channel, failed -> complete(ready, inner, failed));
+          return ready;
+        })
+        .thenCompose(ready -> ready);
+  }
+
+  private static void complete(
+      CompletableFuture<RawSocket> ready, RawSocket socket, @Nullable Throwable failed) {
+    if (failed == null) {
+      ready.complete(socket);
+    } else {
+      socket.close();
+      ready.completeExceptionally(
+          new NegotiationFailure(
+              NegotiationFailure.Kind.UNREACHABLE, ChannelBootstraps.reason(failed)));
+    }
+  }
+}
