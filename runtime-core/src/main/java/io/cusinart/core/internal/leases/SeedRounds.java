@@ -1,0 +1,117 @@
+package io.cusinart.core.internal.leases;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.leases.LeaseMessage.Refused;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The attempts of a client to get a lease at its seeds. A round tries all of them at once, and is
+ * over when each has answered or failed. Not thread-safe.
+ */
+final class SeedRounds {
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final int MAX_NAMED_SEEDS = 3;
+
+  private record Failure(String seed, Optional<Refused.Cause> cause, boolean old, String reason) {}
+
+  private final List<ClientStream> open = new ArrayList<>();
+  private final List<Failure> failures = new ArrayList<>();
+  private boolean resolving;
+
+  /** Begins a round, whose seeds must then be resolved. Returns false if one is in progress. */
+  boolean begin() {
+    if (!isOver()) {
+      return false;
+    }
+    resolving = true;
+    failures.clear();
+    return true;
+  }
+
+  void onResolved(List<ClientStream> attempts) {
+    resolving = false;
+    open.addAll(attempts);
+  }
+
+  boolean isOver() {
+    return !resolving && open.isEmpty();
+  }
+
+  /** Returns the attempts that have had no answer yet. */
+  List<ClientStream> open() {
+    return List.copyOf(open);
+  }
+
+  /** Records that a seed has granted the lease, so that its stream is no longer an attempt. */
+  void onGranted(ClientStream stream) {
+    open.remove(stream);
+  }
+
+  void onRefused(ClientStream stream, Refused refusal) {
+    add(
+        stream,
+        new Failure(stream.address(), Optional.of(refusal.cause()), false, refusal.reason()));
+  }
+
+  /**
+   * Records that a stream could not be opened, or has ended without an answer.
+   *
+   * @param old whether the seed knows no lease streams
+   */
+  void onFailed(ClientStream stream, boolean old, String reason) {
+    add(stream, new Failure(stream.address(), Optional.empty(), old, reason));
+  }
+
+  private void add(ClientStream stream, Failure failure) {
+    if (open.remove(stream)) {
+      failures.add(failure);
+    }
+  }
+
+  /** Returns whether a seed of the last round has asked the client to try again. */
+  boolean isWorthRepeating() {
+    return failures.stream().noneMatch(Failure::old) && find(Refused.Cause.NOT_READY).isPresent();
+  }
+
+  /** Returns the most telling reason why the last round has not brought a lease. */
+  RuntimeException explain() {
+    Optional<Failure> old = failures.stream().filter(Failure::old).findFirst();
+    if (old.isPresent()) {
+      return new LeaseRefusedException(
+          LeaseRefusedException.Kind.NEEDS_MEMBERSHIP,
+          "the node at %s grants no leases".formatted(old.get().seed()));
+    }
+    return find(Refused.Cause.FULL)
+        .or(() -> find(Refused.Cause.NOT_READY))
+        .<RuntimeException>map(each -> new RuntimeFailure.Unavailable(describe(each), RETRY_DELAY))
+        .or(() ->
+            find(Refused.Cause.INVALID).map(each -> new RuntimeFailure.Invalid(describe(each))))
+        .orElseGet(() -> new RuntimeFailure.Unavailable(describeSilence(), RETRY_DELAY));
+  }
+
+  private Optional<Failure> find(Refused.Cause cause) {
+    return failures.stream().filter(each -> each.cause().equals(Optional.of(cause))).findFirst();
+  }
+
+  private static String describe(Failure refusal) {
+    return "the node at %s refuses this client: %s".formatted(refusal.seed(), refusal.reason());
+  }
+
+  private String describeSilence() {
+    String seeds =
+        Stream.concat(
+                failures.stream().map(each -> "%s (%s)".formatted(each.seed(), each.reason())),
+                open.stream().map(each -> each.address() + " (no answer)"))
+            .limit(MAX_NAMED_SEEDS)
+            .collect(Collectors.joining(", "));
+    int more = failures.size() + open.size() - MAX_NAMED_SEEDS;
+    return "no node answers at "
+        + (seeds.isEmpty() ? "the seeds" : seeds)
+        + (more > 0 ? " or at %s other seeds".formatted(more) : "");
+  }
+}
