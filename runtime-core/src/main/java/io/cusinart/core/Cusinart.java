@@ -5,7 +5,6 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.balancing.BalancingStrategy;
 import io.cusinart.core.console.Configurators;
-import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.programs.ClientSupport;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.node.Extensions;
@@ -39,7 +38,8 @@ public final class Cusinart implements AutoCloseable {
 
   /**
    * Starts a node and waits until it is a member. Blocks for about 2 s. It gives up after 70 s, or
-   * after three minutes if an overloaded cluster has accepted the node but not confirmed it.
+   * after three minutes if an overloaded cluster has accepted the node but not confirmed it. With
+   * {@code cusinart.node.wait-for-cluster = off}, it returns once the node's ports are bound.
    *
    * @throws RuntimeFailure.Invalid if the address cannot be bound or the name is taken
    * @throws RuntimeFailure.Unavailable if no seed admits the node
@@ -61,18 +61,21 @@ public final class Cusinart implements AutoCloseable {
   /** Starts a node with the program's own extensions, and with hooks into the application. */
   public static Cusinart start(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
     return ProgramClassLoader.callWith(
-        () -> new Cusinart(RunningNode.start(settings, extensions, hooks)).startPlugins());
+        () -> new Cusinart(RunningNode.start(settings, extensions, hooks)).startPlugins(() -> {}));
   }
 
-  private Cusinart startPlugins() {
-    try {
-      node.services().provideNode(Cusinart.class, this);
+  /** Starts the plugins and then runs an action, as soon as the node has joined. */
+  private Cusinart startPlugins(Runnable afterwards) {
+    node.services().provideNode(Cusinart.class, this);
+    node.finishStart(() -> {
       node.services().startPlugins();
-      return this;
-    } catch (RuntimeException | Error failed) {
-      close();
-      throw failed;
-    }
+      afterwards.run();
+    });
+    return this;
+  }
+
+  private void announceBuild() {
+    services().service(ClientSupport.class).announceBuild();
   }
 
   /**
@@ -118,9 +121,10 @@ public final class Cusinart implements AutoCloseable {
    * {@link #connect(NodeSettings)}.
    */
   public static Cusinart connect(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
-    Cusinart client = start(ClientSettings.complete(settings), extensions, hooks);
-    client.services().service(ClientSupport.class).announceBuild();
-    return client;
+    return ProgramClassLoader.callWith(() -> {
+      var client = new Cusinart(RunningNode.connect(settings, extensions, hooks));
+      return client.startPlugins(client::announceBuild);
+    });
   }
 
   RunningNode running() {

@@ -25,7 +25,11 @@ public interface ActorAccess {
             .formatted(services.getClass().getSimpleName()));
   }
 
-  /** Returns the actor system of the current incarnation, which ends with it. */
+  /**
+   * Returns the actor system of the current incarnation, which ends with it.
+   *
+   * @throws IllegalStateException on a thin client, and before the node has first joined
+   */
   ActorSystem<?> actors();
 
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */

@@ -2,51 +2,23 @@ package io.cusinart.core.node;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.engine.ClusterExecutionEngine;
 import io.cusinart.core.execution.WorkerPools;
-import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.submission.ClusterViewBuilder;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.cluster.typed.Down;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One membership of a node in the cluster, from joining until removal. It has its own actor system.
- * Thread-safe.
+ * One period in which a node belongs to its cluster, from joining until removal. Only a {@link
+ * MemberIncarnation} uses Pekko. Thread-safe.
  */
-final class Incarnation {
-
-  private static final Logger LOG = LoggerFactory.getLogger(Incarnation.class);
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
-  private static final Duration NEXT_ATTEMPT_DELAY = Duration.ofMillis(500);
-
-  /**
-   * Time that an actor system has to terminate after our own actors have stopped. Its streams wait
-   * for the remote end of their connections, which stays silent in a network partition.
-   */
-  private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
-
-  private static final Duration FAILED_START_TIMEOUT = Duration.ofSeconds(15);
+interface Incarnation {
 
   /**
    * The components that an incarnation consists of. Immutable.
@@ -62,87 +34,6 @@ final class Incarnation {
       Optional<WorkerPools> pools,
       Supplier<CompletionStage<Void>> refreshLoads) {}
 
-  private final ActorSystem<NodeGuardian.Command> system;
-  private final Components components;
-  private final CompletionStage<Void> ended;
-  private volatile boolean draining;
-  private volatile boolean terminating;
-
-  private Incarnation(
-      ActorSystem<NodeGuardian.Command> system,
-      Components components,
-      CompletionStage<Void> ended) {
-    this.system = system;
-    this.components = components;
-    this.ended = ended;
-  }
-
-  /**
-   * Starts an incarnation and waits until it is a member. Blocks; an interrupt ends the wait. If it
-   * throws, the actor system has been terminated.
-   *
-   * @throws RuntimeFailure.Invalid if the address cannot be bound or the name is taken
-   * @throws RuntimeFailure.Unavailable if the cluster does not admit the node, or the start fails
-   *     for another reason
-   */
-  static Incarnation start(RejoinState rejoinState, StartTimeouts timeouts) {
-    var progress = new NodeGuardian.Progress();
-    ActorSystem<NodeGuardian.Command> system = rejoinState.createSystem(progress);
-    NodeSettings settings = rejoinState.settings();
-    CompletionStage<Void> ended = whenEnded(system, progress);
-    ended.thenRun(() -> progress.ready().completeExceptionally(endedEarly(settings, system)));
-    try {
-      rejoinState.join(system, timeouts.discovery());
-      Components components =
-          awaitMember(
-              settings,
-              progress.ready(),
-              timeouts,
-              () -> Cluster.get(system).state().members().size() > 1);
-      requireFreeName(Cluster.get(system), components.self());
-      return new Incarnation(system, components, ended);
-    } catch (RuntimeException | Error failed) {
-      terminateFailedStart(system, ended);
-      throw failed;
-    }
-  }
-
-  /**
-   * Starts a node's first incarnation. If the cluster removes it during the start, as it may on
-   * busy processors, another one is started, until the time for admission is over.
-   */
-  static Incarnation startFirst(RejoinState rejoinState, StartTimeouts timeouts) {
-    long deadlineNanos = System.nanoTime() + timeouts.admission().toNanos();
-    boolean removed = false;
-    while (true) {
-      try {
-        return start(rejoinState, timeouts);
-      } catch (RuntimeFailure.Unavailable failed) {
-        removed |= failed.getCause() instanceof RemovedException;
-        if (!removed
-            || System.nanoTime() - deadlineNanos >= 0
-            || Thread.currentThread().isInterrupted()) {
-          throw failed;
-        }
-        LOG.warn(
-            "Node [{}] could not join yet and tries again: [{}]",
-            rejoinState.settings().name(),
-            failed.getMessage());
-        LockSupport.parkNanos(NEXT_ATTEMPT_DELAY.toNanos());
-        rejoinState.prepareNextStart();
-      }
-    }
-  }
-
-  /** The cause of a start that failed because the cluster has marked the node as down. */
-  private static final class RemovedException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
-    RemovedException() {
-      super("the cluster has marked the node as down", null, false, false);
-    }
-  }
-
   /**
    * Time limits of a start.
    *
@@ -153,248 +44,44 @@ final class Incarnation {
    */
   record StartTimeouts(Duration discovery, Duration admission, Duration joining) {}
 
-  /**
-   * Returns a stage that completes when the actor system has terminated, at the latest {@link
-   * #TERMINATION_TIMEOUT} after the node's actors have stopped.
-   */
-  private static CompletionStage<Void> whenEnded(
-      ActorSystem<?> system, NodeGuardian.Progress progress) {
-    CompletableFuture<Void> timedOut =
-        progress
-            .stopped()
-            .thenCompose(_ ->
-                new CompletableFuture<Void>()
-                    .completeOnTimeout(
-                        null, TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
-    return CompletableFuture.anyOf(system.getWhenTerminated().toCompletableFuture(), timedOut)
-        .thenRun(() -> {});
-  }
-
-  private static void terminateFailedStart(ActorSystem<?> system, CompletionStage<Void> ended) {
-    system.terminate();
-    boolean interrupted = Thread.interrupted();
-    try {
-      ended.toCompletableFuture().get(FAILED_START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException _) {
-      interrupted = true;
-    } catch (ExecutionException | TimeoutException stuck) {
-      system
-          .log()
-          .warn(
-              "The actor system of a failed start did not terminate within [{}]",
-              FAILED_START_TIMEOUT,
-              stuck);
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private static Components awaitMember(
-      NodeSettings settings,
-      CompletableFuture<Components> ready,
-      StartTimeouts timeouts,
-      BooleanSupplier accepted) {
-    try {
-      try {
-        return ready.get(timeouts.admission().toMillis(), TimeUnit.MILLISECONDS);
-      } catch (TimeoutException _) {
-        if (!accepted.getAsBoolean()) {
-          throw notAdmitted(settings, timeouts.admission());
-        }
-        return ready.get(timeouts.joining().toMillis(), TimeUnit.MILLISECONDS);
-      }
-    } catch (TimeoutException _) {
-      throw new RuntimeFailure.Unavailable(
-          "node %s could not join cluster %s within %s s, because not all members have confirmed it; look for suspected or overloaded nodes with `cusinart status`"
-              .formatted(
-                  settings.name(),
-                  settings.cluster(),
-                  timeouts.admission().plus(timeouts.joining()).toSeconds()),
-          RETRY_DELAY);
-    } catch (ExecutionException broken) {
-      throw broken.getCause() instanceof RuntimeFailure known
-          ? known
-          : couldNotStart(settings, Objects.requireNonNullElse(broken.getCause(), broken));
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new RuntimeFailure.Unavailable("interrupted while joining", Duration.ZERO);
-    }
-  }
-
-  /**
-   * Returns the failure for an actor system that terminated by itself during the start, for example
-   * because Pekko gave up joining.
-   */
-  private static RuntimeFailure endedEarly(
-      NodeSettings settings, ActorSystem<NodeGuardian.Command> system) {
-    var reason = CoordinatedShutdown.get(system).getShutdownReason();
-    if (reason.filter(CoordinatedShutdown.clusterDowningReason()::equals).isPresent()) {
-      var removed =
-          new RuntimeFailure.Unavailable(
-              "node %s was removed from cluster %s while it was starting; check the network between it and the workers"
-                  .formatted(settings.name(), settings.cluster()),
-              RETRY_DELAY);
-      removed.initCause(new RemovedException());
-      return removed;
-    }
-    return reason.filter(CoordinatedShutdown.clusterJoinUnsuccessfulReason()::equals).isPresent()
-        ? notAdmitted(settings, Duration.ofMillis(system.uptime() * 1_000))
-        : new RuntimeFailure.Unavailable(
-            "node %s stopped while it was starting (%s); see the preceding lines of its log"
-                .formatted(settings.name(), reason.map(Object::toString).orElse("no reason given")),
-            RETRY_DELAY);
-  }
-
-  private static RuntimeFailure notAdmitted(NodeSettings settings, Duration waited) {
-    String what =
-        settings.seeds().isEmpty()
-            ? "node %s did not become the first member of cluster %s within %d s; is the machine overloaded?"
-                .formatted(settings.name(), settings.cluster(), waited.toSeconds())
-            : "node %s could not join cluster %s through %s; is a member running there, under that cluster name?"
-                .formatted(settings.name(), settings.cluster(), settings.seeds());
-    return new RuntimeFailure.Unavailable(what, RETRY_DELAY);
-  }
-
-  private static RuntimeFailure couldNotStart(NodeSettings settings, Throwable cause) {
-    var failure =
-        new RuntimeFailure.Unavailable(
-            "node %s could not be started: %s; see its log".formatted(settings.name(), cause),
-            RETRY_DELAY);
-    failure.initCause(cause);
-    return failure;
-  }
-
-  /** Throws if an older reachable member at another address has the same name. */
-  private static void requireFreeName(Cluster cluster, NodeInfo self) {
-    Member asMember = cluster.selfMember();
-    var unreachable = cluster.state().getUnreachable();
-    for (Member other : cluster.state().getMembers()) {
-      NodeInfo node = MemberObserver.describe(other);
-      if (!other.uniqueAddress().equals(asMember.uniqueAddress())
-          && !unreachable.contains(other)
-          && keepsName(other)
-          && node.id().equals(self.id())
-          && !node.address().equals(self.address())
-          && other.isOlderThan(asMember)) {
-        throw new RuntimeFailure.Invalid(
-            "the name %s is taken by the node at %s; choose another name"
-                .formatted(node.id(), node.address()));
-      }
-    }
-  }
-
-  /**
-   * Tests if the member stays in the cluster. One that is leaving no longer holds its name;
-   * otherwise a quick restart would be rejected.
-   */
-  private static boolean keepsName(Member member) {
-    MemberStatus status = member.status();
-    return status.equals(MemberStatus.up())
-        || status.equals(MemberStatus.joining())
-        || status.equals(MemberStatus.weaklyUp());
-  }
-
-  Components components() {
-    return components;
-  }
-
-  ActorSystem<?> actors() {
-    return system;
-  }
+  Components components();
 
   /** Returns this node with its current state. */
-  NodeInfo self() {
-    return components.self().withState(state());
-  }
-
-  private NodeState state() {
-    if (hasEnded()) {
-      return NodeState.DOWN;
-    }
-    NodeState seen = MemberObserver.describe(Cluster.get(system).selfMember()).state();
-    return draining && seen != NodeState.DOWN ? NodeState.DRAINING : seen;
-  }
+  NodeInfo self();
 
   /** Tests if this node is visible in the cluster view and no visible worker is still joining. */
-  boolean seesAllWorkers() {
-    return components.views().view().nodes().stream().anyMatch(each -> isSelf(each.info()))
-        && components.views().view().nodes().stream()
-            .noneMatch(each -> each.info().worker() && each.info().state() == NodeState.JOINING);
-  }
-
-  private boolean isSelf(NodeInfo node) {
-    return node.incarnation() == components.self().incarnation();
+  default boolean seesAllWorkers() {
+    List<NodeInfo> seen = components().views().view().nodes().stream().map(NodeView::info).toList();
+    return seen.stream().anyMatch(each -> each.incarnation() == components().self().incarnation())
+        && seen.stream().noneMatch(each -> each.worker() && each.state() == NodeState.JOINING);
   }
 
   /** Stops accepting tasks and tells the other nodes. */
-  void drain() {
-    draining = true;
-    system.tell(NodeGuardian.Drain.INSTANCE);
-  }
+  void drain();
 
-  /** Terminates the actor system without waiting for tasks. Does not block. */
-  void terminate() {
-    terminating = true;
-    system.terminate();
-  }
+  /** Leaves the cluster without waiting for tasks. Does not block. */
+  void terminate();
 
-  /**
-   * Stops the actors without the coordinated shutdown, which needs a working scheduler, and ends
-   * the incarnation after {@link #TERMINATION_TIMEOUT} even if they do not stop. Does not block.
-   */
-  void abort() {
-    var _ =
-        ended
-            .toCompletableFuture()
-            .completeOnTimeout(null, TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    terminating = true;
-    ((ExtendedActorSystem) system.classicSystem()).finalTerminate();
-  }
+  /** Ends the incarnation within seconds, even if its threads have failed. Does not block. */
+  void abort();
 
-  /** Tests if the actor system has begun to terminate by itself, as it does after a fatal error. */
-  boolean hasCrashed() {
-    return isShuttingDown() && !terminating && !wasRemoved();
-  }
+  /** Tests if the incarnation has begun to end by itself, as it does after a fatal error. */
+  boolean hasCrashed();
 
-  private boolean isShuttingDown() {
-    return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
-  }
-
-  /** Calls back if the scheduler and the actors work, and no shutdown is in progress. */
-  void ping(Runnable onReply) {
-    if (!isShuttingDown()) {
-      var _ =
-          system
-              .scheduler()
-              .scheduleOnce(
-                  Duration.ofMillis(1),
-                  () -> NodeGuardian.echo(system).thenRun(onReply),
-                  system.executionContext());
-    }
-  }
+  /** Calls back if the incarnation still processes messages, and no shutdown is in progress. */
+  void ping(Runnable onReply);
 
   /** Makes the cluster remove this incarnation, as it does when heartbeats are missing. */
-  void down() {
-    Cluster cluster = Cluster.get(system);
-    cluster.manager().tell(new Down(cluster.selfMember().address()));
-  }
+  void down();
 
   /** Returns a stage that completes when the incarnation has ended for any reason. */
-  CompletionStage<Void> whenEnded() {
-    return ended;
-  }
+  CompletionStage<Void> whenEnded();
 
   /** Tests if the incarnation has ended. */
-  boolean hasEnded() {
-    return ended.toCompletableFuture().isDone();
+  default boolean hasEnded() {
+    return whenEnded().toCompletableFuture().isDone();
   }
 
   /** Tests if the cluster has removed this incarnation. */
-  boolean wasRemoved() {
-    return CoordinatedShutdown.get(system)
-        .getShutdownReason()
-        .filter(CoordinatedShutdown.clusterDowningReason()::equals)
-        .isPresent();
-  }
+  boolean wasRemoved();
 }

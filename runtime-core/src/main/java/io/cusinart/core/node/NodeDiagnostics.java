@@ -52,6 +52,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
 
   private final String node;
+  private final boolean client;
   private final NodeWatchdog watchdog;
   private final NodeHealthChecks checks;
   private final HealthCheckRunner runner;
@@ -91,6 +92,10 @@ final class NodeDiagnostics implements AutoCloseable {
         HealthCheckRunner.start(
             () -> live.kernel().health().conditions(),
             checks.createChecks(data, identity, others, operators::utilization));
+    this.client = !settings.worker();
+    if (client) {
+      var _ = runner.add(checks.workers());
+    }
     this.healthReports = new HealthReports(runner::reasons, others, clock);
     runner.onChange((before, after) -> events.add(HealthIssueDiff.between(node, before, after)));
     runner.onChange(new HealthIssueLogger(node, LOG, System::nanoTime));
@@ -209,6 +214,9 @@ final class NodeDiagnostics implements AutoCloseable {
 
   private void recordMembership(List<NodeInfo> list, NodeManager nodes) {
     if (nodes.isCurrent()) {
+      if (client && checks.updateWorkers(list)) {
+        runner.runSoon();
+      }
       synchronized (membershipDiff) {
         events.add(
             membershipDiff.update(

@@ -1,5 +1,6 @@
 package io.cusinart.core.node;
 
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.datadir.DataDirectory;
 import io.cusinart.core.datadir.DiskFailure;
@@ -36,6 +37,7 @@ final class NodeHealthChecks {
   private final Supplier<Optional<String>> outsideReason;
   private volatile Supplier<Optional<NodeState>> state = Optional::empty;
   private volatile boolean draining;
+  private volatile boolean lacksWorkers;
   private volatile Optional<WorkerPools> pools = Optional.empty();
   private volatile Supplier<CompletionStage<Void>> ping = NodeHealthChecks::completeImmediately;
   private volatile CompletableFuture<Optional<HealthIssue>> pendingPing = new CompletableFuture<>();
@@ -70,12 +72,37 @@ final class NodeHealthChecks {
   void detach() {
     state = Optional::empty;
     pools = Optional.empty();
+    lacksWorkers = false;
     setPing(NodeHealthChecks::completeImmediately);
   }
 
   /** Reports from now on that the node drains. */
   void startDraining() {
     draining = true;
+  }
+
+  /** Records whether a worker may run a client's tasks, and returns true if that has changed. */
+  boolean updateWorkers(List<NodeInfo> nodes) {
+    boolean before = lacksWorkers;
+    boolean now =
+        nodes.stream()
+            .filter(NodeInfo::worker)
+            .noneMatch(each -> each.state() == NodeState.UP || each.state() == NodeState.JOINING);
+    lacksWorkers = now;
+    return now != before;
+  }
+
+  /** Returns the check that only a client has. */
+  HealthCheck workers() {
+    return immediate(
+        "workers",
+        () ->
+            lacksWorkers && !draining && outsideReason.get().isEmpty()
+                ? Optional.of(
+                    HealthIssue.blocks(
+                        "workers",
+                        "no worker is up, so no task can run; start one, or check the network"))
+                : Optional.empty());
   }
 
   /** Returns all checks that apply to this node. */

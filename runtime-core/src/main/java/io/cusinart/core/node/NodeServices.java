@@ -109,6 +109,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
     plugins.start(rejoinState.settings().worker());
   }
 
+  /** Throws if the settings name a service that does not exist. Starts nothing. */
+  void checkPlugins() {
+    plugins.checkEnabled(rejoinState.settings().worker());
+  }
+
   /** Provides the object by which the program holds this node. */
   public <T> void provideNode(Class<T> type, T node) {
     rejoinState.services().provideBuiltIn(type, node);
@@ -279,7 +284,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   @Override
   public Optional<String> findFoundingObstacle() {
-    return founding.findObstacle(membership().now(), rejoinState.discovery().isInvited());
+    return founding.findObstacle(membership().now(), rejoinState.isInvited());
   }
 
   @Override
@@ -296,7 +301,15 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   @Override
   public ActorSystem<?> actors() {
-    return current.get().actors();
+    Incarnation incarnation = current.get();
+    if (incarnation instanceof MemberIncarnation member) {
+      return member.actors();
+    }
+    throw new IllegalStateException(
+        incarnation instanceof AbsentIncarnation
+            ? "the node has no actor system before it has joined its cluster; use onIncarnation"
+            : "a thin client has no actor system; set %s = true"
+                .formatted(JoinSettings.CLIENT_JOIN));
   }
 
   /** Returns the operations that self-healing needs. */

@@ -68,9 +68,14 @@ final class NodeWatchdog implements AutoCloseable {
    * Starts to watch the node.
    *
    * @param stop stops the node for good; called again if it throws
+   * @param daemon false if the watchdog's thread keeps the JVM alive while the node is open
    */
-  void start(Supplier<Incarnation> current, Runnable stop) {
-    thread = Thread.ofPlatform().daemon().name("cusinart-watchdog").start(() -> run(current, stop));
+  void start(Supplier<Incarnation> current, Runnable stop, boolean daemon) {
+    thread =
+        Thread.ofPlatform()
+            .daemon(daemon)
+            .name("cusinart-watchdog")
+            .start(() -> run(current, stop));
   }
 
   private void run(Supplier<Incarnation> current, Runnable stop) {

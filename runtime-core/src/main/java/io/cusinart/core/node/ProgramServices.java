@@ -78,7 +78,7 @@ final class ProgramServices {
       Supplier<Incarnation> current) {
     var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
-      codec.allowBuildClassesWhen(new ShippingRole(() -> current.get().actors())::wasSeen);
+      codec.allowBuildClassesWhen(new ShippingRole(state.nodes())::wasSeen);
       var _ = services.beforeLeaving(() -> Stages.join(traces.handOver()));
       var client = new ClientSupport(services, classPath, submitters, shared);
       var _ = services.beforeLeaving(client::announceEnd);

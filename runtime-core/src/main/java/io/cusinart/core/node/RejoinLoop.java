@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restarts a removed node in the same process, as a new incarnation, until it is a member again or
- * rejoining is impossible. Thread-safe.
+ * rejoining is impossible. It also starts the first incarnation of a node that does not wait for
+ * its cluster. Thread-safe.
  *
  * <p>It searches for its cluster without a time limit, because a network partition may last for
  * days. Failed starts and short-lived incarnations increase the delay before the next attempt.
@@ -36,13 +37,15 @@ final class RejoinLoop {
           Duration.ofSeconds(Long.MAX_VALUE), Duration.ofSeconds(20), Duration.ofSeconds(40));
 
   private final RejoinState rejoinState;
+  private final IncarnationStarter starter;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private int shortLived;
   private long startNanos = System.nanoTime();
   private @Nullable Thread thread;
 
-  RejoinLoop(RejoinState rejoinState) {
+  RejoinLoop(RejoinState rejoinState, IncarnationStarter starter) {
     this.rejoinState = rejoinState;
+    this.starter = starter;
   }
 
   /**
@@ -81,10 +84,12 @@ final class RejoinLoop {
     try {
       awaitNext().ifPresentOrElse(onRejoined, () -> onGivenUp.accept(CLOSED));
     } catch (RuntimeFailure.Invalid refused) {
+      rejoinState.portsBound().completeExceptionally(refused);
       onGivenUp.accept(String.valueOf(refused.getMessage()));
     } catch (InterruptedException _) {
       onGivenUp.accept(CLOSED);
     } catch (RuntimeException | Error broken) { // the top frame of this thread
+      rejoinState.portsBound().completeExceptionally(broken);
       LOG.error("Node [{}] cannot rejoin", rejoinState.settings().name(), broken);
       onGivenUp.accept(broken.toString());
     }
@@ -106,7 +111,7 @@ final class RejoinLoop {
   private Optional<Incarnation> tryToStart() throws InterruptedException {
     try {
       rejoinState.prepareNextStart();
-      Incarnation next = Incarnation.start(rejoinState, TIMEOUTS);
+      Incarnation next = starter.startNext(TIMEOUTS);
       markStarted();
       return Optional.of(next);
     } catch (RuntimeFailure.Invalid refused) {
@@ -115,6 +120,7 @@ final class RejoinLoop {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
+      rejoinState.portsBound().completeExceptionally(failed);
       LOG.warn(
           "Node [{}] could not rejoin yet: [{}]",
           rejoinState.settings().name(),

@@ -1,24 +1,18 @@
 package io.cusinart.core.node;
 
-import com.typesafe.config.Config;
+import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.artery.ArteryTls;
 import io.cusinart.core.console.ConsoleCommandHandler;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.console.SettingsRequestHandler;
 import io.cusinart.core.datadir.DataDirectory;
-import io.cusinart.core.internal.heartbeats.HeartbeatConfig;
 import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
-import io.cusinart.core.joining.ClusterDiscovery;
 import io.cusinart.core.membership.ClusterMembership;
-import io.cusinart.core.membership.MemberObserver;
-import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.operator.DrainRequestHandler;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.NodeHandover;
@@ -41,16 +35,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.typed.Cluster;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Node services that survive a rejoin: data directory, port, admin endpoint and known nodes. It
- * also creates each incarnation's actor system and joins it to a cluster. Thread-safe, but only one
- * incarnation may be started at a time.
+ * Node services that survive a rejoin: data directory, port, admin endpoint and known nodes.
+ * Thread-safe, but only one incarnation may be started at a time.
  */
 final class RejoinState {
 
@@ -58,7 +52,6 @@ final class RejoinState {
 
   private static final String STARTING = "it is starting";
 
-  private final NodeSettings settings;
   private final NodeDependencies dependencies;
   private final NodeManager nodes = new NodeManager();
   private final ClusterMembership membership;
@@ -70,12 +63,11 @@ final class RejoinState {
   private final NodeDiagnostics diagnostics;
   private final AtomicReference<Runnable> drain = new AtomicReference<>(() -> {});
   private final AtomicReference<Runnable> leave = new AtomicReference<>(() -> {});
-  private final ClusterDiscovery discovery;
+  private final CompletableFuture<Void> portsBound = new CompletableFuture<>();
+  private volatile NodeSettings settings;
+  private volatile Optional<MemberStarter> member = Optional.empty();
   private volatile Optional<String> outsideReason = Optional.of(STARTING);
   private volatile long incarnation;
-
-  /** The latest actor system, whose termination a bad network can delay. */
-  private volatile Optional<ActorSystem<?>> latestSystem = Optional.empty();
 
   /**
    * Opens the node's data directory, if it has one, and its port.
@@ -116,9 +108,6 @@ final class RejoinState {
     }
     installHandler(OperatorService.NOT_YET);
     data.ifPresent(directory -> directory.members().port(streams.address().getPort()));
-    this.discovery =
-        new ClusterDiscovery(
-            settings, advertised(), nodes, data, new NodeClient(streams), () -> leave.get().run());
   }
 
   /**
@@ -146,19 +135,22 @@ final class RejoinState {
     if (outsideReason.isEmpty()) {
       return Optional.empty();
     }
-    var self =
-        new NodeInfo(
-            settings.name(),
-            incarnation,
-            advertised().toString(),
-            settings.labels(),
-            settings.worker(),
-            NodeState.JOINING);
+    NodeInfo self = describeSelf(incarnation, NodeState.JOINING);
     var line =
         new OperatorReply.NodeLine(
             self, null, diagnostics.healthReports().own().reasons(), NodeVersion.current());
     return Optional.of(
         new OperatorReply.Status(settings.cluster(), settings.name().value(), "", List.of(line)));
+  }
+
+  NodeInfo describeSelf(long ofIncarnation, NodeState state) {
+    return new NodeInfo(
+        settings.name(),
+        ofIncarnation,
+        advertised().toString(),
+        settings.labels(),
+        settings.worker(),
+        state);
   }
 
   private static Optional<DataDirectory> openData(NodeSettings settings) {
@@ -201,12 +193,44 @@ final class RejoinState {
     }
   }
 
-  private HostPort advertised() {
+  HostPort advertised() {
     return new HostPort(address.settings().host(), streams.advertised().getPort());
   }
 
-  ClusterDiscovery discovery() {
-    return discovery;
+  /**
+   * Returns the starter of incarnations with an actor system. The first call loads Pekko.
+   *
+   * @throws RuntimeFailure.Invalid if the class path has a Pekko on which a node cannot run
+   */
+  MemberStarter member() {
+    if (member.isEmpty()) {
+      ClassPathCheck.requirePekko(RejoinState.class.getClassLoader());
+      member = Optional.of(new MemberStarter(this, address, () -> leave.get().run()));
+    }
+    return member.orElseThrow();
+  }
+
+  /** Sets the names that a client has learned from its cluster, before an incarnation starts. */
+  void adoptNames(String cluster, NodeId name) {
+    if (!cluster.equals(settings.cluster()) || !name.equals(settings.name())) {
+      settings = settings.withCluster(cluster).withName(name.value());
+      member.ifPresent(MemberStarter::close);
+      member = Optional.empty();
+    }
+  }
+
+  /** Tests if the node has accepted an invitation and has not joined that cluster yet. */
+  boolean isInvited() {
+    return member.filter(MemberStarter::isInvited).isPresent();
+  }
+
+  /** Returns the future that completes when the first actor system has bound its port. */
+  CompletableFuture<Void> portsBound() {
+    return portsBound;
+  }
+
+  NodeDependencies dependencies() {
+    return dependencies;
   }
 
   NodeHandover handover() {
@@ -255,7 +279,7 @@ final class RejoinState {
    * Idempotent.
    */
   void close() {
-    discovery.close();
+    member.ifPresent(MemberStarter::close);
     programs().close();
     diagnostics.close();
     streams.close();
@@ -279,12 +303,12 @@ final class RejoinState {
     incarnation = components.self().incarnation();
     outsideReason = Optional.empty();
     diagnostics.onJoined();
-    discovery.onJoined();
+    member.ifPresent(MemberStarter::onJoined);
   }
 
   /** Records that the node is no longer a member and is about to rejoin. */
   void onRemoved() {
-    discovery.onRemoved();
+    member.ifPresent(MemberStarter::onRemoved);
     setOutsideReason("the other nodes removed it, and it is rejoining");
     installHandler(_ ->
         OperatorService.refused(
@@ -299,7 +323,7 @@ final class RejoinState {
     return outsideReason;
   }
 
-  private void setOutsideReason(String why) {
+  void setOutsideReason(String why) {
     if (!outsideReason.equals(Optional.of(why))) {
       outsideReason = Optional.of(why);
       LOG.info("Node [{}] is not a member: [{}]", settings.name(), why);
@@ -310,10 +334,10 @@ final class RejoinState {
    * Prepares the start of another incarnation: counts it in the data directory, and resets the
    * registry, which a failed start has marked as leaving.
    *
-   * @throws RuntimeFailure.Unavailable if the node has no valid certificate or address at present
+   * @throws RuntimeFailure.Unavailable if the node has no valid certificate at present
    */
   void prepareNextStart() {
-    unterminatedSystem().ifPresent(ActorPort::release);
+    member.ifPresent(MemberStarter::releasePort);
     Optional<Instant> expired = identity().map(TlsIdentity::expires).filter(Instant.now()::isAfter);
     if (expired.isPresent()) {
       String why =
@@ -322,16 +346,11 @@ final class RejoinState {
       setOutsideReason(why);
       throw new RuntimeFailure.Unavailable(why, Duration.ofSeconds(1));
     }
-    address.followMachine(streams);
     nodes.removeAll();
     data.ifPresent(DataDirectory::startedAgain);
   }
 
-  private Optional<ActorSystem<?>> unterminatedSystem() {
-    return latestSystem.filter(each -> !each.whenTerminated().isCompleted());
-  }
-
-  NodeDirectory nodes() {
+  NodeManager nodes() {
     return nodes;
   }
 
@@ -367,56 +386,26 @@ final class RejoinState {
   }
 
   /**
-   * Creates the actor system and starts the node's actors.
+   * The view that an incarnation has of itself and its cluster, for the replies to operators.
    *
-   * @throws RuntimeFailure.Invalid if its port cannot be bound
-   * @throws RuntimeFailure.Unavailable if the previous actor system may still hold the port
+   * @param leader supplies the address of the member that leads changes of membership
+   * @param handler adds the requests that only this kind of incarnation answers
    */
-  ActorSystem<NodeGuardian.Command> createSystem(NodeGuardian.Progress progress) {
-    boolean portReleased = unterminatedSystem().isEmpty();
-    try {
-      Config config =
-          HeartbeatConfig.configure(
-              PartitionResolver.configure(
-                  NodeConfig.of(
-                      address.settings(),
-                      dependencies.identity(),
-                      streams.advertised().getPort())));
-      ActorSystem<NodeGuardian.Command> system =
-          ActorSystem.create(
-              NodeGuardian.create(
-                  new NodeGuardian.NodeParts(dependencies, nodes, streams, diagnostics),
-                  this::onStarted,
-                  progress),
-              settings.cluster(),
-              ArteryTls.setup(
-                  dependencies.identity(), streams.audit(), programs().withRoles(config)));
-      diagnostics.setPing(() -> NodeGuardian.echo(system));
-      latestSystem = Optional.of(system);
-      return system;
-    } catch (org.apache.pekko.remote.RemoteTransportException unbindable) {
-      if (!portReleased) {
-        throw new RuntimeFailure.Unavailable(
-            "its previous actor system has not released its port yet", Duration.ofSeconds(1));
-      }
-      throw address.explainBindFailure(
-          new RuntimeFailure.Invalid(
-              "cannot listen on %s:%d: %s; choose another cusinart.transport.actor-port, or 0 for a free one"
-                  .formatted(
-                      address.settings().bindHost(),
-                      settings.kernel().transport().actorPort(),
-                      unbindable.getMessage())));
-    }
-  }
+  record Introspection(
+      Supplier<OperatorReply.Introduction> introduction,
+      Supplier<String> leader,
+      Supplier<NodeState> state,
+      UnaryOperator<OperatorService.RequestHandler> handler) {}
 
-  private void onStarted(Incarnation.Components components, Cluster cluster) {
+  /** Connects a starting incarnation to the node, before other nodes can know it. */
+  void onStarted(Incarnation.Components components, Introspection own) {
     membership.startIncarnation(PeerId.of(components.self()));
     var client = new NodeClient(streams);
     var requests =
         new NodeRequestHandler(
             new NodeRequestHandler.NodeContext(
-                () -> discovery.introduction(cluster),
-                () -> MemberObserver.leader(cluster),
+                own.introduction(),
+                own.leader(),
                 components.nodes(),
                 new NodeStatusView(
                     components.views(), diagnostics.healthReports(), components.refreshLoads()),
@@ -435,20 +424,7 @@ final class RejoinState {
                 () -> drain.get().run()),
             handover,
             requests);
-    diagnostics.attach(
-        () -> MemberObserver.describe(cluster.selfMember()).state(),
-        components.pools(),
-        components.nodes());
-    discovery.onStarted(cluster);
-    installHandler(
-        new SettingsRequestHandler(commandHandler(), discovery.withInvitations(draining)));
-  }
-
-  /**
-   * Starts to join the cluster of the seeds, or forms one. Blocks until that is decided; the
-   * membership itself follows later.
-   */
-  void join(ActorSystem<?> system, Duration timeout) {
-    discovery.join(Cluster.get(system), timeout, this::setOutsideReason);
+    diagnostics.attach(own.state(), components.pools(), components.nodes());
+    installHandler(new SettingsRequestHandler(commandHandler(), own.handler().apply(draining)));
   }
 }

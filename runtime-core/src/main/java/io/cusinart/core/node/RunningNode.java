@@ -1,34 +1,28 @@
 package io.cusinart.core.node;
 
-import com.typesafe.config.Config;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
 import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.engine.NodeEngine;
 import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.internal.blocks.BlockService;
-import io.cusinart.core.internal.blocks.BlockSettings;
-import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.HealthIssue;
-import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
-import io.cusinart.core.settings.ReferenceConf;
-import io.cusinart.core.settings.TransportSettings;
 import io.cusinart.core.shared.SharedValues;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskStateMachine;
-import io.cusinart.core.transport.NegotiationFailure;
-import io.cusinart.core.transport.StreamManager;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +58,6 @@ public final class RunningNode implements AutoCloseable {
   private static final Duration MIN_SERVICE_START = Duration.ofSeconds(3);
   private static final Duration MAX_SERVICE_START = Duration.ofSeconds(20);
   private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration RESTART_DELAY = Duration.ofMillis(200);
   private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
   /**
@@ -79,6 +72,7 @@ public final class RunningNode implements AutoCloseable {
   private final RejoinLoop rejoinLoop;
   private final IncarnationListeners listeners = new IncarnationListeners();
   private final NodeServices services;
+  private final CompletableFuture<Void> joined = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final AtomicReference<Optional<ConsoleServer>> console =
       new AtomicReference<>(Optional.empty());
@@ -86,17 +80,18 @@ public final class RunningNode implements AutoCloseable {
   private volatile boolean terminated;
   private volatile boolean drained;
 
-  private RunningNode(RejoinState rejoinState, Incarnation first) {
+  private RunningNode(RejoinState rejoinState, IncarnationStarter starter, Incarnation first) {
     this.rejoinState = rejoinState;
     this.current = first;
     this.engine = new NodeEngine(first.components().engine());
-    this.rejoinLoop = new RejoinLoop(rejoinState);
+    this.rejoinLoop = new RejoinLoop(rejoinState, starter);
     this.shutdown = new NodeShutdown(rejoinLoop::stop, () -> current, this::closeResources);
     this.services = new NodeServices(rejoinState, () -> current, shutdown, listeners, ended);
   }
 
   /**
-   * Starts a node and waits until it is a member. Blocks for at most 70 s.
+   * Starts a node and waits until it is a member, unless {@code cusinart.node.wait-for-cluster} is
+   * off. Blocks for at most 70 s.
    *
    * @param extensions the program's own code, in place of or in addition to the built-in parts
    * @throws IllegalArgumentException if a setting names something that does not exist
@@ -110,89 +105,48 @@ public final class RunningNode implements AutoCloseable {
 
   /** Starts a node with hooks into the application. */
   public static RunningNode start(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
-    return start(settings, extensions, hooks, fullBudget(), TaskStateMachine::new);
+    return start(NodeSetup.of(settings, extensions, hooks));
+  }
+
+  /**
+   * Starts a client, which is thin if its settings and its cluster allow that. Blocks and fails
+   * like {@link #start(NodeSettings, Extensions)}.
+   */
+  public static RunningNode connect(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
+    return start(NodeSetup.ofClient(ClientSettings.locate(settings), extensions, hooks));
   }
 
   /** Starts a node with another task state machine. For tests. */
   public static RunningNode start(
       NodeSettings settings, Function<Options, TaskStateMachine> stateMachines) {
-    return start(settings, Extensions.NONE, NodeHooks.NONE, fullBudget(), stateMachines);
+    return start(
+        NodeSetup.of(settings, Extensions.NONE, NodeHooks.NONE).withStateMachines(stateMachines));
   }
 
   /** Starts a node with another budget for moving attempts away from suspected nodes. For tests. */
   public static RunningNode start(NodeSettings settings, RetryBudget budget) {
-    return start(settings, Extensions.NONE, NodeHooks.NONE, budget, TaskStateMachine::new);
+    return start(NodeSetup.of(settings, Extensions.NONE, NodeHooks.NONE).withBudget(budget));
   }
 
-  private static RetryBudget fullBudget() {
-    return new RetryBudget(System.nanoTime());
+  private static RunningNode start(NodeSetup setup) {
+    return ProgramClassLoader.callWith(() -> {
+      NodeSetup.Opened opened = setup.open();
+      try {
+        return start(opened, setup.extensions().readyAfter());
+      } catch (RuntimeException | Error failed) {
+        opened.state().close();
+        throw failed;
+      }
+    });
   }
 
-  private static RunningNode start(
-      NodeSettings requested,
-      Extensions extensions,
-      NodeHooks hooks,
-      RetryBudget budget,
-      Function<Options, TaskStateMachine> stateMachines) {
-    return ProgramClassLoader.callWith(
-        () -> startInLoader(requested, extensions, hooks, budget, stateMachines));
-  }
-
-  private static RunningNode startInLoader(
-      NodeSettings requested,
-      Extensions given,
-      NodeHooks hooks,
-      RetryBudget budget,
-      Function<Options, TaskStateMachine> stateMachines) {
-    ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
-    ClassPathCheck.requirePekko(RunningNode.class.getClassLoader());
-    Config config = given.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart"));
-    // Read now, so that an invalid value fails before the node has joined.
-    var _ = CodeSettings.from(config);
-    var _ = BlockSettings.from(config);
-    NodeAddress.requireReachable(requested);
-    Extensions extensions = given.withPlugins(given.plugins().withConfig(config));
-    LiveSettings live = LiveSettings.open(requested, extensions);
-    NodeSettings settings = live.now();
-    var rejoinState =
-        new RejoinState(
-            settings, NodeDependencies.of(live, extensions, hooks, budget, stateMachines));
-    var _ = extensions.readyAfter().thenRun(rejoinState.diagnostics()::onServicesStarted);
-    live.onChange(kernel -> kernel.cluster().size(), _ -> rejoinState.membership().update());
-    live.onChange(
-        KernelSettings::transport,
-        kernel -> restartSoon(rejoinState.streams(), kernel.transport()));
-    try {
-      return start(rejoinState, extensions.readyAfter());
-    } catch (RuntimeException | Error failed) {
-      rejoinState.close();
-      throw failed;
-    }
-  }
-
-  /**
-   * Restarts the streams after a short delay, because the reply to the request for the restart may
-   * still be in transit on one of their connections.
-   */
-  private static void restartSoon(StreamManager streams, TransportSettings next) {
-    CompletableFuture.delayedExecutor(RESTART_DELAY.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(() -> {
-          var _ =
-              streams
-                  .restart(next)
-                  .exceptionally(failed -> {
-                    // The node was closed in the meantime, so there is nothing to restart.
-                    if (NegotiationFailure.causeOf(failed) instanceof RuntimeFailure.Invalid) {
-                      LOG.error(
-                          "The streams could not be restarted; change the setting again", failed);
-                    }
-                    return null;
-                  });
-        });
-  }
-
-  private static RunningNode start(RejoinState rejoinState, CompletionStage<?> servicesStarted) {
-    var node = new RunningNode(rejoinState, Incarnation.startFirst(rejoinState, START_TIMEOUTS));
+  private static RunningNode start(NodeSetup.Opened opened, CompletionStage<?> servicesStarted) {
+    RejoinState rejoinState = opened.state();
+    IncarnationStarter starter = opened.starter();
+    boolean waits = opened.join().waitForCluster();
+    Incarnation first =
+        waits ? starter.startFirst(START_TIMEOUTS) : AbsentIncarnation.of(rejoinState);
+    var node = new RunningNode(rejoinState, starter, first);
     UserObjectCodec codec = rejoinState.programs().codec();
     var shared = new SharedValues(node.services, codec, codec.settings().maxBytes());
     NodeMemory memory = NodeMemory.of(node.services);
@@ -213,11 +167,63 @@ public final class RunningNode implements AutoCloseable {
     rejoinState.onDrain(node::drain);
     CompletionStage<?> mayLeave = whenMayLeave(servicesStarted);
     rejoinState.onLeave(() -> mayLeave.thenRun(node.current::down));
-    rejoinState.diagnostics().watchdog().start(() -> node.current, node::abort);
-    node.onMember(node.current);
-    node.openConsole();
+    rejoinState
+        .diagnostics()
+        .watchdog()
+        .start(() -> node.current, node::abort, opened.join().daemon());
+    if (waits) {
+      node.onMember(first);
+    }
+    node.closeIfFails(() -> node.console.set(rejoinState.openConsole()));
     node.watchCertificate();
+    if (!waits) {
+      node.closeIfFails(() -> node.joinInBackground(starter instanceof MemberStarter));
+    }
     return node;
+  }
+
+  /** Starts to join. A member first binds its actor port, so that a wrong one fails the start. */
+  private void joinInBackground(boolean member) {
+    services.checkPlugins();
+    // A job waits for a node that rejoins, but not for one that may never find its cluster.
+    engine.nodeEnded();
+    rejoinLoop.startRejoining(this::onRejoined, this::onGivenUp);
+    if (member) {
+      Stages.join(rejoinState.portsBound());
+    }
+  }
+
+  /**
+   * Runs the last step of a start once the node has first joined, and closes the node if it fails.
+   * If the node has joined already, the step runs on this thread and its exception is thrown.
+   */
+  public void finishStart(Runnable step) {
+    if (joined.isDone()) {
+      closeIfFails(step);
+      return;
+    }
+    Thread finishing =
+        Thread.ofPlatform()
+            .daemon()
+            .name("cusinart-start-" + self().id())
+            .unstarted(() -> {
+              try {
+                step.run();
+              } catch (RuntimeException | Error failed) { // the top frame of this thread
+                LOG.error("Node [{}] stops, because a service cannot start", self().id(), failed);
+                terminate();
+              }
+            });
+    var _ = joined.thenRun(finishing::start);
+  }
+
+  private void closeIfFails(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException | Error failed) {
+      close();
+      throw failed;
+    }
   }
 
   /**
@@ -239,6 +245,7 @@ public final class RunningNode implements AutoCloseable {
     var _ = await(next::seesAllWorkers, WORKERS_TIMEOUT);
     engine.resumeJobs();
     listeners.began(next.self(), next::hasEnded);
+    joined.complete(null);
   }
 
   private void onEnded(Incarnation previous) {
@@ -279,17 +286,20 @@ public final class RunningNode implements AutoCloseable {
     // immediately.
     engine.renew(next.components().engine());
     current = next;
+    String verb = joined.isDone() ? "rejoined" : "joined";
     onMember(next);
     LOG.info(
-        "Node [{}] has rejoined at [{}] as [{}]",
+        "Node [{}] has {} at [{}] as [{}]",
         next.self().id(),
+        verb,
         next.self().address(),
         Long.toHexString(next.self().incarnation()));
   }
 
   private void onGivenUp(String why) {
     if (!shutdown.requested()) {
-      LOG.error("Node [{}] does not rejoin: [{}]", current.self().id(), why);
+      String verb = joined.isDone() ? "rejoin" : "join";
+      LOG.error("Node [{}] does not {}: [{}]", current.self().id(), verb, why);
       closeResources();
     }
   }
@@ -330,15 +340,6 @@ public final class RunningNode implements AutoCloseable {
     NodeSettings settings = rejoinState.settings();
     if (settings.worker() && settings.kernel().cluster().comeBack()) {
       rejoinState.identity().ifPresent(each -> CertificateWatch.start(each, services, this::down));
-    }
-  }
-
-  private void openConsole() {
-    try {
-      console.set(rejoinState.openConsole());
-    } catch (RuntimeException failed) {
-      close();
-      throw failed;
     }
   }
 

@@ -3,11 +3,8 @@ package io.cusinart.core.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.membership.MemberRoles;
+import io.cusinart.core.membership.NodeManager;
 import java.util.ArrayList;
-import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.typed.Cluster;
 
 /**
  * The member role {@link MemberRoles#SHIPPING}, which tells a client that it may exchange the
@@ -16,13 +13,11 @@ import org.apache.pekko.cluster.typed.Cluster;
 final class ShippingRole {
   private static final String ROLES = "pekko.cluster.roles";
 
-  private final Supplier<ActorSystem<?>> system;
   private volatile boolean seen;
 
-  /** Looks for the role among the members that the current actor system knows. */
-  ShippingRole(Supplier<ActorSystem<?>> system) {
-    this.system = system;
-    lookForRole();
+  /** Looks for the role among the known nodes, now and after each change. */
+  ShippingRole(NodeManager nodes) {
+    var _ = nodes.onChange(_ -> seen = seen || nodes.anyHasRole(MemberRoles.SHIPPING));
   }
 
   /** Returns the configuration of an actor system whose member has the role. */
@@ -37,17 +32,6 @@ final class ShippingRole {
    * be decoded after it has left.
    */
   boolean wasSeen() {
-    if (!seen) {
-      lookForRole();
-    }
     return seen;
-  }
-
-  private void lookForRole() {
-    for (Member member : Cluster.get(system.get()).state().getMembers()) {
-      if (member.hasRole(MemberRoles.SHIPPING)) {
-        seen = true;
-      }
-    }
   }
 }

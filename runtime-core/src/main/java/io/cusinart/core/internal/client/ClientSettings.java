@@ -25,8 +25,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
-/** Completes the settings of a client from what the cluster and the certificate tell. */
+/** Completes the settings of a client from its cluster and its certificate. Immutable. */
 public final class ClientSettings {
   /** The system property by which {@code cusinart submit} names the nodes, separated by commas. */
   public static final String ADDRESSES = "cusinart-command.connect";
@@ -38,7 +39,13 @@ public final class ClientSettings {
   private static final int MAX_PROBED = 3;
   private static final int MAX_NAME_PREFIX = 40;
 
-  private ClientSettings() {}
+  private final NodeSettings client;
+  private final boolean fromProfile;
+
+  private ClientSettings(NodeSettings client, boolean fromProfile) {
+    this.client = client;
+    this.fromProfile = fromProfile;
+  }
 
   /**
    * Returns the settings of a client with seeds, the cluster's name, and a name and address of its
@@ -47,6 +54,11 @@ public final class ClientSettings {
    * @throws RuntimeFailure if no node answers, or the node cannot connect to this machine
    */
   public static NodeSettings complete(NodeSettings given) {
+    return locate(given).contact();
+  }
+
+  /** Finds the seeds, and chooses the client's name and address. Sends nothing. */
+  public static ClientSettings locate(NodeSettings given) {
     Choice choice = given.seeds().isEmpty() ? findCluster() : null;
     NodeSettings client =
         withAddress(
@@ -57,7 +69,30 @@ public final class ClientSettings {
                   own.withCertificate(given).withSeeds(own.addresses());
               case Up up -> given.withSeeds(UpClusters.seedsOf(up));
             });
-    Contact contact = choice instanceof Profile ? contactProfile(client) : contactSeed(client);
+    return new ClientSettings(client.withName(nameOf(client)), choice instanceof Profile);
+  }
+
+  /** Returns the settings, in which the cluster's name is still the configured one. */
+  public NodeSettings settings() {
+    return client;
+  }
+
+  /**
+   * Returns the name of the seeds' cluster. Blocks while it asks them.
+   *
+   * @throws RuntimeFailure if no node answers
+   */
+  public String askClusterName() {
+    return askSeeds(client, node -> node.introduction().cluster());
+  }
+
+  /**
+   * Returns the settings with which the client can become a member. Blocks while it asks a node.
+   *
+   * @throws RuntimeFailure if no node answers, or the node cannot connect to this machine
+   */
+  public NodeSettings contact() {
+    Contact contact = fromProfile ? contactProfile(client) : contactSeed(client);
     if (contact.problem().isPresent()) {
       String advice =
           System.getProperty(DRIVER_OF) == null
@@ -65,7 +100,7 @@ public final class ClientSettings {
               : ", where main runs; set cusinart.drivers.first-port on the workers, and let them reach each other at those ports";
       throw new RuntimeFailure.Unavailable(contact.problem().get() + advice, RETRY_DELAY);
     }
-    return client.withCluster(contact.cluster()).withName(nameOf(client));
+    return client.withCluster(contact.cluster());
   }
 
   /**
@@ -118,11 +153,20 @@ public final class ClientSettings {
   }
 
   private static Contact contactSeed(NodeSettings client) {
+    return askSeeds(
+        client,
+        node -> {
+          OperatorReply.Introduction seed = node.introduction();
+          return new Contact(seed.cluster(), ConnectBackCheck.findProblem(node, seed, client));
+        });
+  }
+
+  /** Returns the result for the first seed that answers. */
+  private static <T> T askSeeds(NodeSettings client, Function<OperatorClient, T> question) {
     List<String> seeds = client.seeds().stream().limit(MAX_PROBED).toList();
     for (int i = 0; ; i++) {
       try (OperatorClient node = OperatorClient.of(seeds.get(i), client)) {
-        OperatorReply.Introduction seed = node.introduction();
-        return new Contact(seed.cluster(), ConnectBackCheck.findProblem(node, seed, client));
+        return question.apply(node);
       } catch (RuntimeFailure.Unavailable silent) {
         if (i == seeds.size() - 1) {
           throw silent;

@@ -127,6 +127,14 @@ public final class PluginHost {
     }
   }
 
+  /** Throws as {@link #start} does if an enabled service does not exist. Starts nothing. */
+  public void checkEnabled(boolean worker) {
+    List<String> enabled = worker ? PluginCatalog.enabledBy(options, config()) : options.services();
+    if (!enabled.isEmpty()) {
+      var _ = catalog().atStart(enabled);
+    }
+  }
+
   private void startInOrder(List<NodePlugin> enabled, Set<String> recorded) {
     Stream.concat(
             enabled.stream(), recorded.stream().flatMap(key -> catalog().onDemand(key).stream()))

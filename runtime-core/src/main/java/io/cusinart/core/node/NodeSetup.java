@@ -1,0 +1,128 @@
+package io.cusinart.core.node;
+
+import com.typesafe.config.Config;
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.blocks.BlockSettings;
+import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.settings.KernelSettings;
+import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ReferenceConf;
+import io.cusinart.core.settings.TransportSettings;
+import io.cusinart.core.task.RetryBudget;
+import io.cusinart.core.task.TaskStateMachine;
+import io.cusinart.core.transport.NegotiationFailure;
+import io.cusinart.core.transport.StreamManager;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The arguments of a node's start. Immutable.
+ *
+ * @param client the way to the cluster; empty unless the node is a client of {@code connect}
+ * @param budget limits attempts that are moved because a node is suspected
+ */
+record NodeSetup(
+    NodeSettings requested,
+    Optional<ClientSettings> client,
+    Extensions extensions,
+    NodeHooks hooks,
+    RetryBudget budget,
+    Function<Options, TaskStateMachine> stateMachines) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
+  private static final Duration RESTART_DELAY = Duration.ofMillis(200);
+
+  /** A node that has opened its port and its data directory, and has no incarnation yet. */
+  record Opened(RejoinState state, IncarnationStarter starter, JoinSettings join) {}
+
+  static NodeSetup of(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
+    return new NodeSetup(
+        settings, Optional.empty(), extensions, hooks, fullBudget(), TaskStateMachine::new);
+  }
+
+  static NodeSetup ofClient(ClientSettings client, Extensions extensions, NodeHooks hooks) {
+    return new NodeSetup(
+        client.settings(),
+        Optional.of(client),
+        extensions,
+        hooks,
+        fullBudget(),
+        TaskStateMachine::new);
+  }
+
+  private static RetryBudget fullBudget() {
+    return new RetryBudget(System.nanoTime());
+  }
+
+  NodeSetup withBudget(RetryBudget newBudget) {
+    return new NodeSetup(requested, client, extensions, hooks, newBudget, stateMachines);
+  }
+
+  NodeSetup withStateMachines(Function<Options, TaskStateMachine> newStateMachines) {
+    return new NodeSetup(requested, client, extensions, hooks, budget, newStateMachines);
+  }
+
+  /** Checks the settings and opens the node. The caller must close the returned state. */
+  Opened open() {
+    ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
+    Config config = extensions.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart"));
+    // Read now, so that an invalid value fails before the node has joined.
+    var _ = CodeSettings.from(config);
+    var _ = BlockSettings.from(config);
+    JoinSettings join = JoinSettings.from(config);
+    NodeAddress.requireReachable(requested);
+    Extensions configured = extensions.withPlugins(extensions.plugins().withConfig(config));
+    LiveSettings live = LiveSettings.open(withClusterOfData(join), configured);
+    var state =
+        new RejoinState(
+            live.now(), NodeDependencies.of(live, configured, hooks, budget, stateMachines));
+    var _ = extensions.readyAfter().thenRun(state.diagnostics()::onServicesStarted);
+    live.onChange(kernel -> kernel.cluster().size(), _ -> state.membership().update());
+    live.onChange(
+        KernelSettings::transport, kernel -> restartSoon(state.streams(), kernel.transport()));
+    try {
+      return new Opened(
+          state,
+          client.isPresent() ? new ClientStarter(state, client.get()) : state.member(),
+          join);
+    } catch (RuntimeException | Error failed) {
+      state.close();
+      throw failed;
+    }
+  }
+
+  /** A data directory records the cluster's name, which a client must therefore learn first. */
+  private NodeSettings withClusterOfData(JoinSettings join) {
+    return client.isPresent() && join.waitForCluster() && requested.kernel().data().isKept()
+        ? requested.withCluster(client.get().askClusterName())
+        : requested;
+  }
+
+  /**
+   * Restarts the streams after a short delay, because the reply to the request for the restart may
+   * still be in transit on one of their connections.
+   */
+  private static void restartSoon(StreamManager streams, TransportSettings next) {
+    CompletableFuture.delayedExecutor(RESTART_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(() -> {
+          var _ =
+              streams
+                  .restart(next)
+                  .exceptionally(failed -> {
+                    // The node was closed in the meantime, so there is nothing to restart.
+                    if (NegotiationFailure.causeOf(failed) instanceof RuntimeFailure.Invalid) {
+                      LOG.error(
+                          "The streams could not be restarted; change the setting again", failed);
+                    }
+                    return null;
+                  });
+        });
+  }
+}
