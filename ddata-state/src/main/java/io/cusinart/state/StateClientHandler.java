@@ -42,9 +42,7 @@ final class StateClientHandler {
   /** Serves clients until the registration is closed. */
   static Registration register(WorkerState state) {
     var handler = new StateClientHandler(state);
-    return state
-        .node
-        .peers()
+    return DormantState.peersOf(state.node)
         .register(
             StateClientProtocol.PROTOCOL, PeerHandler.blocking((_, call) -> handler.handle(call)));
   }

@@ -36,7 +36,7 @@ public final class CusinartScale implements ScalePeer {
                 .withSeeds(List.of(address.addresses().getFirst())),
             Extensions.NONE.withPlugins(
                 PluginOptions.DEFAULT.withMode(PluginOptions.Mode.PROCESS)));
-    new StatePlugin().start(node.services());
+    StatePlugin.serveOnWorker(node.services());
     var _ = node.nodes().onChange(nodes -> listener.accept(viewOf(nodes)));
     var _ = node.onIncarnation(new RemovalListener(listener));
   }

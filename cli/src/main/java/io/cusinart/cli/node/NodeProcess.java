@@ -4,7 +4,6 @@ import ch.qos.logback.classic.LoggerContext;
 import com.sun.management.OperatingSystemMXBean;
 import com.typesafe.config.Config;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.api.state.StateManager;
 import io.cusinart.cli.driver.DriverPlugin;
 import io.cusinart.cli.logging.LoggingModule;
 import io.cusinart.cli.options.DriverMemory;
@@ -117,7 +116,7 @@ final class NodeProcess {
   }
 
   /**
-   * Connects the node to its process, and starts replicated state with the commands of {@code
+   * Connects the node to its process, and offers replicated state with the commands of {@code
    * cusinart state}. It is the first plugin, so that a signal during a slow start is handled.
    */
   private record ProcessSetup(Optional<OwnPlugin> own, ExitGuard guard) implements NodePlugin {
@@ -141,10 +140,8 @@ final class NodeProcess {
         return node.drained() ? 0 : ExitGuard.RESTART;
       });
       if (node.self().worker()) {
-        new StatePlugin().start(services);
-        var _ =
-            StateCommands.register(
-                services.admin(), services.findService(StateManager.class).orElseThrow());
+        StatePlugin.serveOnWorker(services);
+        var _ = StateCommands.register(services);
       }
     }
   }

@@ -12,6 +12,8 @@ import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.journal.JournalMetrics;
@@ -97,6 +99,17 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
       BooleanSupplier isNodeClosed,
       StateSettings settings,
       Optional<Path> folder) {
+    this(replica, node, node.peers(), isNodeClosed, settings, folder);
+  }
+
+  /** Creates a lifecycle that registers its protocol with the given object. */
+  public ReplicationLifecycle(
+      Replica replica,
+      KernelServices node,
+      Peers protocols,
+      BooleanSupplier isNodeClosed,
+      StateSettings settings,
+      Optional<Path> folder) {
     this.replica = replica;
     this.node = ActorAccess.of(node);
     this.membership = node.membership();
@@ -105,8 +118,13 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     this.settings = settings;
     this.folder = folder;
     this.peers =
-        node.peers()
-            .register(PeerWire.PROTOCOL, new PeerService(replica, () -> current.get().isPresent()));
+        protocols.register(
+            PeerWire.PROTOCOL, new PeerService(replica, () -> current.get().isPresent()));
+  }
+
+  /** Returns the protocol between the replicas. */
+  public static PeerProtocol<?, ?> protocol() {
+    return PeerWire.PROTOCOL;
   }
 
   /** Returns the exception of the last failed start; empty if none has failed. */
