@@ -143,6 +143,13 @@ choose_collector() {
   [[ -n $runs_program || -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
 }
 
+# A node's heap starts small, and its AOT cache is not relocated, which keeps the pages shared.
+save_memory() {
+  local sized='[ '\''"](-Xm[sn]|-XX:((Min|Initial)(HeapSize|RAM)|NewSize|VMOptionsFile=|Flags=)|@)'
+  [[ "$user_options ${_JAVA_OPTIONS:-}" =~ $sized ]] || tuning+=(-Xms48m)
+  tuning+=(-XX:ArchiveRelocationMode=0)
+}
+
 # Gives options to the JVM in an argument file that has no name, if the system has /dev/fd.
 use_hidden_options() { # OPTION...
   local word text= backslash='\' quote='"' newline=$'\n' return=$'\r'
@@ -212,6 +219,7 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
         -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=8000
         -XX:Tier4CompileThreshold=80000 -XX:Tier4BackEdgeThreshold=400000
         ${node_flags[@]+"${node_flags[@]}"})
+      save_memory
       ;;
     demo) cache=node.aot ;;
     # A program gets both compilers and the collector that it has under java. Its kernels reach these

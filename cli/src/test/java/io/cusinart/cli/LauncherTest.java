@@ -2,6 +2,7 @@ package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.testkit.process.JavaCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The launcher script {@code cusinart}, in a temporary checkout whose path contains spaces, with a
@@ -159,6 +162,28 @@ final class LauncherTest {
         .contains("[ERROR] it does not compile", "old", "status")
         .anyMatch(line -> line.endsWith("; running the previous build"));
     assertThat(result.status()).isZero();
+  }
+
+  @Test
+  void nodesAndProgramsGetTheSameTuningAsThoseThatCommandsStart() {
+    assertThat(run(Map.of(), "node").lines()).containsAll(JvmTuning.forNode(List.of()));
+    assertThat(run(Map.of(), "replay").lines()).containsAll(JvmTuning.forDriver());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Xmx512m, true",
+    "-Duser=a@b, true",
+    "-Xms1g, false",
+    "-Xmn200m, false",
+    "-XX:InitialRAMPercentage=50, false",
+    "-XX:MinHeapSize=100m, false",
+    "@options.txt, false"
+  })
+  void nodeStartsWithASmallHeapUnlessTheUserHasChosenOne(String option, boolean small) {
+    assertThat(run(Map.of("JDK_JAVA_OPTIONS", option), "node").lines().contains("-Xms48m"))
+        .isEqualTo(JvmTuning.forNode(List.of(option)).contains("-Xms48m"))
+        .isEqualTo(small);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.CommandJvm;
+import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.File;
@@ -27,19 +28,6 @@ import java.util.stream.Stream;
  * @param worker the settings of the worker
  */
 record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
-
-  private static final List<String> JVM_ARGS =
-      List.of(
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          // The profiles in the AOT cache are those of a node, and would mislead the compiler.
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-AOTReplayTraining",
-          // Keeps the C2 compiler from slowing the start, as the launcher does for submit.
-          "-XX:Tier4InvocationThreshold=150000",
-          "-XX:Tier4MinInvocationThreshold=8000",
-          "-XX:Tier4CompileThreshold=500000",
-          "-XX:Tier4BackEdgeThreshold=600000");
 
   /** These variables hold the worker's own heap, agents and ports. */
   private static final List<String> JVM_VARIABLES =
@@ -75,7 +63,7 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
     List<String> words =
         CommandJvm.create()
             .withClassPath(absoluteClassPath())
-            .plusJvmArgs(JVM_ARGS)
+            .plusJvmArgs(JvmTuning.forDriver())
             .withAotCache()
             .plusJvmArgs("-Xmx" + (settings.maxHeapBytes() >> 20) + "m")
             .plusJvmArgs(definitions(launch.locale()))

@@ -1,6 +1,7 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.cli.options.CommandJvm;
+import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.testkit.process.JavaCommand;
 import java.nio.file.Path;
@@ -23,20 +24,6 @@ import java.util.stream.Stream;
  * and it must not form a second cluster.
  */
 public final class NodeProcessCommands implements NodeCommandFactory {
-
-  private static final List<String> JVM_ARGS =
-      List.of(
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
-          // Delays the C2 compiler until the start is over; the launcher uses the same values.
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-AOTReplayTraining",
-          "-XX:Tier4InvocationThreshold=30000",
-          "-XX:Tier4MinInvocationThreshold=8000",
-          "-XX:Tier4CompileThreshold=80000",
-          "-XX:Tier4BackEdgeThreshold=400000",
-          // Keeps machine code for one CPU model out of AOT caches; see the launcher.
-          "-XX:-AOTAdapterCaching");
 
   /** Options that the JVM refuses together with the launcher's AOT cache. */
   private static final Pattern CLASS_CACHE =
@@ -144,7 +131,9 @@ public final class NodeProcessCommands implements NodeCommandFactory {
     List<String> jvmArgs = Stream.concat(heap.stream(), moreJvmArgs.stream()).toList();
     JavaCommand plain =
         main.plusJvmArgs(CollectorPolicy.arguments(jvmArgs, System.getenv(), processorsPerNode))
-            .plusJvmArgs(JVM_ARGS);
+            .plusJvmArgs(JvmTuning.forNode(JvmOptions.inEffect(jvmArgs, System.getenv())))
+            // Keeps machine code for one CPU model out of AOT caches; see the launcher.
+            .plusJvmArgs("-XX:-AOTAdapterCaching");
     boolean ownCache = jvmArgs.stream().anyMatch(CLASS_CACHE.asMatchPredicate());
     return (ownCache ? plain : plain.withAotCache())
         .plusJvmArgs(

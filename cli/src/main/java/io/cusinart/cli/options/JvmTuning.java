@@ -1,0 +1,65 @@
+package io.cusinart.cli.options;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The options of the JVMs that commands start (decision 0034). The launcher script has the same
+ * values for the JVM that it starts, and {@code LauncherTest} compares them.
+ */
+public final class JvmTuning {
+
+  private static final List<String> COMMON =
+      List.of(
+          "--enable-native-access=ALL-UNNAMED",
+          "--sun-misc-unsafe-memory-access=allow",
+          // The profiles in an AOT cache are those of a start, and would mislead the compiler.
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-AOTReplayTraining",
+          "-XX:Tier4MinInvocationThreshold=8000");
+
+  private static final List<String> NODE =
+      List.of(
+          // Delays the C2 compiler until the start is over.
+          "-XX:Tier4InvocationThreshold=30000",
+          "-XX:Tier4CompileThreshold=80000",
+          "-XX:Tier4BackEdgeThreshold=400000",
+          // Relocation would make most pages of the AOT cache private to each node.
+          "-XX:ArchiveRelocationMode=0");
+
+  private static final List<String> DRIVER =
+      List.of(
+          "-XX:Tier4InvocationThreshold=150000",
+          "-XX:Tier4CompileThreshold=500000",
+          "-XX:Tier4BackEdgeThreshold=600000");
+
+  /** Options that set a lower bound for the heap, or that name a file which may do so. */
+  private static final Pattern INITIAL_HEAP =
+      Pattern.compile(
+          "(-Xm[sn]|-XX:((Min|Initial)(HeapSize|RAM)|NewSize|VMOptionsFile=|Flags=)|@).*");
+
+  private JvmTuning() {}
+
+  /**
+   * Returns the options of a node. Its heap starts small unless the user has chosen otherwise,
+   * because the JVM's default is 1/64 of the memory, which the start fills with garbage.
+   *
+   * @param others the other options that are in effect
+   */
+  public static List<String> forNode(List<String> others) {
+    var options = new ArrayList<>(COMMON);
+    options.addAll(NODE);
+    if (others.stream().noneMatch(INITIAL_HEAP.asMatchPredicate())) {
+      options.add("-Xms48m");
+    }
+    return List.copyOf(options);
+  }
+
+  /** Returns the options of a program that runs on a worker's machine. */
+  public static List<String> forDriver() {
+    var options = new ArrayList<>(COMMON);
+    options.addAll(DRIVER);
+    return List.copyOf(options);
+  }
+}
