@@ -47,6 +47,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   enum Command implements LocalMessage {
     CHANGED,
     PROGRESSED,
+    PUSH,
     TICK
   }
 
@@ -58,6 +59,11 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   private final Object replicatorTick;
   private final GossipSchedule schedule = new GossipSchedule();
   private final GossipTargets<Address> targets = new GossipTargets<>();
+
+  /** The members by the events so far, which {@code cluster.state()} may not have seen yet. */
+  private final Set<Address> members = new HashSet<>();
+
+  private boolean pushQueued;
 
   /** Creates the actor. It restarts immediately and without limit, and ticks after each start. */
   static Behavior<Command> create(NodeManager nodes) {
@@ -84,12 +90,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
         .subscriptions()
         .tell(
             Subscribe.create(
-                context.messageAdapter(
-                    ClusterDomainEvent.class,
-                    event ->
-                        event instanceof ClusterEvent.MemberEvent
-                            ? Command.PROGRESSED
-                            : Command.CHANGED),
+                context.messageAdapter(ClusterDomainEvent.class, this::toCommand),
                 ClusterDomainEvent.class));
     context.getSelf().tell(Command.CHANGED);
   }
@@ -97,14 +98,49 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   @Override
   public Behavior<Command> onMessage(Command command) {
     switch (command) {
-      case CHANGED -> onChanged();
+      case CHANGED -> {
+        onChanged();
+        if (isSmall()) {
+          tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
+        }
+      }
+      case PUSH -> push();
       case PROGRESSED -> {
         schedule.onProgress();
         onChanged();
+        if (isSmall() && !pushQueued) {
+          pushQueued = true;
+          getContext().getSelf().tell(Command.PUSH);
+        }
       }
       case TICK -> onTick();
     }
     return this;
+  }
+
+  private Command toCommand(ClusterDomainEvent event) {
+    if (!(event instanceof ClusterEvent.MemberEvent changed)) {
+      return Command.CHANGED;
+    }
+    if (changed instanceof ClusterEvent.MemberRemoved) {
+      members.remove(changed.member().address());
+    } else {
+      members.add(changed.member().address());
+    }
+    return Command.PROGRESSED;
+  }
+
+  private boolean isSmall() {
+    return GossipSchedule.isSmall(members.size());
+  }
+
+  /** Sends a change to all members at once, which is cheap only in a small cluster. */
+  private void push() {
+    pushQueued = false;
+    members.stream()
+        .filter(each -> !each.equals(cluster.selfAddress()))
+        .forEach(each -> tellCluster(new InternalClusterAction.SendGossipTo(each)));
+    tellCluster(InternalClusterAction.LeaderActionsTick$.MODULE$);
   }
 
   private void onChanged() {

@@ -62,10 +62,15 @@ final class GossipSchedule {
    */
   boolean adapt(int members, int slowdown) {
     int before = pace;
-    large = members > MEMBERS_PER_STEP;
+    large = !isSmall(members);
     behind = slowdown > 1;
     pace = Math.clamp(Math.ceilDiv(members, MEMBERS_PER_STEP), 1, MAX_STEPS) * slowdown;
     return pace != before;
+  }
+
+  /** Tests if a cluster is so small that each change is sent to all members without a tick. */
+  static boolean isSmall(int members) {
+    return members <= MEMBERS_PER_STEP;
   }
 
   /** Records that a member was added or removed, or has a new status. */
