@@ -73,6 +73,11 @@ public final class RecordFormat<T> {
     return new Encoding(bytes, writer.isExtended(), writer.types().asMap());
   }
 
+  /** Encodes a message without decoding it again. */
+  public byte[] encodeUnchecked(T value) {
+    return serialize(new TreeWriter(new UnknownComponents(false)).write(value, declared, root));
+  }
+
   private byte[] serialize(@Nullable Object tree) {
     try {
       return LeafValues.CBOR.writeValueAsBytes(tree);

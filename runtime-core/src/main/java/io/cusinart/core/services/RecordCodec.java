@@ -46,18 +46,20 @@ public final class RecordCodec<M> implements MessageCodec<M> {
 
   private final List<Class<? extends M>> types;
   private final boolean reusing;
+  private final boolean checking;
   private volatile @Nullable LastEncoding last;
 
-  private RecordCodec(List<Class<? extends M>> types, boolean reusing) {
+  private RecordCodec(List<Class<? extends M>> types, boolean reusing, boolean checking) {
     this.types = types;
     this.reusing = reusing;
+    this.checking = checking;
   }
 
   /** Creates a codec for these classes. A sealed type stands for all its variants. */
   @SafeVarargs
   @SuppressWarnings("varargs") // the array is copied
   public static <M> RecordCodec<M> of(Class<? extends M>... types) {
-    return new RecordCodec<>(List.of(types), false);
+    return new RecordCodec<>(List.of(types), false, true);
   }
 
   /**
@@ -65,7 +67,15 @@ public final class RecordCodec<M> implements MessageCodec<M> {
    * meant for a message that goes to many nodes. Its messages must be deeply immutable.
    */
   public RecordCodec<M> reusingLastEncoding() {
-    return new RecordCodec<>(types, true);
+    return new RecordCodec<>(types, true, checking);
+  }
+
+  /**
+   * Returns a codec that does not decode each message again to see if it reads back equal. It is
+   * meant for frequent messages whose round trip a test has checked.
+   */
+  public RecordCodec<M> withoutRoundTripCheck() {
+    return new RecordCodec<>(types, reusing, false);
   }
 
   /** Encodes the message to measure it, since the size of a record is not known otherwise. */
@@ -112,8 +122,11 @@ public final class RecordCodec<M> implements MessageCodec<M> {
     return new Encoded(index + 1, encode(message, types.get(index)));
   }
 
-  private static <T> byte[] encode(Object message, Class<T> type) {
-    return new RecordFormat<>(type).encode(type.cast(message)).bytes();
+  private <T> byte[] encode(Object message, Class<T> type) {
+    var format = new RecordFormat<>(type);
+    return checking
+        ? format.encode(type.cast(message)).bytes()
+        : format.encodeUnchecked(type.cast(message));
   }
 
   @Override

@@ -21,9 +21,10 @@ final class BlockProtocol {
   static final PeerProtocol<Call, Answer> PROTOCOL =
       new PeerProtocol<>(
           BlockUsage.SERVICE,
-          RecordCodec.of(
-              Read.class, Release.class, Reconcile.class, Measure.class, Recomputing.class),
-          RecordCodec.of(Data.class, Runs.class, Usage.class),
+          RecordCodec.<Call>of(
+                  Read.class, Release.class, Reconcile.class, Measure.class, Recomputing.class)
+              .withoutRoundTripCheck(),
+          RecordCodec.<Answer>of(Data.class, Runs.class, Usage.class).withoutRoundTripCheck(),
           new PeerProtocol.Limits(Duration.ofSeconds(10), 10_000, 4 << 20, 64L << 20));
 
   private BlockProtocol() {}

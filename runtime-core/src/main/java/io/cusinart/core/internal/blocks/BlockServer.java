@@ -40,6 +40,7 @@ import java.util.stream.Gatherers;
 final class BlockServer {
 
   private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration RELEASE_DELAY = Duration.ofMillis(10);
   private static final String EVENT = "recompute";
   private static final int MAX_EVENT_CHARS = 500;
 
@@ -47,6 +48,7 @@ final class BlockServer {
   private final BlockStore store;
   private final Supplier<BlockUsage> usage;
   private final PeerClient<Call, Answer> client;
+  private final ReleaseBatcher releases;
   private volatile Predicate<TaskId> needed = _ -> true;
 
   /** Used by one call of the listener at a time. */
@@ -61,6 +63,10 @@ final class BlockServer {
     this.usage = usage;
     this.client =
         kernel.peers().register(BlockProtocol.PROTOCOL, PeerHandler.blocking(this::answer));
+    this.releases =
+        new ReleaseBatcher(
+            flush -> kernel.scheduler().after(RELEASE_DELAY, flush),
+            (holder, runs) -> client.call(holder, new Release(runs)));
     var _ = kernel.membership().onChange(this::onMembership);
     reconcileLater();
   }
@@ -119,7 +125,7 @@ final class BlockServer {
     if (holder.id().equals(kernel.membership().now().self().id())) {
       runs.forEach(store::release);
     } else {
-      pagesOf(runs).forEach(page -> client.call(holder, new Release(page)));
+      releases.add(holder, runs);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.cusinart.core.internal.blocks;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.cusinart.api.TaskId;
 import io.cusinart.core.Fuzz;
 import io.cusinart.core.services.MessageCodec;
@@ -44,6 +46,12 @@ final class BlockProtocolTest {
 
   private static <M> void fuzz(String name, MessageCodec<M> codec, List<M> messages)
       throws InterruptedException {
+    // The codecs of this protocol do not check the round trip themselves.
+    for (M message : messages) {
+      assertThat(codec.read(new ProtobufReader(encode(codec, message))))
+          .usingRecursiveComparison()
+          .isEqualTo(message);
+    }
     Fuzz.of(
             name,
             messages.stream().map(message -> encode(codec, message)),
