@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 public enum BenchmarkedSystem {
   /** This project, in this build. */
   CUSINART("Cusinart", List.of()),
+  /** This project as a library under plain {@code java}, whose driver is a member too. */
+  EMBEDDED("Cusinart, embedded", List.of()),
   /** The community edition. */
   HAZELCAST(
       "Hazelcast",
@@ -119,7 +121,7 @@ public enum BenchmarkedSystem {
 
   /** Returns true for all systems but this project. */
   boolean isPeer() {
-    return this != CUSINART;
+    return this != CUSINART && this != EMBEDDED;
   }
 
   /** Returns its class path; for this project, that of this JVM. */

@@ -33,7 +33,10 @@ public final class CusinartPeer implements Peer {
   @Override
   public List<String> settings() {
     return List.of(
-        "the driver is a client node (cusinart.node.worker = off), which runs no task",
+        LaunchedPeer.isCurrentProcess()
+            ? "members are `cusinart node`, with the launcher's options and AOT caches; the driver is"
+                + " `cusinart submit --local`, which starts when they are up and calls Cusinart.connect()"
+            : "Cusinart.start under plain java, without an AOT cache; the driver is a member that runs no task",
         "ExecutionEngine.submit with Options.DEFAULT; what a dead node had is sent again by the"
             + " engine, three attempts in all",
         String.format(
@@ -42,8 +45,7 @@ public final class CusinartPeer implements Peer {
             MemberAddress.bodyThreads()),
         "bulk: ExecutionEngine.map over an endless iterable, unlimited demand",
         "cusinart.transport.compression = none, as the payload is random;"
-            + " cusinart.serialization.max-bytes = 2MiB; other settings are defaults; all members are seeds;"
-            + " no AOT cache, as no peer has one");
+            + " cusinart.serialization.max-bytes = 2MiB; other settings are defaults; all members are seeds");
   }
 
   @Override
@@ -53,7 +55,10 @@ public final class CusinartPeer implements Peer {
 
   @Override
   public PeerDriver drive(MemberAddress address) {
-    return new Driver(Cusinart.start(settings(address).asClient()));
+    return new Driver(
+        LaunchedPeer.isCurrentProcess()
+            ? Cusinart.connect()
+            : Cusinart.start(settings(address).asClient()));
   }
 
   private static NodeSettings settings(MemberAddress address) {

@@ -5,6 +5,7 @@ import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.benchmarks.harness.TaskKind;
 import io.cusinart.benchmarks.measure.BenchJvms;
+import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -115,6 +116,9 @@ final class PeersJvms implements AutoCloseable {
       String number = Integer.toString(i);
       members.add(start("member-" + i, false, own -> List.of("member", number, ports, own)));
     }
+    if (plan.usesLauncher(system)) {
+      members.forEach(LaunchedPeer::awaitUp);
+    }
     String pids = join(members.stream().map(JavaProcess::pid).toList());
     return start(
         "driver",
@@ -139,14 +143,19 @@ final class PeersJvms implements AutoCloseable {
   private JavaProcess start(String name, boolean driver, Arguments arguments) {
     try {
       Path own = Files.createDirectory(jvms.directory().resolve(name));
+      List<String> words = arguments.create(own.toString());
+      JavaCommand command =
+          plan.usesLauncher(system)
+              ? LaunchedPeer.command(new Launcher(plan.home()), words)
+              : JavaCommand.of(PeerMain.class)
+                  .withClassPath(system.classPath(plan.home()))
+                  .withArgs(words);
       return jvms.start(
-          JavaCommand.of(PeerMain.class)
+          command
               .withName(system.title() + " " + name)
-              .withClassPath(system.classPath(plan.home()))
               .plusJvmArgs(system.jvmArgs())
               .plusJvmArgs("-D%s=%s".formatted(TaskKind.IN_DRIVER, driver))
-              .withDirectory(own)
-              .withArgs(arguments.create(own.toString())));
+              .withDirectory(own));
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }

@@ -44,6 +44,12 @@ public record PeersPlan(
     }
   }
 
+  /** Tests if the {@code cusinart} command starts the processes of a system. */
+  boolean usesLauncher(BenchmarkedSystem system) {
+    return system == BenchmarkedSystem.CUSINART
+        && (suite == BenchmarkSuite.TASKS || suite == BenchmarkSuite.GRANULARITY);
+  }
+
   /** Returns the rows of the results. */
   List<Metric> metrics() {
     return suite == BenchmarkSuite.JOBS
@@ -98,7 +104,8 @@ public record PeersPlan(
       case TASKS ->
           String.format(
                   Locale.ROOT,
-                  "idle: %.1f s of waiting, then %.1f s; then a warm-up of %.1f s with the loads in turn;",
+                  "idle: %.1f s of waiting, then %.1f s; then a first load of %.1f s, and a warm-up of %.1f s with the loads in turn;",
+                  12 * seconds,
                   4 * seconds,
                   4 * seconds,
                   warmup)

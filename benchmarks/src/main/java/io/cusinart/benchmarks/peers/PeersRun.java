@@ -4,6 +4,7 @@ import io.cusinart.benchmarks.harness.DriverMessage;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.harness.Metric;
 import io.cusinart.benchmarks.measure.Cell;
+import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.testkit.process.ProcessFailure;
 import java.lang.management.ManagementFactory;
 import java.util.EnumSet;
@@ -39,6 +40,9 @@ public final class PeersRun {
 
   /** Runs all measurements. Blocks. */
   public PeersResults run() {
+    if (plan.systems().stream().anyMatch(plan::usesLauncher)) {
+      new Launcher(plan.home()).createCaches(progress);
+    }
     for (int round = 1; round <= plan.rounds(); round++) {
       for (BenchmarkedSystem system : plan.order(round)) {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();

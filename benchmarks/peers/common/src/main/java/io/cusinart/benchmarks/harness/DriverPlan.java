@@ -22,6 +22,16 @@ record DriverPlan(Duration length, long forkedMillis, int victim, List<Long> pid
     return length.multipliedBy(4);
   }
 
+  /** Returns the time for which the members are left alone before their idle load is measured. */
+  Duration rest() {
+    return length.multipliedBy(12);
+  }
+
+  /** Returns the duration of each half of the first load. */
+  Duration firstLoad() {
+    return length.multipliedBy(2);
+  }
+
   Duration bulk() {
     return length.multipliedBy(2);
   }

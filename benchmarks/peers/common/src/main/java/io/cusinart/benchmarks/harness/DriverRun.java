@@ -47,6 +47,12 @@ final class DriverRun {
     results.describeSystem(peer.version(), peer.settings());
     results.runStep(
         "idle", this::measureIdle, Metric.IDLE_CPU, Metric.IDLE_MEMORY, Metric.IDLE_THREADS);
+    results.runStep(
+        "first load",
+        () -> measureFirstLoad(driver),
+        Metric.FIRST_BODIES_RATE,
+        Metric.FIRST_BODIES_CPU,
+        Metric.FIRST_NO_OPS);
     results.runStep("warm-up", () -> warmUp(driver));
     results.runStep("one at a time", () -> measureLatency(driver), Metric.ONE_P50, Metric.ONE_P99);
     results.runStep(
@@ -78,7 +84,7 @@ final class DriverRun {
   }
 
   private void measureIdle() throws InterruptedException {
-    sleep(plan.idle());
+    sleep(plan.rest());
     CpuReading before = CpuReading.of(plan.pids());
     long fromNanos = System.nanoTime();
     sleep(plan.idle());
@@ -181,12 +187,22 @@ final class DriverRun {
 
   private void measureBodies(PeerDriver driver) throws Exception {
     burns(driver).run(plan.settle());
+    measureBodies(driver, plan.length(), Metric.BODIES_RATE, Metric.BODIES_CPU);
+  }
+
+  private void measureFirstLoad(PeerDriver driver) throws Exception {
+    measureBodies(driver, plan.firstLoad(), Metric.FIRST_BODIES_RATE, Metric.FIRST_BODIES_CPU);
+    results.put(Metric.FIRST_NO_OPS, noOps(driver, 64).run(plan.firstLoad()));
+  }
+
+  private void measureBodies(PeerDriver driver, Duration length, Metric rate, Metric cpu)
+      throws Exception {
     CpuReading before = CpuReading.of(allPids());
     ClosedLoop<Long> loop = burns(driver);
-    double perSecond = loop.run(plan.length());
+    double perSecond = loop.run(length);
     double nanos = CpuReading.of(allPids()).since(before).toNanos();
-    results.put(Metric.BODIES_RATE, perSecond);
-    results.put(Metric.BODIES_CPU, (nanos - loop.sum()) / 1e3 / Math.max(1, loop.completed()));
+    results.put(rate, perSecond);
+    results.put(cpu, (nanos - loop.sum()) / 1e3 / Math.max(1, loop.completed()));
   }
 
   private void measureBulk(PeerDriver driver) throws Exception {

@@ -9,13 +9,21 @@ public enum Metric {
   IDLE_CPU(
       "idle: CPU a node",
       "ms/s",
-      "user and system time for each member and second, before any task was submitted, measured after"
-          + " an idle period of the same length"),
+      "user and system time for each member and second, before any task was submitted"),
   IDLE_MEMORY(
       "idle: resident a node",
       "MB",
       "VmRSS of a member at that time, in 10^6 bytes; the mean of all"),
   IDLE_THREADS("idle: threads a node", "", "threads of a member at that time; the mean of all"),
+  FIRST_BODIES_RATE(
+      "first load: tasks of 1 ms",
+      "1/s",
+      "the first tasks of the new JVMs, without any warm-up, with 64 in flight"),
+  FIRST_BODIES_CPU(
+      "  CPU outside task code, each",
+      "µs",
+      "CPU time of driver and members less that of the tasks' code, for each of those tasks"),
+  FIRST_NO_OPS("then no-ops, 64 in flight", "1/s", "the second half of the first load"),
   ONE_P50(
       "no-op, one at a time: p50",
       "µs",

@@ -1,0 +1,51 @@
+package io.cusinart.benchmarks.measure;
+
+import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.testkit.process.JavaProcess;
+import io.cusinart.testkit.process.ProcessGroup;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.security.CodeSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The {@code cusinart} command of a checkout, with its JVM options and AOT caches. Immutable.
+ *
+ * @param home the project's directory
+ */
+public record Launcher(Path home) {
+
+  private static final Duration TRAINING_TIMEOUT = Duration.ofMinutes(30);
+
+  /** Returns a command with these arguments. Its JVM arguments go into {@code CUSINART_OPTS}. */
+  public JavaCommand command(List<String> arguments) {
+    return JavaCommand.of("cusinart")
+        .withJava(home.resolve("benchmarks/through-launcher").toAbsolutePath())
+        .withArgs(arguments);
+  }
+
+  /** Creates the AOT caches if they are missing, so that no training disturbs a run. Blocks. */
+  public void createCaches(Consumer<String> progress) {
+    try (ProcessGroup group = ProcessGroup.open()) {
+      JavaProcess process =
+          group.start(
+              command(List.of("--version")).withEnvironment("CUSINART_TRAINING", "foreground"));
+      process.onLine(progress);
+      if (process.awaitExit(TRAINING_TIMEOUT) != 0) {
+        throw new IllegalStateException("the AOT caches were not created: " + process.lines());
+      }
+    }
+  }
+
+  /** Returns the jar or folder of a class, for the option {@code --lib}. */
+  public static String libraryOf(Class<?> type) {
+    CodeSource source = type.getProtectionDomain().getCodeSource();
+    try {
+      return Path.of(source.getLocation().toURI()).toString();
+    } catch (URISyntaxException malformed) {
+      throw new IllegalStateException(malformed);
+    }
+  }
+}
