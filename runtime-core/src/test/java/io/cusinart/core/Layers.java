@@ -23,7 +23,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.history", "internal.memory"),
           Set.of("internal.debug"),
           Set.of("engine", "routing", "internal.code"),
-          Set.of("internal.lineage"),
+          Set.of("internal.lineage", "internal.fallback"),
           Set.of("internal.blocks"),
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
@@ -36,7 +36,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
           Set.of("security", "datadir", "configuration", "internal.handles"),
           Set.of("internal.seeds"),
-          Set.of("settings"),
+          Set.of("settings", "internal.mailbox"),
           Set.of("services", "json", "internal.files", "internal.exit"),
           Set.of("records", "program", "internal.heap"));
 

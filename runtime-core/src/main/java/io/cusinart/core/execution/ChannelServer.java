@@ -57,6 +57,8 @@ public final class ChannelServer implements StreamHandler {
    */
   static final int MAX_GRANTS = 10_000;
 
+  private static final String THIN_PREFIX = "thin:";
+
   private static final String RESTARTED =
       "the executor has restarted since it granted this channel; ask it for another one";
 
@@ -198,6 +200,11 @@ public final class ChannelServer implements StreamHandler {
         .put(greeting(NO_TOKEN, incarnation, maxReplyBytes))
         .put(path)
         .array();
+  }
+
+  /** Returns the text that a thin client sends in its greeting instead of an actor path. */
+  public static String thinReplyAddress(long client) {
+    return THIN_PREFIX + client;
   }
 
   @Override

@@ -4,10 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.mailbox.Dispatcher;
+import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
-import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.serialization.WireMessage;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.HealthSettings;
@@ -16,24 +17,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.PreRestart;
-import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks the health of workers: asks them for their load periodically, answers the same request of
@@ -47,20 +41,26 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>A check is a call over a channel. If the call fails or takes half a round, the check is sent
  * as the actor message {@link AskLoad}, so that a worker is not suspected for a broken channel. In
- * a larger cluster, calls get more time, and {@link FirstContacts} limits these messages.
+ * a larger cluster, calls get more time, and {@link FirstContacts} limits these messages. A thin
+ * client has only calls, and waits longer for them. Used only by its mailbox.
  */
-public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.Command> {
+public final class HealthMonitor implements Mailbox.Receiver<HealthMonitor.Command> {
 
-  /** The name of this actor, by which other nodes address it. */
+  private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+
+  /** The name of the actor to which other nodes send {@link AskLoad}. */
   public static final String NAME = "health-monitor";
 
   /** The number of rounds from one check of an idle neighbor to the next. */
   static final int IDLE_ROUNDS = 5;
 
+  /** The number of rounds for which a late reply counts if there are no actor messages. */
+  private static final int CALL_ROUNDS = 10;
+
   public sealed interface Command {}
 
   /** Requests the load of this node. Answered with a {@link LoadReport}. */
-  public record AskLoad(ActorRef<LoadReport> replyTo) implements Command, WireMessage {
+  public record AskLoad(ActorRef<LoadReport> replyTo) implements WireMessage {
 
     public AskLoad {
       requireNonNull(replyTo, "replyTo");
@@ -68,42 +68,43 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
   }
 
   /** An answer. {@code calledMillis} is empty for the answer to an actor message. */
-  private record Answered(LoadReport report, OptionalLong calledMillis)
-      implements Command, LocalMessage {}
+  private record Answered(LoadReport report, OptionalLong calledMillis) implements Command {}
 
-  private record Refresh(CompletableFuture<Void> answered) implements Command, LocalMessage {}
+  private record Refresh(CompletableFuture<Void> answered) implements Command {}
 
-  private enum WatchListGrew implements Command, LocalMessage {
+  private enum WatchListGrew implements Command {
     INSTANCE
   }
 
-  private record Called(CompletableFuture<LoadReport> reply) implements Command, LocalMessage {}
+  private record Called(CompletableFuture<LoadReport> reply) implements Command {}
 
-  private record CallFailed(long incarnation) implements Command, LocalMessage {}
+  private record CallFailed(long incarnation) implements Command {}
 
-  private record NodesChanged(List<NodeInfo> nodes) implements Command, LocalMessage {}
+  private record NodesChanged(List<NodeInfo> nodes) implements Command {}
 
-  private enum Round implements Command, LocalMessage {
+  private enum Round implements Command {
     INSTANCE
   }
 
   /**
    * The collaborators of a monitor. Other nodes and placement are functions, so that tests can
    * replace them.
+   *
+   * @param askLoad sends {@link AskLoad} to a worker, whose answer must go to {@link
+   *     #receiveAnswer}; empty without an actor system
    */
   public record Collaborators(
       NodeManager nodes,
       MetricsCollector metrics,
-      Function<NodeInfo, ActorRef<Command>> monitorOf,
+      Optional<Consumer<NodeInfo>> askLoad,
       Consumer<LoadReport> reports,
       HealthReports healthReports) {}
 
   private final Supplier<HealthSettings> settings;
-  private final TimerScheduler<Command> timers;
+  private final Mailbox<Command> self;
   private Duration interval;
   private final Collaborators collaborators;
   private final BiFunction<NodeInfo, Duration, CompletionStage<LoadReport>> call;
-  private final ActorRef<LoadReport> loadReportAdapter;
   private final NodeDirectory.Listening nodeListener;
   private final Registration watchListener;
   private final Map<Long, MonitoredNode> monitored = new HashMap<>();
@@ -116,36 +117,28 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
    * round, so a new interval applies after the current one. It restarts immediately and without
    * limit; the counts of answered and unanswered checks then start from zero. Without a monitor,
    * the node would appear dead to all others.
-   */
-  public static Behavior<Command> create(
-      Supplier<HealthSettings> settings, Collaborators collaborators) {
-    return create(
-        settings,
-        collaborators,
-        (_, _) -> CompletableFuture.failedStage(new UnsupportedOperationException("no channels")));
-  }
-
-  /**
-   * Creates a monitor that prefers calls to actor messages.
    *
    * @param call checks a worker; its stage fails if there is no reply within the given time
    */
-  public static Behavior<Command> create(
+  public static Mailbox<Command> start(
+      Dispatcher dispatcher,
       Supplier<HealthSettings> settings,
       Collaborators collaborators,
       BiFunction<NodeInfo, Duration, CompletionStage<LoadReport>> call) {
-    return Behaviors.<Command>supervise(
-            Behaviors.setup(context ->
-                Behaviors.withTimers(
-                    timers -> new HealthMonitor(context, timers, settings, collaborators, call))))
-        .onFailure(SupervisorStrategy.restart());
+    return Mailbox.start(
+        NAME, dispatcher, self -> new HealthMonitor(self, settings, collaborators, call));
+  }
+
+  /** Passes the answer to an {@link AskLoad} to the monitor. */
+  public static void receiveAnswer(Mailbox<Command> monitor, LoadReport report) {
+    monitor.tell(new Answered(report, OptionalLong.empty()));
   }
 
   /**
-   * Answers the call of another node. The actor completes the stage, so a node whose actors hang
-   * fails the check.
+   * Answers the call of another node. The monitor completes the stage, so a node whose dispatcher
+   * hangs fails the check.
    */
-  public static CompletionStage<LoadReport> answerCall(ActorRef<Command> monitor) {
+  public static CompletionStage<LoadReport> answerCall(Mailbox<Command> monitor) {
     var reply = new CompletableFuture<LoadReport>();
     monitor.tell(new Called(reply));
     return reply;
@@ -155,38 +148,31 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
    * Checks the workers whose reports are not current. The stage completes when those that are not
    * suspected have answered, which may be never.
    */
-  public static CompletionStage<Void> refresh(ActorRef<Command> monitor) {
+  public static CompletionStage<Void> refresh(Mailbox<Command> monitor) {
     var answered = new CompletableFuture<Void>();
     monitor.tell(new Refresh(answered));
     return answered;
   }
 
   private HealthMonitor(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Mailbox<Command> self,
       Supplier<HealthSettings> settings,
       Collaborators collaborators,
       BiFunction<NodeInfo, Duration, CompletionStage<LoadReport>> call) {
-    super(context);
     this.call = call;
-    this.timers = timers;
+    this.self = self;
     this.settings = settings;
     this.interval = settings.get().checkInterval();
-    timers.startTimerWithFixedDelay(Round.INSTANCE, interval);
+    self.startPeriodicTimer(Round.INSTANCE, interval);
     this.collaborators = collaborators;
-    this.loadReportAdapter =
-        context.messageAdapter(
-            LoadReport.class, report -> new Answered(report, OptionalLong.empty()));
-    ActorRef<Command> self = context.getSelf();
     this.nodeListener = collaborators.nodes().onChange(nodes -> self.tell(new NodesChanged(nodes)));
     this.watchListener =
         collaborators.nodes().watchList().onAdded(() -> self.tell(WatchListGrew.INSTANCE));
   }
 
   @Override
-  public Behavior<Command> onMessage(Command command) {
-    return switch (command) {
-      case AskLoad(ActorRef<LoadReport> replyTo) -> onAskLoad(replyTo);
+  public void onMessage(Command command) {
+    switch (command) {
       case Answered(LoadReport report, var calledMillis) -> onAnswered(report, calledMillis);
       case Refresh(CompletableFuture<Void> answered) -> onRefresh(answered);
       case WatchListGrew _ -> onWatchListGrew();
@@ -194,35 +180,25 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
       case CallFailed(long incarnation) -> onCallFailed(incarnation);
       case NodesChanged(List<NodeInfo> nodes) -> onNodesChanged(nodes);
       case Round _ -> onRound();
-    };
-  }
-
-  /** Removes the listeners when the actor stops or restarts. */
-  @Override
-  public Behavior<Command> onSignal(Signal signal) {
-    if (signal instanceof PreRestart || signal instanceof PostStop) {
-      nodeListener.close();
-      watchListener.close();
     }
-    return this;
   }
 
-  private Behavior<Command> onAskLoad(ActorRef<LoadReport> replyTo) {
-    replyTo.tell(ownReport());
-    return this;
+  @Override
+  public void onStop(boolean restarting) {
+    nodeListener.close();
+    watchListener.close();
   }
 
-  private Behavior<Command> onCalled(CompletableFuture<LoadReport> reply) {
+  private void onCalled(CompletableFuture<LoadReport> reply) {
     // Runs here, and fails the call if the report cannot be created.
     var _ = reply.completeAsync(this::ownReport, Runnable::run);
-    return this;
   }
 
   private LoadReport ownReport() {
     return collaborators.metrics().read().with(collaborators.healthReports().own());
   }
 
-  private Behavior<Command> onAnswered(LoadReport report, OptionalLong calledMillis) {
+  private void onAnswered(LoadReport report, OptionalLong calledMillis) {
     MonitoredNode node = monitored.get(report.incarnation());
     if (node != null) {
       updateHealth(node, node.health.recordSuccess(settings.get()));
@@ -236,7 +212,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         sendAdmittedMessages();
       }
     }
-    return this;
   }
 
   /**
@@ -262,11 +237,11 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     return collaborators.healthReports().clock().millis();
   }
 
-  private Behavior<Command> onNodesChanged(List<NodeInfo> nodes) {
+  private void onNodesChanged(List<NodeInfo> nodes) {
     neighbors = collaborators.nodes().neighborsOf(collaborators.metrics().incarnation());
     var stillMonitored = new HashMap<Long, MonitoredNode>();
     for (NodeInfo node : nodes) {
-      if (node.worker() && node.state() != NodeState.JOINING && node.state() != NodeState.DOWN) {
+      if (isMonitored(node)) {
         MonitoredNode known = monitored.get(node.incarnation());
         stillMonitored.put(node.incarnation(), known == null ? startMonitoring(node) : known);
       }
@@ -276,7 +251,15 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     collaborators.healthReports().others().retainAll(monitored.keySet());
     firstContacts.retainAll(monitored.keySet());
     sendAdmittedMessages();
-    return this;
+  }
+
+  /** A worker without a profile can be used and checked only with actor messages. */
+  private boolean isMonitored(NodeInfo node) {
+    return node.worker()
+        && node.state() != NodeState.JOINING
+        && node.state() != NodeState.DOWN
+        && (collaborators.askLoad().isPresent()
+            || collaborators.nodes().profileOf(node.incarnation()).isPresent());
   }
 
   /**
@@ -309,7 +292,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     return neighbors.contains(node.info.incarnation()) || isSelf(node.info.incarnation());
   }
 
-  private Behavior<Command> onRound() {
+  private void onRound() {
     long nowNanos = System.nanoTime();
     // If this node was paused or starved, answers may be waiting that it has not read yet.
     boolean onTime = nowNanos - roundNanos < interval.multipliedBy(2).plusSeconds(1).toNanos();
@@ -329,7 +312,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         node.takeIdleReport().ifPresent(this::replaceStaleReport);
       }
     }
-    return this;
   }
 
   private void replaceStaleReport(LoadReport idle) {
@@ -337,14 +319,13 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     collaborators.healthReports().others().remove(idle.incarnation());
   }
 
-  private Behavior<Command> onWatchListGrew() {
+  private void onWatchListGrew() {
     monitored.values().stream()
         .filter(each -> !each.isAwaited() && each.isOutdated() && isInUse(each))
         .forEach(this::check);
-    return this;
   }
 
-  private Behavior<Command> onRefresh(CompletableFuture<Void> answered) {
+  private void onRefresh(CompletableFuture<Void> answered) {
     Set<Long> suspected = collaborators.nodes().suspectedFor(Set.of(Suspicion.values()));
     List<MonitoredNode> outdated =
         monitored.values().stream()
@@ -355,7 +336,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
         CompletableFuture.allOf(
                 outdated.stream().map(MonitoredNode::nextAnswer).toArray(CompletableFuture[]::new))
             .thenRun(() -> answered.complete(null));
-    return this;
   }
 
   /** Restarts the timer if the interval in the settings, or the node's slowdown, has changed. */
@@ -363,7 +343,7 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
     Duration now = settings.get().checkInterval().multipliedBy(collaborators.nodes().slowdown());
     if (!now.equals(interval)) {
       interval = now;
-      timers.startTimerWithFixedDelay(Round.INSTANCE, now);
+      self.startPeriodicTimer(Round.INSTANCE, now);
     }
   }
 
@@ -374,7 +354,6 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
       sendAskLoad(node);
       return;
     }
-    ActorRef<Command> self = getContext().getSelf();
     var calledMillis = OptionalLong.of(nowMillis());
     var _ =
         call.apply(node.info, callTimeout())
@@ -390,18 +369,20 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
    * Few workers are sent such a message at once, so the late replies of the others must count.
    */
   private Duration callTimeout() {
+    if (collaborators.askLoad().isEmpty()) {
+      return interval.multipliedBy(CALL_ROUNDS);
+    }
     Duration half = interval.dividedBy(2);
     return monitored.size() <= FirstContacts.MAX_PENDING + 1
         ? half
         : half.plus(interval.multipliedBy(settings.get().failures() - 1L));
   }
 
-  private Behavior<Command> onCallFailed(long incarnation) {
+  private void onCallFailed(long incarnation) {
     MonitoredNode node = monitored.get(incarnation);
-    if (node != null && firstContacts.request(incarnation)) {
+    if (node != null && collaborators.askLoad().isPresent() && firstContacts.request(incarnation)) {
       sendAskLoad(node);
     }
-    return this;
   }
 
   private void sendAdmittedMessages() {
@@ -413,24 +394,20 @@ public final class HealthMonitor extends AbstractMatchingBehavior<HealthMonitor.
 
   private void sendAskLoad(MonitoredNode node) {
     node.onMessageSent(nowMillis());
-    collaborators.monitorOf().apply(node.info).tell(new AskLoad(loadReportAdapter));
+    collaborators.askLoad().ifPresent(each -> each.accept(node.info));
   }
 
   private void updateHealth(MonitoredNode node, NodeHealth newHealth) {
     boolean before = node.health.trusted();
     node.health = newHealth;
     if (before && !newHealth.trusted()) {
-      getContext()
-          .getLog()
-          .warn(
-              "Node [{}] did not answer [{}] health checks and is suspected",
-              node.info.id(),
-              settings.get().failures());
+      LOG.warn(
+          "Node [{}] did not answer [{}] health checks and is suspected",
+          node.info.id(),
+          settings.get().failures());
       collaborators.nodes().suspect(node.info.incarnation(), Suspicion.UNHEALTHY);
     } else if (!before && newHealth.trusted()) {
-      getContext()
-          .getLog()
-          .info("Node [{}] answers health checks again and is no longer suspected", node.info.id());
+      LOG.info("Node [{}] answers health checks again and is no longer suspected", node.info.id());
       collaborators.nodes().trust(node.info.incarnation(), Suspicion.UNHEALTHY);
     }
   }

@@ -7,10 +7,10 @@ import io.cusinart.core.facts.Fact;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.routing.SubmitterActor;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -26,7 +26,7 @@ final class NodeFacts {
   private final NodeManager nodes;
   private final SharedSettings settings;
   private final Cluster cluster;
-  private final ActorRef<SubmitterActor.Command> submitterActor;
+  private final Consumer<Collection<Fact>> listener;
   private final ActorRef<ClusterFacts.Command> clusterFacts;
   private final NodeDirectory.Listening registration;
   private Set<Long> known = Set.of();
@@ -44,12 +44,12 @@ final class NodeFacts {
       Fact.OfNode self,
       NodeManager nodes,
       SharedSettings settings,
-      ActorRef<SubmitterActor.Command> submitterActor) {
+      Consumer<Collection<Fact>> listener) {
     this.self = self;
     this.nodes = nodes;
     this.settings = settings;
     this.cluster = Cluster.get(context.getSystem());
-    this.submitterActor = submitterActor;
+    this.listener = listener;
     this.clusterFacts = context.spawn(ClusterFacts.create(this::applyFacts), ClusterFacts.NAME);
     this.registration =
         nodes.onChange(seen -> {
@@ -72,7 +72,7 @@ final class NodeFacts {
         nodes.markDraining(node.incarnation());
       }
     }
-    submitterActor.tell(new SubmitterActor.FactsKnown(facts));
+    listener.accept(facts);
     settings.applyFacts(facts);
   }
 

@@ -2,28 +2,22 @@ package io.cusinart.core.node;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.core.engine.ClusterExecutionEngine;
 import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.facts.ClusterFacts;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.HealthMonitor;
-import io.cusinart.core.health.MetricsCollector;
-import io.cusinart.core.health.WorkerPoolLoad;
+import io.cusinart.core.internal.fallback.ArteryFallback;
+import io.cusinart.core.internal.mailbox.PekkoDispatcher;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.plugins.StartProgress;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.routing.SubmitterActor;
-import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.settings.KernelSettings;
-import io.cusinart.core.submission.ClusterViewBuilder;
-import io.cusinart.core.submission.OutstandingWork;
-import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.transport.StreamManager;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,10 +25,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -49,9 +44,6 @@ import org.apache.pekko.cluster.typed.Subscribe;
  * when the node is a member. Each child restarts under its own supervision strategy.
  */
 final class NodeGuardian {
-
-  /** The longest time for which a request for the status waits for the reports of the workers. */
-  private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(2);
 
   /** Delay before the facts are requested again, longer than the timeout of a read. */
   private static final Duration FACTS_RETRY_DELAY = Duration.ofSeconds(5);
@@ -76,7 +68,6 @@ final class NodeGuardian {
   private final NodeDependencies dependencies;
   private final KernelSettings kernel;
   private final NodeManager nodes;
-  private final OutstandingWork outstanding = new OutstandingWork();
   private final AtomicReference<ExecutionEngine> engine = new AtomicReference<>();
   private final StreamManager streams;
   private final NodeDiagnostics diagnostics;
@@ -156,85 +147,44 @@ final class NodeGuardian {
     ActorRef<DeathWitness.Command> witness =
         MembershipActors.start(
             context, nodes, streams, diagnostics.pingProtocol(), kernel.cluster());
-    if (!self.worker()) {
-      // A client is started in order to submit tasks.
-      nodes.watchList().addAll();
-    }
-    Optional<WorkerPools> pools =
-        self.worker() ? Optional.of(createWorkerPools(self)) : Optional.empty();
-    MetricsCollector metrics = pools.map(WorkerPools::metrics).orElseGet(() -> clientMetrics(self));
-    var views = new ClusterViewBuilder(self.id(), outstanding);
-
-    PendingTasks submissions = createPendingTasks(self, views);
-    ActorRef<SubmitterActor.Command> submitterActor =
-        startSubmitter(submissions, views, pools, witness);
-    ActorRef<HealthMonitor.Command> monitor = startHealthMonitor(metrics, submitterActor);
-    ClusterExecutionEngine started = createEngine(submissions);
+    var fallback = new ArteryFallback(context, nodes, witness);
+    SubmissionPath path = startSubmissionPath(self, fallback, cluster);
+    Incarnation.Components components = path.components();
+    engine.set(components.engine());
     var facts =
         new NodeFacts(
-            context, describeSelf(self), nodes, dependencies.live().shared(), submitterActor);
+            context, describeSelf(self), nodes, dependencies.live().shared(), path::applyFacts);
     cleanups.add(facts::close);
-    cleanups.add(
-        dependencies
-            .live()
-            .onChange(
-                each -> each.execution().submission().hedgeBudget(),
-                next -> started.setHedgeBudget(next.execution().submission().hedgeBudget())));
-    var components =
-        new Incarnation.Components(
-            dependencies.live().now(),
-            self,
-            nodes,
-            views,
-            started,
-            pools,
-            () -> refreshLoads(monitor, submitterActor));
     onStarted.accept(components, cluster);
     cluster
         .subscriptions()
         .tell(
             Subscribe.create(
                 context.messageAdapter(SelfUp.class, BecameMember::new), SelfUp.class));
-    return running(ready, components, facts, submitterActor);
+    return running(ready, facts, path, fallback);
   }
 
-  private ActorRef<SubmitterActor.Command> startSubmitter(
-      PendingTasks submissions,
-      ClusterViewBuilder views,
-      Optional<WorkerPools> pools,
-      ActorRef<DeathWitness.Command> witness) {
-    Optional<SubmitterActor.ChannelParts> channelParts =
-        taskStreams()
-            .map(each -> new SubmitterActor.ChannelParts(each, maxMessageBytes(), witness));
+  private SubmissionPath startSubmissionPath(
+      NodeInfo self, ArteryFallback fallback, Cluster cluster) {
+    ActorSystem<?> system = context.getSystem();
     ActorRef<Command> guardian = context.getSelf();
-    return context.spawn(
-        SubmitterActor.create(
-            submissions,
-            new SubmitterActor.Dependencies(
-                views, nodes, pools, channelParts, fact -> guardian.tell(new Publish(fact)))),
-        "submitter");
-  }
-
-  /** The echo follows the reports through the mailbox of the actor that stores them. */
-  private static CompletionStage<Void> refreshLoads(
-      ActorRef<HealthMonitor.Command> monitor, ActorRef<SubmitterActor.Command> submitterActor) {
-    var stored = new CompletableFuture<Void>();
-    var _ =
-        HealthMonitor.refresh(monitor)
-            .thenRun(() -> submitterActor.tell(new SubmitterActor.Echo(stored)));
-    return stored.completeOnTimeout(null, REFRESH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private ClusterExecutionEngine createEngine(PendingTasks submissions) {
-    var created =
-        new ClusterExecutionEngine(
-            submissions,
-            dependencies.scheduler().get(),
-            nodes,
-            dependencies.programs().submitters(),
-            kernel);
-    engine.set(created);
-    return created;
+    ActorRef<Object> responder = context.spawn(HealthResponder.create(), HealthMonitor.NAME);
+    Consumer<NodeInfo> askLoad =
+        worker ->
+            MembershipActors.actorOf(system, nodes, worker, HealthMonitor.NAME)
+                .tell(new HealthMonitor.AskLoad(responder.narrow()));
+    var environment =
+        new SubmissionPath.Environment(
+            new PekkoDispatcher(system),
+            fallback,
+            Optional.of(askLoad),
+            worker -> answersCalls(cluster, worker),
+            self.worker() ? Optional.of(createWorkerPools(self)) : Optional.empty(),
+            fact -> guardian.tell(new Publish(fact)));
+    var path = new SubmissionPath(dependencies, nodes, streams, diagnostics, self, environment);
+    cleanups.add(path::close);
+    responder.tell(new HealthResponder.Attach(path.healthMonitor()));
+    return path;
   }
 
   private Fact.OfNode describeSelf(NodeInfo self) {
@@ -248,9 +198,9 @@ final class NodeGuardian {
    */
   private Behavior<Command> running(
       CompletableFuture<Incarnation.Components> ready,
-      Incarnation.Components components,
       NodeFacts facts,
-      ActorRef<SubmitterActor.Command> submitterActor) {
+      SubmissionPath path,
+      ArteryFallback fallback) {
     return Behaviors.receive(Command.class)
         .onMessage(
             BecameMember.class,
@@ -263,8 +213,8 @@ final class NodeGuardian {
             _ -> {
               if (!ready.isDone()) {
                 facts.startPublishing();
-                startExecutor(components, submitterActor);
-                ready.complete(components);
+                startExecutor(path, fallback);
+                ready.complete(path.components());
               }
               return Behaviors.same();
             })
@@ -284,7 +234,7 @@ final class NodeGuardian {
         .onMessage(
             Echo.class,
             echo -> {
-              submitterActor.tell(new SubmitterActor.Echo(echo.heard()));
+              path.echo(echo.heard());
               return Behaviors.same();
             })
         .onSignal(
@@ -332,68 +282,22 @@ final class NodeGuardian {
   }
 
   /** Starts the executor of a worker. Does nothing for a client. */
-  private void startExecutor(
-      Incarnation.Components components, ActorRef<SubmitterActor.Command> submitterActor) {
-    components.pools().ifPresent(pools -> startExecutor(components.self(), pools, submitterActor));
+  private void startExecutor(SubmissionPath path, ArteryFallback fallback) {
+    NodeInfo self = path.components().self();
+    path.components()
+        .pools()
+        .ifPresent(pools -> path.addLocalExecutor(fallback.refTo(spawnExecutor(self, pools))));
   }
 
-  private void startExecutor(
-      NodeInfo self, WorkerPools pools, ActorRef<SubmitterActor.Command> submitterActor) {
+  private ActorRef<TaskExecutor.Command> spawnExecutor(NodeInfo self, WorkerPools pools) {
     Optional<ChannelServer> server =
         taskStreams()
             .map(each -> ChannelServer.create(each, self.incarnation(), maxMessageBytes()));
     server.ifPresent(each -> cleanups.add(each::close));
     StartProgress services = dependencies.registries().services().progress();
     server.ifPresent(each -> each.refuseUntil(services.gateForTasks()));
-    submitterActor.tell(
-        new SubmitterActor.ExecutorStarted(
-            context.spawn(
-                TaskExecutor.create(pools, server, nodes),
-                TaskExecutor.nameFor(self.incarnation()))));
-  }
-
-  private MetricsCollector clientMetrics(NodeInfo self) {
-    return new MetricsCollector(
-        self.incarnation(), kernel.execution()::effectiveCpuThreads, () -> WorkerPoolLoad.IDLE);
-  }
-
-  private PendingTasks createPendingTasks(NodeInfo self, ClusterViewBuilder views) {
-    return new PendingTasks(
-        new PendingTasks.Dependencies(
-            self.incarnation(),
-            kernel.execution(),
-            dependencies.scheduler(),
-            CostModel.create(kernel.scheduling()),
-            outstanding,
-            views,
-            dependencies.budget(),
-            dependencies.stateMachines()),
-        diagnostics.metrics());
-  }
-
-  private ActorRef<HealthMonitor.Command> startHealthMonitor(
-      MetricsCollector metrics, ActorRef<SubmitterActor.Command> submitterActor) {
-    var surroundings =
-        new HealthMonitor.Collaborators(
-            nodes,
-            metrics,
-            this::monitorOf,
-            report -> submitterActor.tell(new SubmitterActor.LoadArrived(report)),
-            diagnostics.healthReports());
-    Cluster cluster = Cluster.get(context.getSystem());
-    HealthProtocol protocol = diagnostics.healthProtocol();
-    ActorRef<HealthMonitor.Command> monitor =
-        context.spawn(
-            HealthMonitor.create(
-                () -> dependencies.live().kernel().health(),
-                surroundings,
-                (worker, timeout) ->
-                    kernel.transport().enabled() && answersCalls(cluster, worker)
-                        ? protocol.check(worker, timeout)
-                        : HealthProtocol.unavailable()),
-            HealthMonitor.NAME);
-    protocol.setReporter(() -> HealthMonitor.answerCall(monitor));
-    return monitor;
+    return context.spawn(
+        TaskExecutor.create(pools, server, nodes), TaskExecutor.nameFor(self.incarnation()));
   }
 
   private static boolean answersCalls(Cluster cluster, NodeInfo worker) {
@@ -403,10 +307,6 @@ final class NodeGuardian {
       }
     }
     return false;
-  }
-
-  private ActorRef<HealthMonitor.Command> monitorOf(NodeInfo node) {
-    return MembershipActors.actorOf(context.getSystem(), nodes, node, HealthMonitor.NAME);
   }
 
   /** Returns the size limit of a task or result, including its message header. */

@@ -14,7 +14,7 @@ import java.util.Locale;
  * <p>If the channel closes during a send, the request takes the fallback if it is small enough.
  * Otherwise it is lost, like a request in transit, which a later status query detects.
  *
- * @param fallback route through the executor's actor
+ * @param fallback the route without a channel
  */
 record ChannelRoute(CommunicationChannel<Request, Reply> channel, ExecutorRoute fallback)
     implements ExecutorRoute {

@@ -1,13 +1,14 @@
 package io.cusinart.core.routing;
 
 import io.cusinart.core.execution.ChannelServer;
-import io.cusinart.core.execution.TaskExecutor;
-import io.cusinart.core.execution.TaskExecutor.ChannelOffered;
-import io.cusinart.core.membership.DeathWitness;
+import io.cusinart.core.internal.fallback.ChannelOffer;
+import io.cusinart.core.internal.fallback.ExecutorFallback;
+import io.cusinart.core.internal.fallback.ExecutorRef;
+import io.cusinart.core.internal.mailbox.Dispatcher;
+import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.transport.CloseReason;
 import io.cusinart.core.transport.CommunicationChannel;
 import io.cusinart.core.transport.NegotiationFailure;
@@ -21,26 +22,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.PreRestart;
-import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a channel open to each executor in use. If a channel breaks without being closed and the
  * node's port refuses connections, the node is {@linkplain DisconnectionSuspicions suspected}
- * immediately.
+ * immediately. Used only by its mailbox.
  */
-public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSupervisor.Command> {
+public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervisor.Command> {
 
+  private static final Logger LOG = LoggerFactory.getLogger(ChannelSupervisor.class);
   private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
   private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(2);
@@ -48,7 +41,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
   /** The longest interval of attempts to open a channel to a member that is still starting. */
   private static final Duration MAX_START_POLL = Duration.ofMillis(400);
 
-  /** The messages that this actor accepts. */
+  /** The messages that a supervisor accepts. */
   public sealed interface Command {}
 
   /**
@@ -59,42 +52,40 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
    */
   record OpenChannel(
       long incarnation,
-      ActorRef<TaskExecutor.Command> executor,
-      Optional<Supplier<CompletionStage<ChannelOffered>>> directOffer)
-      implements Command, LocalMessage {
-    OpenChannel(long incarnation, ActorRef<TaskExecutor.Command> executor) {
+      ExecutorRef executor,
+      Optional<Supplier<CompletionStage<ChannelOffer>>> directOffer)
+      implements Command {
+    OpenChannel(long incarnation, ExecutorRef executor) {
       this(incarnation, executor, Optional.empty());
     }
   }
 
   /** Closes the channel to an executor that is gone or no longer needed. */
-  record CloseChannel(long incarnation) implements Command, LocalMessage {}
+  record CloseChannel(long incarnation) implements Command {}
 
-  private record Offered(ChannelOffered offer) implements Command, LocalMessage {}
+  /** An offer, from an executor or from its profile. */
+  record Offered(ChannelOffer offer) implements Command {}
 
-  private record Opened(ChannelOffered offer, CommunicationChannel<Request, Reply> channel)
-      implements Command, LocalMessage {}
+  private record Opened(ChannelOffer offer, CommunicationChannel<Request, Reply> channel)
+      implements Command {}
 
-  private record NotOpened(ChannelOffered offer, Throwable failure)
-      implements Command, LocalMessage {}
+  private record NotOpened(ChannelOffer offer, Throwable failure) implements Command {}
 
   private record Closed(
       long incarnation, CommunicationChannel<Request, Reply> channel, CloseReason reason)
-      implements Command, LocalMessage {}
+      implements Command {}
 
-  private record Probed(ChannelOffered offer, StreamManager.Reachability found)
-      implements Command, LocalMessage {}
+  private record Probed(ChannelOffer offer, StreamManager.Reachability found) implements Command {}
 
-  private record RetryConnect(long incarnation) implements Command, LocalMessage {}
+  private record RetryConnect(long incarnation) implements Command {}
 
-  private record OfferTimedOut(long incarnation) implements Command, LocalMessage {}
+  private record OfferTimedOut(long incarnation) implements Command {}
 
-  private record SuspicionExpired(long incarnation) implements Command, LocalMessage {}
+  private record SuspicionExpired(long incarnation) implements Command {}
 
   /**
    * The services that a supervisor needs.
    *
-   * @param replies receives the replies of executors while no channel is open
    * @param onReplies called with the replies of each frame of a channel, on its event loop
    * @param quiet returns whether another request is unlikely to follow soon
    */
@@ -102,16 +93,15 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       StreamManager streams,
       long maxMessageBytes,
       NodeManager nodes,
-      ActorRef<DeathWitness.Command> witness,
-      ActorRef<SubmitterActor.Command> submitter,
-      ActorRef<Reply> replies,
+      ExecutorFallback fallback,
+      Consumer<SubmitterActor.Command> submitter,
       Consumer<List<Reply>> onReplies,
       BooleanSupplier quiet) {}
 
   private static final class Target {
-    final ActorRef<TaskExecutor.Command> executor;
-    final Optional<Supplier<CompletionStage<ChannelOffered>>> directOffer;
-    @Nullable ChannelOffered offer;
+    final ExecutorRef executor;
+    final Optional<Supplier<CompletionStage<ChannelOffer>>> directOffer;
+    @Nullable ChannelOffer offer;
     @Nullable CommunicationChannel<Request, Reply> channel;
     Duration backoff = MIN_BACKOFF;
 
@@ -133,8 +123,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
   }
 
   private final Dependencies dependencies;
-  private final ActorRef<ChannelOffered> offers;
-  private final TimerScheduler<Command> timers;
+  private final Mailbox<Command> self;
   private final TaskChannelConnector connector;
   private final DisconnectionSuspicions<Command> suspicions;
   private final Map<Long, Target> targets = new HashMap<>();
@@ -143,53 +132,40 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
    * Creates a supervisor without channels. It restarts immediately and without limit, and then asks
    * the submitter actor to name the executors again.
    */
-  static Behavior<Command> create(Dependencies dependencies) {
-    return Behaviors.<Command>supervise(
-            Behaviors.setup(context ->
-                Behaviors.withTimers(
-                    timers -> new ChannelSupervisor(context, timers, dependencies))))
-        .onFailure(SupervisorStrategy.restart());
+  static Mailbox<Command> start(Dispatcher dispatcher, Dependencies dependencies) {
+    return Mailbox.start(
+        "channel-supervisor", dispatcher, self -> new ChannelSupervisor(self, dependencies));
   }
 
-  private ChannelSupervisor(
-      ActorContext<Command> context, TimerScheduler<Command> timers, Dependencies dependencies) {
-    super(context);
-    this.timers = timers;
+  private ChannelSupervisor(Mailbox<Command> self, Dependencies dependencies) {
+    this.self = self;
     this.dependencies = dependencies;
-    this.offers = context.messageAdapter(ChannelOffered.class, Offered::new);
-    ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
-    this.connector =
-        new TaskChannelConnector(
-            dependencies, () -> resolver.toSerializationFormat(dependencies.replies()));
+    this.connector = new TaskChannelConnector(dependencies);
     this.suspicions =
-        new DisconnectionSuspicions<>(dependencies.nodes(), timers, SuspicionExpired::new);
-    dependencies.submitter().tell(SubmitterActor.ChannelsReset.INSTANCE);
+        new DisconnectionSuspicions<>(dependencies.nodes(), self, SuspicionExpired::new);
+    dependencies.submitter().accept(SubmitterActor.ChannelsReset.INSTANCE);
   }
 
   @Override
-  public Behavior<Command> onMessage(Command command) {
+  public void onMessage(Command command) {
     switch (command) {
       case OpenChannel request -> onOpenChannel(request);
       case CloseChannel(long incarnation) -> onCloseChannel(incarnation);
-      case Offered(ChannelOffered offer) -> onOffered(offer);
+      case Offered(ChannelOffer offer) -> onOffered(offer);
       case OfferTimedOut(long incarnation) -> onOfferTimedOut(incarnation);
-      case Opened(ChannelOffered offer, var channel) -> onOpened(offer, channel);
-      case NotOpened(ChannelOffered offer, Throwable failure) -> onNotOpened(offer, failure);
+      case Opened(ChannelOffer offer, var channel) -> onOpened(offer, channel);
+      case NotOpened(ChannelOffer offer, Throwable failure) -> onNotOpened(offer, failure);
       case Closed(long incarnation, var channel, CloseReason reason) ->
           onClosed(incarnation, channel, reason);
-      case Probed(ChannelOffered offer, var found) -> onProbed(offer, found);
+      case Probed(ChannelOffer offer, var found) -> onProbed(offer, found);
       case RetryConnect(long incarnation) -> onRetryConnect(incarnation);
       case SuspicionExpired(long incarnation) -> suspicions.expire(incarnation);
     }
-    return this;
   }
 
   @Override
-  public Behavior<Command> onSignal(Signal signal) {
-    if (signal instanceof PostStop || signal instanceof PreRestart) {
-      targets.keySet().forEach(this::closeChannel);
-    }
-    return this;
+  public void onStop(boolean restarting) {
+    targets.keySet().forEach(this::closeChannel);
   }
 
   private void onOpenChannel(OpenChannel request) {
@@ -202,7 +178,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     closeChannel(incarnation);
     targets.remove(incarnation);
     suspicions.forget(incarnation);
-    timers.cancel(incarnation);
+    self.cancelTimer(incarnation);
   }
 
   private void closeChannel(long incarnation) {
@@ -219,15 +195,11 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       target.offer = null;
       target.directOffer.ifPresentOrElse(
           direct -> {
-            var _ = direct.get().thenAccept(offers::tell);
+            var _ = direct.get().thenAccept(offer -> self.tell(new Offered(offer)));
           },
-          () -> askExecutor(target));
-      timers.startSingleTimer(incarnation, new OfferTimedOut(incarnation), OFFER_TIMEOUT);
+          target.executor::requestOffer);
+      self.startSingleTimer(incarnation, new OfferTimedOut(incarnation), OFFER_TIMEOUT);
     }
-  }
-
-  private void askExecutor(Target target) {
-    target.executor.tell(new TaskExecutor.OpenChannel(offers, dependencies.replies()));
   }
 
   /** Requests the channel again, because the request or the offer was lost, or the node is slow. */
@@ -236,20 +208,20 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     requestOffer(incarnation);
   }
 
-  private void onOffered(ChannelOffered offer) {
+  private void onOffered(ChannelOffer offer) {
     Target target = targets.get(offer.incarnation());
     if (target != null
         && target.directOffer.isPresent()
         && offer.token() != ChannelServer.NO_TOKEN) {
       // The executor's actor has answered, so tasks can be sent to it while there is no channel.
       target.started = true;
-      dependencies.submitter().tell(new SubmitterActor.ExecutorAnswered(offer.incarnation()));
+      dependencies.submitter().accept(new SubmitterActor.ExecutorAnswered(offer.incarnation()));
       return;
     }
     if (target == null || target.channel != null || target.offer != null) {
       return;
     }
-    timers.cancel(offer.incarnation());
+    self.cancelTimer(offer.incarnation());
     if (offer.port() == 0) {
       reportSettled(offer.incarnation());
       return;
@@ -258,27 +230,27 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     connect(offer);
   }
 
-  private void connect(ChannelOffered offer) {
-    ActorRef<Command> self = getContext().getSelf();
-    getContext()
-        .pipeToSelf(
-            connector.connect(
+  private void connect(ChannelOffer offer) {
+    var _ =
+        connector
+            .connect(
                 offer,
-                (channel, reason) -> self.tell(new Closed(offer.incarnation(), channel, reason))),
-            (opened, failed) ->
-                failed == null ? new Opened(offer, opened) : new NotOpened(offer, failed));
+                (channel, reason) -> self.tell(new Closed(offer.incarnation(), channel, reason)))
+            .whenComplete((opened, failed) ->
+                self.tell(
+                    failed == null ? new Opened(offer, opened) : new NotOpened(offer, failed)));
   }
 
   /**
    * Returns the target that this offer is for, or null if it was removed or has requested another
    * offer since.
    */
-  private @Nullable Target targetOf(ChannelOffered offer) {
+  private @Nullable Target targetOf(ChannelOffer offer) {
     Target target = targets.get(offer.incarnation());
     return target != null && offer.equals(target.offer) ? target : null;
   }
 
-  private void onOpened(ChannelOffered offer, CommunicationChannel<Request, Reply> channel) {
+  private void onOpened(ChannelOffer offer, CommunicationChannel<Request, Reply> channel) {
     long incarnation = offer.incarnation();
     Target target = targetOf(offer);
     if (target == null || target.channel != null) {
@@ -291,14 +263,11 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
     suspicions.clear(incarnation);
     dependencies
         .submitter()
-        .tell(
-            new SubmitterActor.ChannelUp(
-                incarnation,
-                new ChannelRoute(
-                    channel, new ActorRoute(target.executor, dependencies.replies()))));
+        .accept(
+            new SubmitterActor.ChannelUp(incarnation, new ChannelRoute(channel, target.executor)));
   }
 
-  private void onNotOpened(ChannelOffered offer, Throwable failure) {
+  private void onNotOpened(ChannelOffer offer, Throwable failure) {
     Target target = targetOf(offer);
     if (target == null || target.channel != null) {
       return;
@@ -309,10 +278,10 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
         onStarting(incarnation, target);
         return;
       }
-      askExecutor(target);
+      target.executor.requestOffer();
     }
     reportSettled(incarnation);
-    getContext().getLog().debug("No channel to [{}]: {}", incarnation, failure.getMessage());
+    LOG.debug("No channel to [{}]: {}", incarnation, failure.getMessage());
     switch (kindOf(failure)) {
       case CONNECTION_REFUSED -> onConnectionRefused(offer);
       // The token is no longer valid, so a new executor must be running there.
@@ -337,7 +306,7 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       delay = MAX_START_POLL;
       reportSettled(incarnation);
     }
-    timers.startSingleTimer(incarnation, new RetryConnect(incarnation), delay);
+    self.startSingleTimer(incarnation, new RetryConnect(incarnation), delay);
   }
 
   private static NegotiationFailure.Kind kindOf(Throwable failure) {
@@ -353,8 +322,8 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
       return;
     }
     target.channel = null;
-    dependencies.submitter().tell(new SubmitterActor.ChannelDown(incarnation));
-    getContext().getLog().info("Channel to [{}] closed: {}", channel.peer(), reason.detail());
+    dependencies.submitter().accept(new SubmitterActor.ChannelDown(incarnation));
+    LOG.info("Channel to [{}] closed: {}", channel.peer(), reason.detail());
     switch (reason.kind()) {
       case BROKEN -> probe(incarnation);
       case SILENT -> retryLater(incarnation);
@@ -364,17 +333,17 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
 
   private void probe(long incarnation) {
     Target target = targets.get(incarnation);
-    ChannelOffered offer = target == null ? null : target.offer;
+    ChannelOffer offer = target == null ? null : target.offer;
     if (offer != null) {
-      getContext()
-          .pipeToSelf(
-              connector.probe(offer),
-              (found, failed) ->
-                  new Probed(offer, failed == null ? found : StreamManager.Reachability.SILENT));
+      var _ =
+          connector
+              .probe(offer)
+              .exceptionally(_ -> StreamManager.Reachability.SILENT)
+              .thenAccept(found -> self.tell(new Probed(offer, found)));
     }
   }
 
-  private void onProbed(ChannelOffered offer, StreamManager.Reachability found) {
+  private void onProbed(ChannelOffer offer, StreamManager.Reachability found) {
     Target target = targetOf(offer);
     if (target == null || target.channel != null) {
       return;
@@ -387,12 +356,9 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
   }
 
   /** Handles a refused connection: no process listens on the node's port. */
-  private void onConnectionRefused(ChannelOffered offer) {
+  private void onConnectionRefused(ChannelOffer offer) {
     if (suspicions.suspect(offer.incarnation())) {
-      dependencies
-          .witness()
-          .tell(
-              new DeathWitness.ConnectionRefused(offer.incarnation(), offer.host(), offer.port()));
+      dependencies.fallback().reportRefused(offer);
     }
     retryLater(offer.incarnation());
   }
@@ -400,14 +366,14 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
   private void retryLater(long incarnation) {
     Target target = targets.get(incarnation);
     if (target != null) {
-      timers.startSingleTimer(incarnation, new RetryConnect(incarnation), target.nextBackoff());
+      self.startSingleTimer(incarnation, new RetryConnect(incarnation), target.nextBackoff());
     }
   }
 
   private void requestOfferLater(long incarnation) {
     Target target = targets.get(incarnation);
     if (target != null) {
-      timers.startSingleTimer(incarnation, new OfferTimedOut(incarnation), target.nextBackoff());
+      self.startSingleTimer(incarnation, new OfferTimedOut(incarnation), target.nextBackoff());
     }
   }
 
@@ -420,6 +386,6 @@ public final class ChannelSupervisor extends AbstractMatchingBehavior<ChannelSup
 
   /** Reports that tasks can be sent to the executor, with or without a channel. */
   private void reportSettled(long incarnation) {
-    dependencies.submitter().tell(new SubmitterActor.ChannelSettled(incarnation));
+    dependencies.submitter().accept(new SubmitterActor.ChannelSettled(incarnation));
   }
 }

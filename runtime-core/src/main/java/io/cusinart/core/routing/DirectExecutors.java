@@ -2,7 +2,8 @@ package io.cusinart.core.routing;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.execution.TaskExecutor;
+import io.cusinart.core.internal.fallback.ExecutorFallback;
+import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.submission.PendingTasks;
 import java.time.Duration;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The executors that are known from their nodes' profiles, without any message. Used by one actor.
@@ -29,8 +28,8 @@ final class DirectExecutors {
   private final PendingTasks submissions;
   private final NodeManager nodes;
   private final RoutingTable routes;
-  private final Optional<ActorRef<ChannelSupervisor.Command>> supervisor;
-  private final Function<String, ActorRef<TaskExecutor.Command>> resolver;
+  private final Optional<Mailbox<ChannelSupervisor.Command>> supervisor;
+  private final ExecutorFallback fallback;
 
   /** The request that opens the channel to each executor. */
   private final Map<Long, ChannelSupervisor.OpenChannel> known = new HashMap<>();
@@ -45,21 +44,20 @@ final class DirectExecutors {
    * @param self the incarnation of this node
    * @param supervisor empty if this node has no channels, and finds all executors by the
    *     receptionist
-   * @param resolver returns the actor at a path
    */
   DirectExecutors(
       long self,
       PendingTasks submissions,
       NodeManager nodes,
       RoutingTable routes,
-      Optional<ActorRef<ChannelSupervisor.Command>> supervisor,
-      Function<String, ActorRef<TaskExecutor.Command>> resolver) {
+      Optional<Mailbox<ChannelSupervisor.Command>> supervisor,
+      ExecutorFallback fallback) {
     this.self = self;
     this.submissions = submissions;
     this.nodes = nodes;
     this.routes = routes;
     this.supervisor = supervisor;
-    this.resolver = resolver;
+    this.fallback = fallback;
   }
 
   /** Returns whether the executor of this incarnation is found by its profile. */
@@ -99,18 +97,17 @@ final class DirectExecutors {
 
   private void add(NodeInfo worker) {
     long incarnation = worker.incarnation();
-    var actors = nodes.actorsOf(incarnation);
+    var executor = fallback.find(incarnation);
     var profile = nodes.profileOf(incarnation);
-    if (actors.isPresent() && profile.isPresent()) {
-      var executor = resolver.apply(actors.get() + TaskExecutor.nameFor(incarnation));
+    if (executor.isPresent() && profile.isPresent()) {
       long maxBytes = profile.get().maxMessageBytes();
       known.put(
           incarnation,
           new ChannelSupervisor.OpenChannel(
               incarnation,
-              executor,
+              executor.get(),
               Optional.of(() -> TaskChannelConnector.directOffer(worker, maxBytes))));
-      routes.addDirect(incarnation, executor);
+      routes.addDirect(incarnation, executor.get());
     }
   }
 

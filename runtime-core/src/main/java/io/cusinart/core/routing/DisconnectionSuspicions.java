@@ -1,12 +1,12 @@
 package io.cusinart.core.routing;
 
+import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.membership.Suspicion;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongFunction;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * The suspicions against nodes that refuse connections. Used by one actor.
@@ -35,7 +35,7 @@ final class DisconnectionSuspicions<C> {
   private record TimerKey(long incarnation) {}
 
   private final NodeManager nodes;
-  private final TimerScheduler<C> timers;
+  private final Mailbox<C> timers;
   private final LongFunction<C> expired;
   private final Map<Long, State> states = new HashMap<>();
 
@@ -45,7 +45,7 @@ final class DisconnectionSuspicions<C> {
    *
    * @param expired creates the message on which the actor must call {@link #expire}
    */
-  DisconnectionSuspicions(NodeManager nodes, TimerScheduler<C> timers, LongFunction<C> expired) {
+  DisconnectionSuspicions(NodeManager nodes, Mailbox<C> timers, LongFunction<C> expired) {
     this.nodes = nodes;
     this.timers = timers;
     this.expired = expired;
@@ -84,7 +84,7 @@ final class DisconnectionSuspicions<C> {
   }
 
   private void trust(long incarnation) {
-    timers.cancel(new TimerKey(incarnation));
+    timers.cancelTimer(new TimerKey(incarnation));
     nodes.trust(incarnation, Suspicion.DISCONNECTED);
   }
 }

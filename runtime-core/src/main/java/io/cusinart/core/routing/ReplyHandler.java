@@ -5,6 +5,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.Payload;
@@ -14,7 +15,6 @@ import io.cusinart.core.task.AttemptResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** Passes replies to the pending tasks. Thread-safe. */
@@ -54,7 +54,7 @@ final class ReplyHandler {
    * their threads. Results are handled immediately. All other replies go to the submitter actor,
    * since they may cause a placement, which can run user code.
    */
-  void handleDirectly(Reply reply, ActorRef<SubmitterActor.Command> submitter) {
+  void handleDirectly(Reply reply, Mailbox<SubmitterActor.Command> submitter) {
     if (!handleResult(
         reply,
         load -> submitter.tell(new SubmitterActor.LoadArrived(load)),
@@ -64,7 +64,7 @@ final class ReplyHandler {
   }
 
   /** Handles the replies of one frame of a channel, and sends held tasks, on its event loop. */
-  void handleFrame(List<Reply> replies, ActorRef<SubmitterActor.Command> submitter) {
+  void handleFrame(List<Reply> replies, Mailbox<SubmitterActor.Command> submitter) {
     submissions.completeInBatch(() -> {
       for (Reply reply : replies) {
         handleDirectly(reply, submitter);

@@ -1,8 +1,6 @@
 package io.cusinart.core.routing;
 
-import io.cusinart.core.execution.TaskExecutor;
-import io.cusinart.core.protocol.ActorMessageLimit;
-import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.internal.fallback.ExecutorRef;
 import io.cusinart.core.submission.ExecutorRoute;
 import io.cusinart.core.submission.Routes;
 import java.util.HashMap;
@@ -12,22 +10,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The fastest route to each executor: the worker pools of this node, an open channel, or else the
- * executor's actor. Publishes the routes after each change. Used by one actor.
+ * fallback. Publishes the routes after each change. Used by one actor.
  */
 final class RoutingTable {
 
-  private final ExecutorRegistry<ActorRef<TaskExecutor.Command>> executors;
+  private final ExecutorRegistry<ExecutorRef> executors;
   private final Optional<ExecutorRoute> localPools;
-  private final ActorRef<Reply> replies;
   private final Consumer<Routes> publisher;
   private final Map<Long, ExecutorRoute> channels = new HashMap<>();
 
   /** The executors that were found by their nodes' profiles, and not in the registry. */
-  private final Map<Long, ActorRef<TaskExecutor.Command>> direct = new HashMap<>();
+  private final Map<Long, ExecutorRef> direct = new HashMap<>();
 
   /** Those of them that have not answered since their channel was last wanted. */
   private final Set<Long> opening = new HashSet<>();
@@ -39,16 +35,13 @@ final class RoutingTable {
    * Creates a table of the watched executors in this registry.
    *
    * @param localPools route to the worker pools of this node, if it has any
-   * @param replies receives the replies of executors that are reached through their actor
    */
   RoutingTable(
-      ExecutorRegistry<ActorRef<TaskExecutor.Command>> executors,
+      ExecutorRegistry<ExecutorRef> executors,
       Optional<ExecutorRoute> localPools,
-      ActorRef<Reply> replies,
       Consumer<Routes> publisher) {
     this.executors = executors;
     this.localPools = localPools;
-    this.replies = replies;
     this.publisher = publisher;
   }
 
@@ -64,7 +57,7 @@ final class RoutingTable {
     return downNanos == null ? OptionalLong.empty() : OptionalLong.of(downNanos);
   }
 
-  /** Routes tasks through the executor's actor, because its channel has closed. */
+  /** Routes tasks through the fallback, because its channel has closed. */
   void removeChannel(long incarnation) {
     channels.remove(incarnation);
     downSince.put(incarnation, System.nanoTime());
@@ -72,7 +65,7 @@ final class RoutingTable {
   }
 
   /** Adds an executor that was found by its node's profile. Tasks wait until it has answered. */
-  void addDirect(long incarnation, ActorRef<TaskExecutor.Command> executor) {
+  void addDirect(long incarnation, ExecutorRef executor) {
     direct.put(incarnation, executor);
     setOpening(incarnation, true);
   }
@@ -118,9 +111,7 @@ final class RoutingTable {
     publisher.accept(new Routes(routes));
   }
 
-  private ExecutorRoute routeTo(ActorRef<TaskExecutor.Command> executor) {
-    return localPools
-        .filter(_ -> ActorMessageLimit.isLocal(executor))
-        .orElseGet(() -> new ActorRoute(executor, replies));
+  private ExecutorRoute routeTo(ExecutorRef executor) {
+    return localPools.filter(_ -> executor.isLocal()).orElse(executor);
   }
 }

@@ -2,17 +2,18 @@ package io.cusinart.core.routing;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.core.execution.CarrierThreads;
-import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.fallback.ChannelOffer;
+import io.cusinart.core.internal.fallback.ExecutorFallback;
+import io.cusinart.core.internal.fallback.ExecutorRef;
+import io.cusinart.core.internal.mailbox.Dispatcher;
+import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.internal.monitoring.MemberProfile;
-import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.protocol.ActorMessageLimit;
 import io.cusinart.core.protocol.Reply;
-import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.submission.ClusterViewBuilder;
 import io.cusinart.core.submission.ExecutorRoute;
@@ -20,43 +21,34 @@ import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.transport.StreamManager;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
-import org.apache.pekko.actor.typed.PreRestart;
-import org.apache.pekko.actor.typed.Signal;
-import org.apache.pekko.actor.typed.SupervisorStrategy;
-import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
-import org.apache.pekko.cluster.typed.Cluster;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The actor that submits tasks: it receives the replies of executors and watches them.
+ * Receives the replies of executors and watches them. It is an actor in the sense that only its
+ * {@link Mailbox} calls it, one message at a time; it needs no actor system.
  *
  * <p>It turns replies, deaths, suspicions and time into events of {@link PendingTasks}, and
  * maintains the cluster view that placement reads. The only user code that it runs is a custom
  * balancing strategy or key ownership, when a task is placed again.
  */
-public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActor.Command> {
+public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Command> {
 
+  private static final Logger LOG = LoggerFactory.getLogger(SubmitterActor.class);
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
 
   /** Interval of sweeps while no task is in flight. */
   private static final Duration IDLE_SWEEP_INTERVAL = Duration.ofSeconds(1);
 
   /** The messages that this actor accepts. */
-  public sealed interface Command extends LocalMessage {}
+  public sealed interface Command {}
 
   /** A reply of an executor. */
   record Replied(Reply reply) implements Command {}
@@ -74,7 +66,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
    * This node's own executor has started. This actor registers it with the receptionist if a member
    * needs that.
    */
-  public record ExecutorStarted(ActorRef<TaskExecutor.Command> executor) implements Command {}
+  public record ExecutorStarted(ExecutorRef executor) implements Command {}
 
   /** Completed when the actor handles it, which measures the delay of its mailbox. */
   public record Echo(CompletableFuture<Void> heard) implements Command {}
@@ -95,10 +87,9 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
 
   private record NodesChanged(List<NodeInfo> nodes) implements Command {}
 
-  private record ExecutorsListed(Receptionist.Listing listing) implements Command {}
+  private record ExecutorsListed(Map<Long, ExecutorRef> listing) implements Command {}
 
-  private record ExecutorGone(ActorRef<TaskExecutor.Command> executor, long incarnation)
-      implements Command {}
+  private record ExecutorGone(ExecutorRef executor, long incarnation) implements Command {}
 
   private enum WatchListGrew implements Command {
     INSTANCE
@@ -117,35 +108,34 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   }
 
   /** The services that channels need; without them, tasks travel as actor messages. */
-  public record ChannelParts(
-      StreamManager streams, long maxMessageBytes, ActorRef<DeathWitness.Command> witness) {}
+  public record ChannelParts(StreamManager streams, long maxMessageBytes) {}
 
   /**
    * The services that a submitter needs.
    *
+   * @param incarnation the incarnation of this node
    * @param localPools the worker pools of this node, if it has any
    * @param facts publishes facts that other submitters need too
    */
   public record Dependencies(
+      long incarnation,
       ClusterViewBuilder views,
       NodeManager nodes,
       Optional<WorkerPools> localPools,
       Optional<ChannelParts> channelParts,
+      ExecutorFallback fallback,
       Consumer<Fact> facts) {}
 
-  private final TimerScheduler<Command> timers;
+  private final Mailbox<Command> self;
+  private final long ownIncarnation;
   private final PendingTasks submissions;
   private final ReplyHandler replyHandler;
   private final ClusterViewBuilder views;
   private final NodeManager nodes;
   private final NodeDirectory.Listening listening;
 
-  /** Receives the replies of executors that are reached through their actor. */
-  private final ActorRef<Reply> replies;
-
-  private final Optional<ActorRef<ChannelSupervisor.Command>> channelSupervisor;
-  private final ExecutorRegistry<ActorRef<TaskExecutor.Command>> executors =
-      new ExecutorRegistry<>();
+  private final Optional<Mailbox<ChannelSupervisor.Command>> channelSupervisor;
+  private final ExecutorRegistry<ExecutorRef> executors = new ExecutorRegistry<>();
   private final RoutingTable routes;
   private final DirectExecutors directExecutors;
   private final Registration watching;
@@ -156,85 +146,102 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   private final AtomicReference<@Nullable ExecutorStarted> started;
 
   /** This node's executor, until it is registered with the receptionist. */
-  private Optional<ActorRef<TaskExecutor.Command>> unregistered = Optional.empty();
+  private Optional<ExecutorRef> unregistered = Optional.empty();
 
   /**
    * Creates the submitter actor of one engine. It restarts immediately and without limit, because
    * no task would end without it. The tasks themselves are stored outside the actor.
    */
-  public static Behavior<Command> create(PendingTasks submissions, Dependencies dependencies) {
+  public static Mailbox<Command> start(
+      Dispatcher dispatcher, PendingTasks submissions, Dependencies dependencies) {
     var started = new AtomicReference<@Nullable ExecutorStarted>();
-    return Behaviors.<Command>supervise(
-            Behaviors.setup(context ->
-                Behaviors.withTimers(timers ->
-                    new SubmitterActor(context, timers, submissions, dependencies, started))))
-        .onFailure(SupervisorStrategy.restart());
+    return Mailbox.start(
+        "submitter",
+        dispatcher,
+        self -> new SubmitterActor(self, dispatcher, submissions, dependencies, started));
   }
 
   private SubmitterActor(
-      ActorContext<Command> context,
-      TimerScheduler<Command> timers,
+      Mailbox<Command> self,
+      Dispatcher dispatcher,
       PendingTasks submissions,
       Dependencies dependencies,
       AtomicReference<@Nullable ExecutorStarted> started) {
-    super(context);
     this.started = started;
-    this.timers = timers;
+    this.self = self;
+    this.ownIncarnation = dependencies.incarnation();
     this.submissions = submissions;
     this.views = dependencies.views();
     this.nodes = dependencies.nodes();
     this.replyHandler = new ReplyHandler(submissions, views, dependencies.facts());
-    ActorRef<Command> self = context.getSelf();
     submissions.sweeping().startFrequentSweeps(() -> self.tell(SweepFrequently.INSTANCE));
-    timers.startTimerWithFixedDelay(Sweep.INSTANCE, SWEEP_INTERVAL);
+    self.startPeriodicTimer(Sweep.INSTANCE, SWEEP_INTERVAL);
     submissions.onDispatchNeeded(() -> self.tell(DispatchHeld.INSTANCE));
-    this.replies = context.messageAdapter(Reply.class, Replied::new);
-    this.channelSupervisor = dependencies.channelParts().map(this::startChannelSupervisor);
+    ExecutorFallback fallback = dependencies.fallback();
+    this.channelSupervisor =
+        dependencies
+            .channelParts()
+            .map(parts -> startChannelSupervisor(dispatcher, parts, fallback));
     Optional<ExecutorRoute> localPools =
         dependencies
             .localPools()
             .map(pools -> new LocalRoute(pools, reply -> replyHandler.handleDirectly(reply, self)));
-    this.routes = new RoutingTable(executors, localPools, replies, submissions::updateRoutes);
+    this.routes = new RoutingTable(executors, localPools, submissions::updateRoutes);
     this.directExecutors =
         new DirectExecutors(
-            Cluster.get(context.getSystem()).selfMember().uniqueAddress().longUid(),
-            submissions,
-            nodes,
-            routes,
-            channelSupervisor,
-            ActorRefResolver.get(context.getSystem())::resolveActorRef);
+            ownIncarnation, submissions, nodes, routes, channelSupervisor, fallback);
     this.watching = nodes.watchList().onAdded(() -> self.tell(WatchListGrew.INSTANCE));
     Optional.ofNullable(started.get()).ifPresent(self::tell);
     this.listening = nodes.onChange(list -> self.tell(new NodesChanged(list)));
-    context
-        .getSystem()
-        .receptionist()
-        .tell(
-            Receptionist.subscribe(
-                TaskExecutor.KEY,
-                context.messageAdapter(Receptionist.Listing.class, ExecutorsListed::new)));
+    fallback.setListener(new FallbackListener());
   }
 
-  private ActorRef<ChannelSupervisor.Command> startChannelSupervisor(ChannelParts parts) {
-    ActorRef<Command> self = getContext().getSelf();
-    return getContext()
-        .spawn(
-            ChannelSupervisor.create(
-                new ChannelSupervisor.Dependencies(
-                    parts.streams(),
-                    parts.maxMessageBytes(),
-                    nodes,
-                    parts.witness(),
-                    self,
-                    replies,
-                    frame -> replyHandler.handleFrame(frame, self),
-                    submissions::quiet)),
-            "channel-supervisor");
+  private Mailbox<ChannelSupervisor.Command> startChannelSupervisor(
+      Dispatcher dispatcher, ChannelParts parts, ExecutorFallback fallback) {
+    return ChannelSupervisor.start(
+        dispatcher,
+        new ChannelSupervisor.Dependencies(
+            parts.streams(),
+            parts.maxMessageBytes(),
+            nodes,
+            fallback,
+            self::tell,
+            frame -> replyHandler.handleFrame(frame, self),
+            submissions::quiet));
+  }
+
+  /** Turns the events of the fallback into messages. */
+  private final class FallbackListener implements ExecutorFallback.Listener {
+
+    @Override
+    public void onReply(Reply reply) {
+      self.deliver(new Replied(reply));
+    }
+
+    @Override
+    public void onOffer(ChannelOffer offer) {
+      channelSupervisor.ifPresent(each -> each.tell(new ChannelSupervisor.Offered(offer)));
+    }
+
+    @Override
+    public void onListed(Map<Long, ExecutorRef> listing) {
+      self.tell(new ExecutorsListed(listing));
+    }
+
+    @Override
+    public void onTerminated(long incarnation, ExecutorRef executor) {
+      self.tell(new ExecutorGone(executor, incarnation));
+    }
+
+    @Override
+    public void onStopped() {
+      self.stop();
+    }
   }
 
   @Override
-  public Behavior<Command> onMessage(Command command) {
-    return switch (command) {
+  public void onMessage(Command command) {
+    switch (command) {
       case Replied(Reply reply) -> onReplied(reply);
       case LoadArrived(LoadReport report) -> onLoadArrived(report);
       case ExecutorStarted(var executor) -> onExecutorStarted(executor);
@@ -247,45 +254,39 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
       case WatchListGrew _ -> onWatchListGrew();
       case ChannelsReset _ -> onChannelsReset();
       case NodesChanged(List<NodeInfo> list) -> onNodesChanged(list);
-      case ExecutorsListed(Receptionist.Listing listing) -> onExecutorsListed(listing);
+      case ExecutorsListed(Map<Long, ExecutorRef> listing) -> onExecutorsListed(listing);
       case ExecutorGone(var executor, long incarnation) -> onExecutorGone(executor, incarnation);
       case DispatchHeld _ -> onDispatchHeld();
       case Sweep _ -> onSweep();
       case SweepFrequently _ -> onSweepFrequently();
-    };
+    }
   }
 
   @Override
-  public Behavior<Command> onSignal(Signal signal) {
-    if (signal instanceof PreRestart || signal instanceof PostStop) {
-      listening.close();
-      watching.close();
-    }
-    if (signal instanceof PostStop) {
+  public void onStop(boolean restarting) {
+    listening.close();
+    watching.close();
+    channelSupervisor.ifPresent(Mailbox::stop);
+    if (!restarting) {
       submissions.abandonAll("this node has left the cluster");
     }
-    return this;
   }
 
-  private Behavior<Command> onReplied(Reply reply) {
+  private void onReplied(Reply reply) {
     replyHandler.handle(reply);
-    return this;
   }
 
-  private Behavior<Command> onLoadArrived(LoadReport report) {
+  private void onLoadArrived(LoadReport report) {
     views.updateLoad(report);
-    return this;
   }
 
-  private Behavior<Command> onEcho(CompletableFuture<Void> heard) {
+  private void onEcho(CompletableFuture<Void> heard) {
     heard.complete(null);
-    return this;
   }
 
-  private Behavior<Command> onFactsKnown(Collection<Fact> known) {
+  private void onFactsKnown(Collection<Fact> known) {
     facts = known;
     known.forEach(this::applyFact);
-    return this;
   }
 
   private void applyFact(Fact fact) {
@@ -300,7 +301,7 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
     }
   }
 
-  private Behavior<Command> onNodesChanged(List<NodeInfo> list) {
+  private void onNodesChanged(List<NodeInfo> list) {
     ClusterViewBuilder.Changes changes = views.updateNodes(list);
     changes.trusted().forEach(submissions::nodeTrusted);
     changes.suspected().forEach(submissions::nodeSuspected);
@@ -313,7 +314,6 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
     submissions.clusterChanged();
     watchNewExecutors();
     registerIfNeeded();
-    return this;
   }
 
   private void applyProfile(NodeInfo node) {
@@ -327,42 +327,31 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
   /** A registration is written to all members, so it is omitted while none of them needs it. */
   private void registerIfNeeded() {
     if (unregistered.isPresent() && nodes.hasMemberWithoutProfile()) {
-      getContext()
-          .getSystem()
-          .receptionist()
-          .tell(Receptionist.register(TaskExecutor.KEY, unregistered.get()));
+      unregistered.get().register();
       unregistered = Optional.empty();
     }
   }
 
-  private Behavior<Command> onWatchListGrew() {
+  private void onWatchListGrew() {
     directExecutors.updateChannels();
-    return this;
   }
 
-  private Behavior<Command> onExecutorAnswered(long incarnation) {
+  private void onExecutorAnswered(long incarnation) {
     directExecutors.onAnswered(incarnation);
-    return onChannelSettled(incarnation);
+    onChannelSettled(incarnation);
   }
 
-  private Behavior<Command> onExecutorStarted(ActorRef<TaskExecutor.Command> executor) {
-    TaskExecutor.incarnationOf(executor).ifPresent(owner -> executors.add(owner, executor));
+  private void onExecutorStarted(ExecutorRef executor) {
+    executors.add(ownIncarnation, executor);
     watchNewExecutors();
     started.set(new ExecutorStarted(executor));
     unregistered = Optional.of(executor);
     registerIfNeeded();
-    return this;
   }
 
-  private Behavior<Command> onExecutorsListed(Receptionist.Listing listing) {
-    var listed = new HashMap<Long, ActorRef<TaskExecutor.Command>>();
-    for (ActorRef<TaskExecutor.Command> executor :
-        listing.getAllServiceInstances(TaskExecutor.KEY)) {
-      TaskExecutor.incarnationOf(executor).ifPresent(owner -> listed.put(owner, executor));
-    }
-    executors.replaceListed(listed);
+  private void onExecutorsListed(Map<Long, ExecutorRef> listing) {
+    executors.replaceListed(listing);
     watchNewExecutors();
-    return this;
   }
 
   /**
@@ -383,76 +372,70 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
 
   /** Returns whether this is the executor of this node, which needs no channel. */
   private boolean isLocal(long incarnation) {
-    return executors.find(incarnation).map(ActorMessageLimit::isLocal).orElse(false);
+    return executors.find(incarnation).map(ExecutorRef::isLocal).orElse(false);
   }
 
-  private Behavior<Command> onChannelUp(long incarnation, ExecutorRoute route) {
+  private void onChannelUp(long incarnation, ExecutorRoute route) {
     if (executors.find(incarnation).isEmpty() && !directExecutors.isWanted(incarnation)) {
       // The executor is gone or not needed, and the channel supervisor was told to close the
       // channel.
-      return this;
+      return;
     }
     routes
         .addChannel(incarnation, route)
         .ifPresent(downNanos -> submissions.queryAttempts(incarnation, downNanos));
-    return onChannelSettled(incarnation);
+    onChannelSettled(incarnation);
   }
 
-  private Behavior<Command> onChannelsReset() {
+  private void onChannelsReset() {
     routes.removeAllChannels();
     executors.watched().forEach(this::requestChannel);
     directExecutors.reopenChannels();
-    return this;
   }
 
-  private void requestChannel(long incarnation, ActorRef<TaskExecutor.Command> executor) {
-    if (!ActorMessageLimit.isLocal(executor)) {
+  private void requestChannel(long incarnation, ExecutorRef executor) {
+    if (!executor.isLocal()) {
       channelSupervisor.ifPresent(
           each -> each.tell(new ChannelSupervisor.OpenChannel(incarnation, executor)));
     }
   }
 
-  private Behavior<Command> onChannelDown(long incarnation) {
+  private void onChannelDown(long incarnation) {
     routes.removeChannel(incarnation);
-    return this;
   }
 
   /**
    * The node is made available to placement only now, so that its first task already uses the
    * fastest route.
    */
-  private Behavior<Command> onChannelSettled(long incarnation) {
+  private void onChannelSettled(long incarnation) {
     if (routes.contains(incarnation)) {
       nodes.enrol(incarnation);
       submissions.requestDispatch();
     }
-    return this;
   }
 
-  private void watch(ActorRef<TaskExecutor.Command> executor, long incarnation) {
-    getContext().watchWith(executor, new ExecutorGone(executor, incarnation));
+  private void watch(ExecutorRef executor, long incarnation) {
+    executor.watch();
     requestChannel(incarnation, executor);
   }
 
-  private Behavior<Command> onExecutorGone(
-      ActorRef<TaskExecutor.Command> executor, long incarnation) {
+  private void onExecutorGone(ExecutorRef executor, long incarnation) {
     if (executors.unwatch(incarnation, executor)) {
-      getContext().getLog().debug("Executor [{}] is gone", executor.path());
+      LOG.debug("The executor of [{}] is gone", incarnation);
       routes.removeExecutor(incarnation);
       channelSupervisor.ifPresent(
           each -> each.tell(new ChannelSupervisor.CloseChannel(incarnation)));
       nodes.dismiss(incarnation);
       submissions.nodeGone(incarnation);
     }
-    return this;
   }
 
-  private Behavior<Command> onDispatchHeld() {
+  private void onDispatchHeld() {
     submissions.dispatchHeld();
-    return this;
   }
 
-  private Behavior<Command> onSweep() {
+  private void onSweep() {
     long nowNanos = System.nanoTime();
     submissions.sweep(nowNanos);
     // On a worker, the worker pools perform this check. A client has none.
@@ -464,14 +447,12 @@ public final class SubmitterActor extends AbstractMatchingBehavior<SubmitterActo
     directExecutors.sweep(nowNanos);
     cutOff.update(nodes, nowNanos).forEach(submissions::nodeGone);
     if (submissions.sweeping().maySlowDown(submissions::idle)) {
-      timers.startTimerWithFixedDelay(Sweep.INSTANCE, IDLE_SWEEP_INTERVAL);
+      self.startPeriodicTimer(Sweep.INSTANCE, IDLE_SWEEP_INTERVAL);
     }
-    return this;
   }
 
-  private Behavior<Command> onSweepFrequently() {
+  private void onSweepFrequently() {
     nodes.watchList().addAll();
-    timers.startTimerWithFixedDelay(Sweep.INSTANCE, SWEEP_INTERVAL);
-    return this;
+    self.startPeriodicTimer(Sweep.INSTANCE, SWEEP_INTERVAL);
   }
 }

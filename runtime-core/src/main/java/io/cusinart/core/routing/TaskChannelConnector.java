@@ -2,7 +2,7 @@ package io.cusinart.core.routing;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.core.execution.ChannelServer;
-import io.cusinart.core.execution.TaskExecutor.ChannelOffered;
+import io.cusinart.core.internal.fallback.ChannelOffer;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.Request;
@@ -18,18 +18,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the channels on which executors receive tasks and send replies. Thread-safe. */
 final class TaskChannelConnector {
 
   private final ChannelSupervisor.Dependencies dependencies;
-  private final Supplier<String> repliesPath;
 
-  /** Creates a connector. {@code repliesPath} supplies the path of the actor for replies. */
-  TaskChannelConnector(ChannelSupervisor.Dependencies dependencies, Supplier<String> repliesPath) {
-    this.repliesPath = repliesPath;
+  TaskChannelConnector(ChannelSupervisor.Dependencies dependencies) {
     this.dependencies = dependencies;
   }
 
@@ -39,8 +35,7 @@ final class TaskChannelConnector {
    * @param onClosed called on an event loop when the channel has closed
    */
   CompletionStage<CommunicationChannel<Request, Reply>> connect(
-      ChannelOffered offer,
-      BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed) {
+      ChannelOffer offer, BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed) {
     long incarnation = offer.incarnation();
     return dependencies
         .streams()
@@ -52,38 +47,39 @@ final class TaskChannelConnector {
             stream -> channel(offer, stream, onClosed));
   }
 
-  private byte[] greeting(ChannelOffered offer) {
+  private byte[] greeting(ChannelOffer offer) {
     long maxBytes = dependencies.maxMessageBytes();
     return offer.token() == ChannelServer.NO_TOKEN
-        ? ChannelServer.directGreeting(offer.incarnation(), maxBytes, repliesPath.get())
+        ? ChannelServer.directGreeting(
+            offer.incarnation(), maxBytes, dependencies.fallback().replyAddress())
         : ChannelServer.greeting(offer.token(), offer.incarnation(), maxBytes);
   }
 
   /** Returns the offer that a worker makes by its profile, with its host looked up. */
-  static CompletionStage<ChannelOffered> directOffer(NodeInfo worker, long maxMessageBytes) {
+  static CompletionStage<ChannelOffer> directOffer(NodeInfo worker, long maxMessageBytes) {
     return CompletableFuture.supplyAsync(
         () -> {
           HostPort at = HostPort.of(worker.address());
           var resolved = new InetSocketAddress(at.host(), at.port());
           String host =
               resolved.isUnresolved() ? at.host() : resolved.getAddress().getHostAddress();
-          return new ChannelOffered(
+          return new ChannelOffer(
               worker.incarnation(), host, at.port(), ChannelServer.NO_TOKEN, maxMessageBytes);
         },
         Thread::startVirtualThread);
   }
 
   /** Returns whether a process listens at the address of this offer. */
-  CompletionStage<StreamManager.Reachability> probe(ChannelOffered offer) {
+  CompletionStage<StreamManager.Reachability> probe(ChannelOffer offer) {
     return dependencies.streams().probe(address(offer));
   }
 
-  private static InetSocketAddress address(ChannelOffered offer) {
+  private static InetSocketAddress address(ChannelOffer offer) {
     return new InetSocketAddress(offer.host(), offer.port());
   }
 
   private CommunicationChannel<Request, Reply> channel(
-      ChannelOffered offer,
+      ChannelOffer offer,
       TransportStream stream,
       BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed) {
     var listener = new Listener(onClosed);

@@ -2,9 +2,9 @@
  * Routes between submitters and executors.
  *
  * <p>{@code SubmitterActor} finds and watches the executors, publishes the routes to them and
- * passes their replies to {@code PendingTasks}. An executor can always be reached as an actor.
- * {@code ChannelSupervisor} also keeps a faster channel open to each, and suspects a node when its
- * channel breaks.
+ * passes their replies to {@code PendingTasks}. {@code ChannelSupervisor} keeps a channel open to
+ * each, and suspects a node when its channel breaks. Without a channel, requests take the {@code
+ * ExecutorFallback}. No class here uses Pekko.
  */
 @NullMarked
 package io.cusinart.core.routing;

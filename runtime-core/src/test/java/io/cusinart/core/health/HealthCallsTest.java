@@ -6,13 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.health.HealthMonitor.AskLoad;
+import io.cusinart.core.internal.mailbox.Mailbox;
+import io.cusinart.core.internal.mailbox.PekkoDispatcher;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.settings.HealthSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,6 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,20 +45,20 @@ final class HealthCallsTest {
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
   private final ManualTime clock = ManualTime.get(kit.system());
   private final NodeManager nodes = new NodeManager();
-  private final TestProbe<HealthMonitor.Command> peer = kit.createTestProbe();
+  private final TestProbe<NodeInfo> peer = kit.createTestProbe();
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
   private final List<LoadReport> reports = new CopyOnWriteArrayList<>();
-  private final ActorRef<HealthMonitor.Command> monitor =
-      kit.spawn(
-          HealthMonitor.create(
-              () -> SETTINGS,
-              new HealthMonitor.Collaborators(
-                  nodes,
-                  new MetricsCollector(OWN_INCARNATION, () -> 2, () -> WorkerPoolLoad.IDLE),
-                  _ -> peer.ref(),
-                  reports::add,
-                  new HealthReports(List::of, new PeerHealthReports(), () -> Instant.EPOCH)),
-              (_, timeout) -> call(timeout)));
+  private final Mailbox<HealthMonitor.Command> monitor =
+      HealthMonitor.start(
+          new PekkoDispatcher(kit.system()),
+          () -> SETTINGS,
+          new HealthMonitor.Collaborators(
+              nodes,
+              new MetricsCollector(OWN_INCARNATION, () -> 2, () -> WorkerPoolLoad.IDLE),
+              Optional.of(peer.ref()::tell),
+              reports::add,
+              new HealthReports(List::of, new PeerHealthReports(), () -> Instant.EPOCH)),
+          (_, timeout) -> call(timeout));
 
   private CompletionStage<LoadReport> call(Duration timeout) {
     var call = new Call(timeout, new CompletableFuture<>());
@@ -75,11 +76,13 @@ final class HealthCallsTest {
 
   @AfterEach
   void stopKit() {
+    monitor.stop();
     kit.shutdownTestKit();
   }
 
   private void answerActorMessage() {
-    peer.expectMessageClass(AskLoad.class).replyTo().tell(REPORT);
+    peer.receiveMessage();
+    HealthMonitor.receiveAnswer(monitor, REPORT);
   }
 
   /** Returns the monitor's own report, once it has processed all earlier messages. */
@@ -140,7 +143,7 @@ final class HealthCallsTest {
       nodes.enrol(id);
       nodes.register(
           new NodeInfo(new NodeId("w" + id), id, "h:" + id, Set.of(), true, NodeState.UP), "");
-      peer.expectMessageClass(AskLoad.class);
+      peer.receiveMessage();
     }
     Call first = nextRound();
 

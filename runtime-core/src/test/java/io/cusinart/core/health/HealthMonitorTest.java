@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
-import io.cusinart.core.health.HealthMonitor.AskLoad;
+import io.cusinart.core.internal.mailbox.Mailbox;
+import io.cusinart.core.internal.mailbox.PekkoDispatcher;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.settings.HealthSettings;
@@ -13,7 +14,9 @@ import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,7 +24,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ManualTime;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +43,7 @@ final class HealthMonitorTest {
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
   private final ManualTime clock = ManualTime.get(kit.system());
   private final NodeManager nodes = new NodeManager();
-  private final TestProbe<HealthMonitor.Command> peer = kit.createTestProbe();
+  private final TestProbe<NodeInfo> peer = kit.createTestProbe();
   private final List<LoadReport> reports = new CopyOnWriteArrayList<>();
   private final AtomicBoolean breaks = new AtomicBoolean();
   private final AtomicReference<HealthSettings> live = new AtomicReference<>(SETTINGS);
@@ -52,35 +54,42 @@ final class HealthMonitorTest {
           () -> List.of(HealthIssue.warns("x", "y")),
           heard,
           () -> Instant.ofEpochMilli(wallMillis.get()));
-  private ActorRef<HealthMonitor.Command> monitor;
+  private Mailbox<HealthMonitor.Command> monitor;
 
   @BeforeEach
   void startMonitor() {
     var metrics = new MetricsCollector(1, () -> 2, () -> WorkerPoolLoad.IDLE);
     monitor =
-        kit.spawn(
-            HealthMonitor.create(
-                live::get,
-                new HealthMonitor.Collaborators(
-                    nodes, metrics, _ -> peerOrBreak(), reports::add, healthReports)));
+        HealthMonitor.start(
+            new PekkoDispatcher(kit.system()),
+            live::get,
+            new HealthMonitor.Collaborators(
+                nodes, metrics, Optional.of(this::askOrBreak), reports::add, healthReports),
+            (_, _) ->
+                CompletableFuture.failedStage(new UnsupportedOperationException("no channels")));
     nodes.enrol(INCARNATION);
     nodes.register(new NodeInfo(NODE, INCARNATION, "h:1", Set.of(), true, NodeState.UP), "");
   }
 
   @AfterEach
   void stopKit() {
+    monitor.stop();
     kit.shutdownTestKit();
   }
 
-  private ActorRef<HealthMonitor.Command> peerOrBreak() {
+  private void askOrBreak(NodeInfo worker) {
     if (breaks.getAndSet(false)) {
       throw new IllegalStateException("thrown by the test");
     }
-    return peer.ref();
+    peer.ref().tell(worker);
   }
 
-  private AskLoad receiveRequest() {
-    return (AskLoad) peer.receiveMessage();
+  private void receiveRequest() {
+    assertThat(peer.receiveMessage().id()).isEqualTo(NODE);
+  }
+
+  private void answer(LoadReport report) {
+    HealthMonitor.receiveAnswer(monitor, report);
   }
 
   private static LoadReport report() {
@@ -89,7 +98,8 @@ final class HealthMonitorTest {
 
   @Test
   void loadReportsArePassedToPlacement() {
-    receiveRequest().replyTo().tell(report());
+    receiveRequest();
+    answer(report());
     clock.timePasses(SETTINGS.checkInterval());
     receiveRequest();
 
@@ -104,10 +114,10 @@ final class HealthMonitorTest {
     assertThat(nodes.get(NODE).state()).isEqualTo(NodeState.UP);
 
     clock.timePasses(SETTINGS.checkInterval());
-    AskLoad third = receiveRequest();
+    receiveRequest();
     assertThat(nodes.get(NODE).state()).isEqualTo(NodeState.SUSPECTED);
 
-    third.replyTo().tell(report());
+    answer(report());
     clock.timePasses(SETTINGS.checkInterval());
     receiveRequest();
     assertThat(nodes.get(NODE).state()).isEqualTo(NodeState.UP);
@@ -159,9 +169,9 @@ final class HealthMonitorTest {
   @Test
   void healthReportOfANodeIsKeptWhileItIsAMember() {
     HealthIssue reason = HealthIssue.blocks("disk", "full");
-    AskLoad request = receiveRequest();
+    receiveRequest();
     long askedMillis = wallMillis.getAndAdd(100);
-    request.replyTo().tell(report().with(new HealthReport(askedMillis + 7_000, List.of(reason))));
+    answer(report().with(new HealthReport(askedMillis + 7_000, List.of(reason))));
     clock.timePasses(SETTINGS.checkInterval());
     receiveRequest();
 
@@ -170,7 +180,7 @@ final class HealthMonitorTest {
     assertThat(reports).containsExactly(report());
 
     nodes.forget(INCARNATION);
-    clock.timePasses(SETTINGS.checkInterval());
+    HealthMonitor.answerCall(monitor).toCompletableFuture().join();
     assertThat(heard.reasonsOf(INCARNATION)).isEmpty();
     assertThat(heard.skewsMillis()).isEmpty();
   }
@@ -182,7 +192,8 @@ final class HealthMonitorTest {
     receiveRequest();
     wallMillis.addAndGet(1_000);
     clock.timePasses(SETTINGS.checkInterval());
-    receiveRequest().replyTo().tell(report().with(new HealthReport(firstMillis + 200, List.of())));
+    receiveRequest();
+    answer(report().with(new HealthReport(firstMillis + 200, List.of())));
     clock.timePasses(SETTINGS.checkInterval());
     receiveRequest();
 
@@ -191,7 +202,8 @@ final class HealthMonitorTest {
 
   @Test
   void loadReportOfAnOlderVersionWithoutHealthReportIsAccepted() {
-    receiveRequest().replyTo().tell(report());
+    receiveRequest();
+    answer(report());
     clock.timePasses(SETTINGS.checkInterval());
     receiveRequest();
 
@@ -201,10 +213,8 @@ final class HealthMonitorTest {
 
   @Test
   void healthMonitorAnswersWithItsOwnLoad() {
-    TestProbe<LoadReport> asker = kit.createTestProbe();
-    monitor.tell(new AskLoad(asker.ref()));
+    LoadReport own = HealthMonitor.answerCall(monitor).toCompletableFuture().join();
 
-    LoadReport own = asker.receiveMessage();
     assertThat(own.incarnation()).isEqualTo(1);
     assertThat(own.processors()).isEqualTo(2);
     assertThat(own.heapMaxBytes()).isPositive();

@@ -9,7 +9,6 @@ import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.NodeManager;
-import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.security.TestAuthority;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
@@ -20,7 +19,6 @@ import java.time.InstantSource;
 import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -58,20 +56,9 @@ final class ChannelPeerTest {
         new NodeInfo(new NodeId(wanted), INCARNATION, "h:1", Set.of(), true, NodeState.UP), "");
     nodes.enrol(INCARNATION);
     TestProbe<DeathWitness.Command> witness = kit.createTestProbe();
-    TestProbe<Reply> replies = kit.createTestProbe();
-    ActorRef<ChannelSupervisor.Command> supervisor =
-        kit.spawn(
-            ChannelSupervisor.create(
-                new ChannelSupervisor.Dependencies(
-                    from,
-                    1 << 20,
-                    nodes,
-                    witness.ref(),
-                    submitter.ref(),
-                    replies.ref(),
-                    _ -> {},
-                    () -> true)));
-    supervisor.tell(new ChannelSupervisor.OpenChannel(INCARNATION, executor.ref()));
+    var supervisor =
+        new SupervisorFixture(kit, from, nodes, witness.ref(), submitter.ref(), _ -> {});
+    supervisor.openChannel(INCARNATION, executor.ref());
   }
 
   /** Answers the next request for a channel with an offer that leads to this address. */

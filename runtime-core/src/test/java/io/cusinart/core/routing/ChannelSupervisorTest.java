@@ -47,7 +47,7 @@ final class ChannelSupervisorTest {
   private static final long INCARNATION = -7;
   private static final long OTHER = 8;
   private static final NodeId NODE = new NodeId("worker");
-  private static final long MOST = 1 << 20;
+  private static final long MOST = SupervisorFixture.MAX_MESSAGE_BYTES;
   private static final Duration STEP = Duration.ofSeconds(2);
 
   private final ActorTestKit kit = ActorTestKit.create(ManualTime.config());
@@ -62,14 +62,13 @@ final class ChannelSupervisorTest {
   private final List<NodeState> states = new CopyOnWriteArrayList<>();
   private final TestProbe<TaskExecutor.Command> executor = kit.createTestProbe();
   private final TestProbe<SubmitterActor.Command> submitter = kit.createTestProbe();
-  private final TestProbe<Reply> actorReplies = kit.createTestProbe();
   private final TestProbe<DeathWitness.Command> witness = kit.createTestProbe();
   private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
   private final BlockingQueue<Taken> requests = new LinkedBlockingQueue<>();
   private volatile Consumer<Reply> onReply = replies::add;
   private long most = 2 * MOST;
   private Relay relay;
-  private ActorRef<ChannelSupervisor.Command> supervisor;
+  private SupervisorFixture supervisor;
 
   /** A request that arrived over a channel. */
   private record Taken(Request request, ReplySender replies) {}
@@ -106,17 +105,13 @@ final class ChannelSupervisorTest {
     nodes.enrol(INCARNATION);
     var _ = nodes.onChange(list -> list.forEach(node -> states.add(node.state())));
     supervisor =
-        kit.spawn(
-            ChannelSupervisor.create(
-                new ChannelSupervisor.Dependencies(
-                    submitterStreams,
-                    MOST,
-                    nodes,
-                    witness.ref(),
-                    submitter.ref(),
-                    actorReplies.ref(),
-                    frame -> frame.forEach(reply -> onReply.accept(reply)),
-                    () -> true)));
+        new SupervisorFixture(
+            kit,
+            submitterStreams,
+            nodes,
+            witness.ref(),
+            submitter.ref(),
+            frame -> frame.forEach(reply -> onReply.accept(reply)));
     submitter.expectMessage(SubmitterActor.ChannelsReset.INSTANCE);
   }
 
@@ -166,7 +161,7 @@ final class ChannelSupervisorTest {
   }
 
   private ExecutorRoute open() {
-    supervisor.tell(new ChannelSupervisor.OpenChannel(INCARNATION, executor.ref()));
+    supervisor.openChannel(INCARNATION, executor.ref());
     offer();
     return up();
   }
@@ -187,9 +182,9 @@ final class ChannelSupervisorTest {
   /** Advances the time once the supervisor has handled all earlier messages and timers. */
   private void timePasses(Duration time) {
     TestProbe<TaskExecutor.Command> barrier = kit.createTestProbe();
-    supervisor.tell(new ChannelSupervisor.OpenChannel(OTHER, barrier.ref()));
+    supervisor.openChannel(OTHER, barrier.ref());
     barrier.expectMessageClass(TaskExecutor.OpenChannel.class);
-    supervisor.tell(new ChannelSupervisor.CloseChannel(OTHER));
+    supervisor.closeChannel(OTHER);
     clock.timePasses(time);
   }
 
@@ -377,7 +372,7 @@ final class ChannelSupervisorTest {
   // Fails if the cause of the failure is not unwrapped: an invalid token would be tried for ever.
   @Test
   void supervisorRequestsANewOfferWhenItsTokenIsRejected() {
-    supervisor.tell(new ChannelSupervisor.OpenChannel(INCARNATION, executor.ref()));
+    supervisor.openChannel(INCARNATION, executor.ref());
     executor.expectMessageClass(TaskExecutor.OpenChannel.class).replyTo().tell(offered(123));
     submitter.expectMessage(new SubmitterActor.ChannelSettled(INCARNATION));
 
@@ -390,7 +385,7 @@ final class ChannelSupervisorTest {
 
   private void crashSupervisor() {
     TestProbe<TaskExecutor.Command> strange = kit.createTestProbe();
-    supervisor.tell(new ChannelSupervisor.OpenChannel(OTHER, strange.ref()));
+    supervisor.openChannel(OTHER, strange.ref());
     strange
         .expectMessageClass(TaskExecutor.OpenChannel.class)
         .replyTo()
@@ -427,7 +422,7 @@ final class ChannelSupervisorTest {
   void channelToARemovedExecutorIsClosedAndNotReopened() {
     ExecutorRoute old = open();
 
-    supervisor.tell(new ChannelSupervisor.CloseChannel(INCARNATION));
+    supervisor.closeChannel(INCARNATION);
 
     await("the channel is closed").until(() -> !old.accepts(1));
     timePasses(STEP);
@@ -437,7 +432,7 @@ final class ChannelSupervisorTest {
   // Fails if offers and new channels are not compared with the current ones.
   @Test
   void unsolicitedOfferOpensNoChannel() {
-    supervisor.tell(new ChannelSupervisor.OpenChannel(INCARNATION, executor.ref()));
+    supervisor.openChannel(INCARNATION, executor.ref());
     var asking = executor.expectMessageClass(TaskExecutor.OpenChannel.class).replyTo();
     offerTo(asking);
     ExecutorRoute channel = up();
@@ -450,7 +445,7 @@ final class ChannelSupervisorTest {
 
   @Test
   void executorWithoutChannelsIsUsableAndNotAskedAgain() {
-    supervisor.tell(new ChannelSupervisor.OpenChannel(INCARNATION, executor.ref()));
+    supervisor.openChannel(INCARNATION, executor.ref());
     executor
         .expectMessageClass(TaskExecutor.OpenChannel.class)
         .replyTo()
@@ -463,7 +458,7 @@ final class ChannelSupervisorTest {
 
   @Test
   void executorThatOffersNoChannelInTimeIsUsableAndAskedAgain() {
-    supervisor.tell(new ChannelSupervisor.OpenChannel(INCARNATION, executor.ref()));
+    supervisor.openChannel(INCARNATION, executor.ref());
     executor.expectMessageClass(TaskExecutor.OpenChannel.class);
 
     timePasses(STEP);

@@ -1,21 +1,39 @@
-package io.cusinart.core.routing;
+package io.cusinart.core.internal.fallback;
 
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.protocol.ActorMessageLimit;
 import io.cusinart.core.protocol.AttemptKey;
-import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.submission.ExecutorRoute;
 import java.util.Locale;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * A route through the executor's actor, which is always available.
  *
- * @param replyTo receives the replies
+ * @param replyTo the actor of the {@link ArteryFallback}
  */
-record ActorRoute(ActorRef<TaskExecutor.Command> executor, ActorRef<? super Reply> replyTo)
-    implements ExecutorRoute {
+record ActorRoute(ActorRef<TaskExecutor.Command> executor, ActorRef<Object> replyTo)
+    implements ExecutorRef {
+
+  @Override
+  public boolean isLocal() {
+    return ActorMessageLimit.isLocal(executor);
+  }
+
+  @Override
+  public void requestOffer() {
+    executor.tell(new TaskExecutor.OpenChannel(replyTo, replyTo));
+  }
+
+  @Override
+  public void watch() {
+    replyTo.tell(new ArteryFallback.Watch(this));
+  }
+
+  @Override
+  public void register() {
+    replyTo.tell(new ArteryFallback.Register(this));
+  }
 
   @Override
   public boolean accepts(int bytes) {
