@@ -68,7 +68,7 @@ final class SettingsSchema {
       if (all.hasPath(path)
           && all.getValue(path).unwrapped() instanceof String text
           && !each.getValue().fits(all, path)) {
-        String spelled = TypedValue.normalize(each.getValue(), text);
+        Object spelled = TypedValue.normalize(each.getValue(), text);
         ConfigValue value =
             ConfigValueFactory.fromAnyRef(spelled).withOrigin(all.getValue(path).origin());
         Config changed = typed.withValue(path, value);

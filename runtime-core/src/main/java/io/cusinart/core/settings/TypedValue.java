@@ -4,6 +4,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Normalizes values that people type in various ways, such as {@code "10 Sec"}, {@code "64mb"} and
@@ -32,8 +33,9 @@ final class TypedValue {
 
   /**
    * Returns the text in the form that settings of this type need, or unchanged if there is none.
+   * The elements of a list are separated by commas.
    */
-  static String normalize(KeyType type, String typed) {
+  static Object normalize(KeyType type, String typed) {
     String text = SPACES.matcher(typed).replaceAll(" ").strip();
     String lower = text.toLowerCase(Locale.ROOT);
     return switch (type) {
@@ -41,7 +43,9 @@ final class TypedValue {
       case SWITCH -> lower;
       case TIME -> time(lower);
       case SIZE -> size(lower);
-      case LIST, TEXT -> typed;
+      case LIST ->
+          Stream.of(text.split(",")).map(String::strip).filter(each -> !each.isEmpty()).toList();
+      case TEXT -> typed;
     };
   }
 

@@ -91,6 +91,16 @@ final class ClusterTomlTest {
   }
 
   @Test
+  void listCanBeWrittenAsTextWithCommas() {
+    String text = "node.seeds = 'a:7000, [::1]:7001,'\nnode.labels = ''";
+
+    NodeSettings settings = ClusterToml.parse("cluster.toml", text).alone();
+
+    assertThat(settings.seeds()).containsExactly("a:7000", "[::1]:7001");
+    assertThat(settings.labels()).isEmpty();
+  }
+
+  @Test
   void keyCanBeWrittenInEveryFormOfToml() {
     NodeSettings expected = DEFAULTS.withPort(7);
 
@@ -142,7 +152,8 @@ final class ClusterTomlTest {
           node = 5 | node is a section with keys but is 5
           node.port = -1 | node.port must be 0 to 65535 but is -1
           node.worker = "maybe" | node.worker must be true or false (on or off) but is "maybe"
-          node.seeds = "a:1" | node.seeds must be a list of texts, such as ["a", "b"], but is "a:1"
+          node.seeds = 1 | node.seeds must be a list of texts, such as ["a", "b"], but is 1
+          node.seeds = "a:1,here" | node.seeds must be HOST:PORT with a port of 1 to 65535 but one is [here]
           node.seeds = ["here"] | node.seeds must be HOST:PORT with a port of 1 to 65535 but one is [here]
           node.name = "a b" | node name must be 1 to 64 of A-Z a-z 0-9 . _ - and begin with a letter or digit but is [a b]
           cluster.name = {} | cluster.name must be a text but is {}
