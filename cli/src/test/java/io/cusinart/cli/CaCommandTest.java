@@ -90,6 +90,20 @@ final class CaCommandTest extends CommandFixture {
     assertThat(identity("op").expires()).isBefore(Instant.now().plus(Duration.ofDays(2)));
   }
 
+  @Test
+  void certificateOfReplicasKeepsItsRoleWhenRenewedAndNamesTheNodesThatItCovers() {
+    assertThat(init()).isZero();
+    assertThat(issue("shop-db")).isZero();
+
+    assertThat(issue("shop", "--replicas")).isZero();
+    assertThat(out).contains("that includes shop-db, with");
+    assertThat(issue("shop", "--force")).isZero();
+
+    assertThat(identity("shop").self().roles()).containsExactlyInAnyOrder(Role.NODE, Role.REPLICAS);
+    assertThat(issue("s".repeat(41), "--replicas")).isNotZero();
+    assertThat(err).contains("a name has at most 40 characters");
+  }
+
   /**
    * Fails if a key is written before its permissions are set, or if the directories are open to
    * others.

@@ -5,6 +5,8 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.security.TlsIdentity;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -137,6 +140,20 @@ final class CertificateOptions {
         .orElse(name.value());
   }
 
+  /** Returns the names of the issued certificates that begin with this prefix. */
+  List<String> issuedWithPrefix(String prefix) {
+    try (Stream<Path> folders = Files.list(directory())) {
+      return folders
+          .filter(each -> Files.exists(each.resolve(TlsIdentity.CERTIFICATE_FILE)))
+          .map(each -> each.getFileName().toString())
+          .filter(each -> each.startsWith(prefix))
+          .sorted()
+          .toList();
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException("cannot list " + directory(), unreadable);
+    }
+  }
+
   /** Returns the certificate of a name; empty if there is none, or it is damaged. */
   private Optional<CertificateSummary> issuedTo(NodeId name) {
     try {
@@ -149,11 +166,13 @@ final class CertificateOptions {
 
   private static Role role(String word) {
     return Role.of(word)
+        .filter(role -> role != Role.REPLICAS)
         .orElseThrow(() ->
             new IllegalArgumentException(
                 "--role must be one of %s but is [%s]"
                     .formatted(
                         Arrays.stream(Role.values())
+                            .filter(role -> role != Role.REPLICAS)
                             .map(Role::word)
                             .collect(Collectors.joining(", ")),
                         word)));

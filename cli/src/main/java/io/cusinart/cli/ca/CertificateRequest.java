@@ -1,10 +1,12 @@
 package io.cusinart.cli.ca;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.settings.HostName;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -49,5 +51,21 @@ record CertificateRequest(NodeId name, Set<Role> roles, List<String> hosts, Dura
     }
     return new CertificateRequest(
         name, roles.isEmpty() ? Set.of(Role.NODE) : Set.copyOf(roles), List.copyOf(all), validity);
+  }
+
+  /**
+   * Returns a copy with the role replicas.
+   *
+   * @throws IllegalArgumentException if the name leaves no room for a suffix
+   */
+  CertificateRequest forReplicas() {
+    if (name.value().length() > PeerIdentity.MAX_REPLICAS_NAME) {
+      throw new IllegalArgumentException(
+          "with --replicas, a name has at most %s characters, but [%s] has %s; choose a shorter one"
+              .formatted(PeerIdentity.MAX_REPLICAS_NAME, name, name.value().length()));
+    }
+    var all = new HashSet<>(roles);
+    all.add(Role.REPLICAS);
+    return new CertificateRequest(name, all, hosts, validity);
   }
 }
