@@ -24,7 +24,7 @@ final class DebugPorts implements NodeCommandFactory {
   @Override
   public JavaCommand command(NodeSpec spec) {
     Integer port = ports.get(spec.name());
-    if (port == null || !ServicePorts.isFree(port)) {
+    if (port == null || !PortsFile.isFree(port)) {
       port = FreePorts.pick(1).getFirst();
       ports.put(spec.name(), port);
       out.accept("%s accepts a debugger at 127.0.0.1:%s".formatted(spec.name(), port));

@@ -2,7 +2,6 @@ package io.cusinart.cli.up;
 
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.healing.plan.ProvisionedNode;
-import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;
 import io.cusinart.testkit.process.ProcessGroup;
@@ -43,6 +42,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private final LocalClusterSettings settings;
   private final DirectoryLock lock;
   private final NodeRoster roster;
+  private final PortsFile portsFile;
   private final List<SupervisedNode> nodes;
   private final NodeStatusBoard board;
   private final ProcessGroup group;
@@ -63,6 +63,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     this.settings = settings;
     this.lock = lock;
     this.roster = new NodeRoster(settings.directory());
+    this.portsFile = new PortsFile(settings.directory(), settings.out());
     this.nodes =
         new CopyOnWriteArrayList<>(
             specs(settings, roster.namesToStart(settings.nodes())).stream()
@@ -96,8 +97,8 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     }
   }
 
-  private static List<NodeSpec> specs(LocalClusterSettings settings, List<String> names) {
-    List<Integer> ports = FreePorts.pick(names.size());
+  private List<NodeSpec> specs(LocalClusterSettings settings, List<String> names) {
+    List<Integer> ports = names.stream().map(portsFile::nodePortOf).toList();
     List<String> seeds = ports.stream().map(port -> "127.0.0.1:" + port).toList();
     List<NodeSpec> specs = new ArrayList<>();
     for (int port : ports) {
@@ -273,11 +274,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   void addNode() {
     String name = unusedNames().findFirst().orElseThrow();
     List<Integer> taken = nodes.stream().map(node -> node.spec().port()).toList();
-    int port =
-        FreePorts.pick(taken.size() + 1).stream()
-            .filter(each -> !taken.contains(each))
-            .findFirst()
-            .orElseThrow();
+    int port = portsFile.nodePortOf(name);
     List<String> seeds =
         Stream.concat(taken.stream(), Stream.of(port)).map(each -> "127.0.0.1:" + each).toList();
     SupervisedNode added =

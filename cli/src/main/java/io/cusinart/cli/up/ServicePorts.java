@@ -1,26 +1,14 @@
 package io.cusinart.cli.up;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.typesafe.config.Config;
-import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.internal.plugins.PluginCatalog;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.ProcessFailure;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Adds a port for each service to the commands of nodes. If the settings file has a port, the nodes
@@ -29,21 +17,16 @@ import java.util.regex.Pattern;
  */
 public final class ServicePorts implements NodeCommandFactory {
 
-  // Below the ports of nodes and of outgoing connections, which change at each start.
+  // Below the ports of nodes and of outgoing connections.
   private static final int FIRST = 10_000;
   private static final int LAST = 19_999;
   private static final int ATTEMPTS = 1_000;
 
-  private static final Pattern LINE = Pattern.compile("(node-[0-9]+ \\S+) +([0-9]{5})");
-
   private final NodeCommandFactory direct;
-  private final AtomicFile file;
+  private final PortsFile file;
   private final List<String> services;
   private final Config config;
   private final Consumer<String> out;
-
-  /** The ports by node and setting, such as "node-1 cusinart.kvs.port". */
-  private final Map<String, Integer> ports = new TreeMap<>();
 
   private boolean loaded;
 
@@ -60,7 +43,7 @@ public final class ServicePorts implements NodeCommandFactory {
       Config config,
       Consumer<String> out) {
     this.direct = direct;
-    this.file = new AtomicFile(directory.resolve("ports"));
+    this.file = new PortsFile(directory, out);
     this.services = List.copyOf(services);
     this.config = config;
     this.out = out;
@@ -69,7 +52,7 @@ public final class ServicePorts implements NodeCommandFactory {
   @Override
   public JavaCommand command(NodeSpec spec) {
     if (!loaded) {
-      load();
+      pointOutDisabledServices();
       loaded = true;
     }
     return direct
@@ -81,22 +64,9 @@ public final class ServicePorts implements NodeCommandFactory {
                 .toList());
   }
 
-  /** Reads the file. A line that cannot be read is ignored, and its node gets a new port. */
-  private void load() {
-    try {
-      for (String line : file.read().orElse("").replace("\uFEFF", "").lines().toList()) {
-        Matcher entry = LINE.matcher(line.strip());
-        if (entry.matches() && Integer.parseInt(entry.group(2)) <= 65_535) {
-          ports.put(entry.group(1), Integer.valueOf(entry.group(2)));
-        }
-      }
-    } catch (IOException unreadable) {
-      out.accept(
-          "%s cannot be read as UTF-8 text (%s); the services get new ports"
-              .formatted(file.path(), unreadable));
-    }
-    ports.keySet().stream()
-        .map(entry -> entry.replaceFirst(".* cusinart\\.([^.]*).*", "$1"))
+  private void pointOutDisabledServices() {
+    file.serviceSettings().stream()
+        .map(key -> key.replaceFirst("cusinart\\.([^.]*).*", "$1"))
         .map(section -> PluginCatalog.serviceOf(section, services))
         .distinct()
         .filter(service -> !services.contains(service))
@@ -111,59 +81,17 @@ public final class ServicePorts implements NodeCommandFactory {
     if (!isDefault && config.getInt(key) != 0) {
       return config.getInt(key) + Integer.parseInt(spec.name().substring("node-".length())) - 1;
     }
-    String entry = spec.name() + " " + key;
-    Integer kept = ports.get(entry);
-    if (kept != null && (isFree(kept) || isStillRunning(spec))) {
-      return kept;
-    }
-    int port = pick();
-    if (kept != null) {
-      out.accept(
-          "%s gets port %s for %s, because another program uses %s"
-              .formatted(spec.name(), port, key, kept));
-    }
-    ports.put(entry, port);
-    save();
-    return port;
+    return file.portOf(spec.name(), key, ServicePorts::pick);
   }
 
-  private int pick() {
+  private static int pick(Collection<Integer> taken) {
     return ThreadLocalRandom.current()
         .ints(ATTEMPTS, FIRST, LAST + 1)
-        .filter(port -> !ports.containsValue(port) && isFree(port))
+        .filter(port -> !taken.contains(port) && PortsFile.isFree(port))
         .findFirst()
         .orElseThrow(() ->
             new ProcessFailure(
                 "found no free port from %d to %d; stop processes that listen there"
                     .formatted(FIRST, LAST)));
-  }
-
-  static boolean isFree(int port) {
-    try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-      return true;
-    } catch (IOException _) {
-      return false;
-    }
-  }
-
-  /** Tests if the node's previous process, whose {@code up} was killed, has not exited yet. */
-  private static boolean isStillRunning(NodeSpec spec) {
-    try (var lock =
-        FileChannel.open(spec.directory().resolve("node.lock"), StandardOpenOption.WRITE)) {
-      return lock.tryLock() == null;
-    } catch (IOException _) {
-      return false;
-    }
-  }
-
-  /** Stores the ports. A failure is only reported, because a full disk must not keep nodes down. */
-  private void save() {
-    var text = new StringBuilder();
-    ports.forEach((entry, port) -> text.append(entry).append(' ').append(port).append('\n'));
-    try {
-      file.replace(text.toString().getBytes(UTF_8));
-    } catch (UncheckedIOException failed) {
-      out.accept("the ports may change at the next start: " + failed.getMessage());
-    }
   }
 }

@@ -54,6 +54,21 @@ final class ServicePortsTest {
   }
 
   @Test
+  void nodePortsAreKeptInTheSameFileAsThoseOfServices() {
+    var nodes = new PortsFile(directory, notices::add);
+    int first = nodes.nodePortOf("node-1");
+    int kvs = kvsPort(start("", "kvs"), "node-1");
+    int second = nodes.nodePortOf("node-2");
+
+    var restarted = new PortsFile(directory, notices::add);
+
+    assertThat(restarted.nodePortOf("node-1")).isEqualTo(first).isNotEqualTo(second);
+    assertThat(restarted.nodePortOf("node-2")).isEqualTo(second);
+    assertThat(kvsPort(start("", "kvs"), "node-1")).isEqualTo(kvs);
+    assertThat(notices).isEmpty();
+  }
+
+  @Test
   void configuredPortIsThatOfTheFirstNode() {
     assertThat(kvsPort(start("kvs.port = 7000", "kvs"), "node-3")).isEqualTo(7_002);
   }
