@@ -15,6 +15,7 @@ import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,6 +35,8 @@ public final class ClusterDiscovery implements AutoCloseable {
 
   private final NodeSettings settings;
   private final HostPort address;
+  private final SeedLookup seeds;
+  private final AnnouncedNodes announced = new AnnouncedNodes();
   private final NodeManager nodes;
   private final Optional<DataDirectory> data;
   private final NodeClient client;
@@ -61,6 +64,7 @@ public final class ClusterDiscovery implements AutoCloseable {
       Runnable leave) {
     this.settings = settings;
     this.address = address;
+    this.seeds = new SeedLookup(settings.seeds(), address);
     this.nodes = nodes;
     this.data = data;
     this.client = client;
@@ -70,13 +74,17 @@ public final class ClusterDiscovery implements AutoCloseable {
     this.reunion =
         ClusterReunion.start(
             new ClusterReunion.LocalNode(
-                () -> ownIntroduction.get(), nodes::nodes, this::known, address, this::joinOther),
+                () -> ownIntroduction.get(),
+                nodes::nodes,
+                this::known,
+                seeds,
+                address,
+                this::joinOther),
             client);
   }
 
   private List<HostPort> known() {
-    return Stream.concat(settings.seeds().stream().map(HostPort::of), otherMembers.stream())
-        .toList();
+    return Stream.concat(seeds.latest().addresses().stream(), otherMembers.stream()).toList();
   }
 
   /**
@@ -105,7 +113,9 @@ public final class ClusterDiscovery implements AutoCloseable {
     var candidate =
         new ClusterJoiner.Candidate(
             introduction(cluster),
-            settings.seeds().stream().map(HostPort::of).toList(),
+            address,
+            seeds,
+            announced,
             Stream.concat(invitation.stream(), otherMembers.stream()).distinct().toList(),
             settings.kernel().cluster().formAfter(),
             rejoining);
@@ -126,6 +136,7 @@ public final class ClusterDiscovery implements AutoCloseable {
   /** Records that the node is a member, and stores the other members' addresses from now on. */
   public void onJoined() {
     invitation = Optional.empty();
+    announced.clear();
     reunion.resetAge();
     var members = new RejoinSeeds(address, otherMembers, System.nanoTime());
     memberListener.set(nodes.onChange(seen -> storeMembers(members, seen)));
@@ -148,10 +159,20 @@ public final class ClusterDiscovery implements AutoCloseable {
 
   /** Returns a handler that answers invitations of other clusters and passes the rest on. */
   public OperatorService.RequestHandler withInvitations(OperatorService.RequestHandler next) {
-    return request ->
-        request instanceof OperatorRequest.Invite invite && settings.kernel().cluster().comeBack()
-            ? reunion.answerInvite(invite)
-            : next.handle(request);
+    return request -> {
+      if (!(request instanceof OperatorRequest.Invite invite)) {
+        return next.handle(request);
+      }
+      Optional<Introduction> searching = ownIntroduction.get().filter(self -> !self.member());
+      Optional<HostPort> sender = HostPort.parse(invite.address());
+      if (invite.workers() == 0 && searching.isPresent() && sender.isPresent()) {
+        announced.add(sender.get());
+        return CompletableFuture.completedStage(searching.get());
+      }
+      return settings.kernel().cluster().comeBack()
+          ? reunion.answerInvite(invite)
+          : next.handle(request);
+    };
   }
 
   /** Returns the reply of this node to others that look for a cluster. */

@@ -19,8 +19,10 @@ import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.transport.NegotiationFailure;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -46,14 +48,18 @@ final class ClusterJoiner {
    * The node that wants to join.
    *
    * @param self its introduction to other nodes
-   * @param seeds addresses from its settings
+   * @param address its own address
+   * @param seeds resolves the addresses from its settings
+   * @param announced the nodes that have announced themselves to it
    * @param remembered addresses of the members that it knew when it last ran
    * @param formAfter time to wait for silent nodes before forming a cluster without them
    * @param returns whether it was a member earlier in this process; if so, it never gives up
    */
   record Candidate(
       Introduction self,
-      List<HostPort> seeds,
+      HostPort address,
+      SeedLookup seeds,
+      AnnouncedNodes announced,
       List<HostPort> remembered,
       Duration formAfter,
       boolean returns) {}
@@ -64,6 +70,9 @@ final class ClusterJoiner {
   private final Cluster cluster;
   private final Consumer<String> onWait;
   private final Consumer<JoinIntent> onIntent;
+
+  /** The incarnations that have received this node's announcement. */
+  private final Set<Long> informed = new HashSet<>();
 
   /**
    * Creates a joiner for the candidate.
@@ -102,6 +111,9 @@ final class ClusterJoiner {
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
       JoinInput input = askAll(elapsed, claimed);
       JoinDecision decision = JoinDecision.of(input);
+      if (decision instanceof Wait || decision instanceof Claim) {
+        announceTo(input.searchingReplicas());
+      }
       claimed = decision instanceof Claim || decision instanceof Form;
       onIntent.accept(claimed ? JoinIntent.claim(self) : input.intent());
       switch (decision) {
@@ -131,7 +143,8 @@ final class ClusterJoiner {
    */
   private boolean joinThroughFirstSeeds() {
     List<HostPort> known =
-        Stream.concat(candidate.seeds().stream(), candidate.remembered().stream())
+        Stream.concat(
+                candidate.seeds().resolve().addresses().stream(), candidate.remembered().stream())
             .distinct()
             .toList();
     if (known.size() <= 2 * MAX_CONTACTS) {
@@ -172,17 +185,37 @@ final class ClusterJoiner {
   }
 
   private JoinInput askAll(Duration elapsed, boolean claimed) {
+    SeedLookup.SeedAddresses resolved = candidate.seeds().resolve();
     List<CompletableFuture<IntroductionReply>> seeds =
-        candidate.seeds().stream().map(this::ask).toList();
+        Stream.concat(resolved.addresses().stream(), candidate.announced().addresses().stream())
+            .distinct()
+            .map(this::ask)
+            .toList();
     List<CompletableFuture<IntroductionReply>> remembered =
         candidate.remembered().stream().map(this::ask).toList();
     return new JoinInput(
         self,
         awaitReplies(seeds),
+        resolved.names(),
         awaitReplies(remembered),
         elapsed,
         candidate.formAfter(),
         claimed);
+  }
+
+  /** Waits for the replies, so that the replicas know this node before it asks them again. */
+  private void announceTo(List<Introduced> replicas) {
+    OperatorRequest announcement = AnnouncedNodes.announcementOf(candidate.address());
+    List<CompletableFuture<IntroductionReply>> requests =
+        replicas.stream()
+            .filter(each -> !informed.contains(each.introduction().incarnation()))
+            .map(each -> ask(each.seed(), announcement))
+            .toList();
+    for (IntroductionReply reply : awaitReplies(requests)) {
+      if (reply instanceof Introduced(_, Introduction receiver)) {
+        informed.add(receiver.incarnation());
+      }
+    }
   }
 
   private static List<IntroductionReply> awaitReplies(
@@ -191,13 +224,13 @@ final class ClusterJoiner {
   }
 
   private CompletableFuture<IntroductionReply> ask(HostPort seed) {
+    return ask(seed, new OperatorRequest.Introduce());
+  }
+
+  private CompletableFuture<IntroductionReply> ask(HostPort seed, OperatorRequest request) {
     try {
       return client
-          .ask(
-              NodeClient.resolve(seed),
-              Optional.empty(),
-              new OperatorRequest.Introduce(),
-              REPLY_TIMEOUT)
+          .ask(NodeClient.resolve(seed), Optional.empty(), request, REPLY_TIMEOUT)
           .handle((reply, failed) -> toReply(seed, reply, failed))
           .toCompletableFuture()
           .completeOnTimeout(

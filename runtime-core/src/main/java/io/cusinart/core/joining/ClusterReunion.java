@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * introduction. If one of them is a member of another cluster of the same name, it gets an
  * invitation. It accepts if it is alone: it leaves its cluster and joins that of the inviting node.
  *
+ * <p>The names of seeds are resolved again and again. A node at one of their addresses that still
+ * searches for a cluster gets an {@linkplain AnnouncedNodes announcement}, so that it forms none.
+ *
  * <p>A process can restart before the failure detector notices its crash, so a member's address is
  * also probed as soon as the connection to it has closed. In a large cluster these connections
  * would cost too much, so a member is probed once it is suspected. Each worker also searches less
@@ -80,12 +83,14 @@ final class ClusterReunion implements AutoCloseable {
    * @param self its introduction; empty while it is not a member
    * @param nodes the nodes of its cluster
    * @param known addresses of former members and seeds
+   * @param seeds resolves the seeds among them
    * @param joinOther leaves the cluster and joins that of the node at the given address
    */
   record LocalNode(
       Supplier<Optional<Introduction>> self,
       Supplier<List<NodeInfo>> nodes,
       Supplier<Collection<HostPort>> known,
+      SeedLookup seeds,
       HostPort address,
       Consumer<HostPort> joinOther) {}
 
@@ -168,6 +173,7 @@ final class ClusterReunion implements AutoCloseable {
 
   /** Skips the search while its result cannot have changed. Runs on the JDK's timer thread. */
   private void onTimer() {
+    localNode.seeds().refreshIfDue(() -> emptySearches.set(0));
     boolean unchanged = emptySearches.get() >= EMPTY_SEARCHES_BEFORE_PAUSE && isConnectedToAll();
     if (!closed && (unchanged || !isOwnTurn())) {
       scheduleSearch();
@@ -288,7 +294,16 @@ final class ClusterReunion implements AutoCloseable {
             .isPresent();
     if (expected && current && isInOtherCluster(self, other)) {
       invite(self, address, other);
+    } else if (current && isSearchingReplica(self, address, other)) {
+      var _ = ask(address, AnnouncedNodes.announcementOf(localNode.address()));
     }
+  }
+
+  private boolean isSearchingReplica(Introduction self, HostPort address, Introduction other) {
+    return !other.member()
+        && other.cluster().equals(self.cluster())
+        && isWorker(self)
+        && localNode.seeds().latest().names().containsKey(address);
   }
 
   private CompletionStage<OperatorReply> ask(HostPort address, OperatorRequest request) {

@@ -5,6 +5,7 @@ import io.cusinart.core.settings.HostPort;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -18,13 +19,20 @@ import org.jspecify.annotations.Nullable;
  * list replaces it after {@code formAfter}. Without seeds any node may form a cluster; among nodes
  * that remember each other, the one with the lowest address does.
  *
+ * <p>A seed that is a name stands for all its addresses. The nodes at these addresses, its
+ * replicas, share that seed's place in the list, and the running one with the lowest address goes
+ * first. It waits for {@code formAfter}, because its lookup may be older than a cluster whose
+ * members are about to {@linkplain AnnouncedNodes announce themselves}.
+ *
  * <p>A node that does not answer may be a slow member. The others wait for it:
  *
  * <ul>
  *   <li>for {@code formAfter} if it is only a seed;
  *   <li>without limit if it precedes them in the list of seeds;
  *   <li>without limit if it was a member when they last ran, and so many of those members are
- *       silent that they could form a cluster of their own.
+ *       silent that they could form a cluster of their own;
+ *   <li>without limit if it is another replica, and several replicas and at least half of all are
+ *       silent.
  * </ul>
  *
  * <p>Two nodes may start at the same time and each find that the other is not running. Therefore a
@@ -94,7 +102,9 @@ sealed interface JoinDecision {
    * Input of a decision.
    *
    * @param self this node's introduction
-   * @param seeds replies of the seeds, in the order of the settings
+   * @param seeds replies of the seeds, in the order of the settings, followed by those of the nodes
+   *     that have announced themselves
+   * @param names the seed that each address belongs to, if that seed may stand for several nodes
    * @param remembered replies of the members known when this node last ran
    * @param elapsed time since the node began to ask
    * @param formAfter time to wait for silent nodes
@@ -103,10 +113,51 @@ sealed interface JoinDecision {
   record JoinInput(
       Introduction self,
       List<IntroductionReply> seeds,
+      Map<HostPort, HostPort> names,
       List<IntroductionReply> remembered,
       Duration elapsed,
       Duration formAfter,
       boolean claimed) {
+
+    /** Creates the input for seeds that each stand for one node. */
+    JoinInput(
+        Introduction self,
+        List<IntroductionReply> seeds,
+        List<IntroductionReply> remembered,
+        Duration elapsed,
+        Duration formAfter,
+        boolean claimed) {
+      this(self, seeds, Map.of(), remembered, elapsed, formAfter, claimed);
+    }
+
+    /** Returns the replies from the addresses of the name that this node is listed under. */
+    private List<IntroductionReply> replicas() {
+      return seeds.stream()
+          .filter(this::isSelf)
+          .findFirst()
+          .map(own -> names.get(own.seed()))
+          .map(name -> seeds.stream().filter(each -> name.equals(names.get(each.seed()))).toList())
+          .orElse(List.of());
+    }
+
+    /** Returns the other replicas that search for a cluster, and may not know this node. */
+    List<Introduced> searchingReplicas() {
+      List<IntroductionReply> replicas = replicas();
+      return introductions().stream()
+          .filter(each ->
+              replicas.contains(each) && isInThisCluster(each) && !each.introduction().member())
+          .toList();
+    }
+
+    /**
+     * Tests if the silent replicas could be a running cluster. One alone would later join the
+     * cluster of the others.
+     */
+    private boolean silentReplicasMayBeCluster() {
+      List<IntroductionReply> replicas = replicas();
+      long silent = replicas.stream().filter(NoReply.class::isInstance).count();
+      return silent >= 2 && 2 * silent >= replicas.size();
+    }
 
     /** Returns the introductions of the other nodes. */
     private List<Introduced> introductions() {
@@ -204,7 +255,10 @@ sealed interface JoinDecision {
     }
 
     private boolean mayFormCluster() {
-      return self.founder() || seeds.isEmpty() || isSelf(seeds.getFirst()) || standsIn();
+      return self.founder()
+          || seeds.isEmpty()
+          || (isSelf(seeds.getFirst()) && replicas().isEmpty())
+          || standsIn();
     }
 
     private boolean isSelf(IntroductionReply reply) {
@@ -214,10 +268,17 @@ sealed interface JoinDecision {
 
     /**
      * Tests if this node may form the cluster in place of earlier seeds: it is a seed itself, no
-     * seed before it in the list is running, and {@code formAfter} has passed.
+     * seed before it in the list is running, and {@code formAfter} has passed. A replica says so
+     * before that time, so that those with higher addresses wait for it.
      */
     private boolean standsIn() {
       List<IntroductionReply> before = seeds.stream().takeWhile(each -> !isSelf(each)).toList();
+      List<IntroductionReply> replicas = replicas();
+      if (!replicas.isEmpty()) {
+        return before.stream()
+                .allMatch(each -> each instanceof NotRunning || replicas.contains(each))
+            && !silentReplicasMayBeCluster();
+      }
       return !before.isEmpty()
           && before.size() < seeds.size()
           && before.stream().allMatch(NotRunning.class::isInstance)
@@ -238,10 +299,27 @@ sealed interface JoinDecision {
               .formatted(seedOfOtherCluster.get().seed()));
     }
     if (!input.mayFormCluster()) {
-      IntroductionReply first = input.seeds().getFirst();
-      return new Wait("%s, the first of its seeds, %s".formatted(first.seed(), describe(first)));
+      return new Wait(describeSeeds(input));
     }
     return decideAsFounder(input);
+  }
+
+  private static String describeSeeds(JoinInput input) {
+    IntroductionReply first = input.seeds().getFirst();
+    HostPort name = input.names().getOrDefault(first.seed(), first.seed());
+    if (input.silentReplicasMayBeCluster()) {
+      List<HostPort> silent =
+          input.replicas().stream()
+              .filter(NoReply.class::isInstance)
+              .map(IntroductionReply::seed)
+              .toList();
+      return "the replicas at %s do not answer and may be a cluster; start them, or remove their addresses from the seed's name"
+          .formatted(silent);
+    }
+    return name.equals(first.seed())
+        ? "%s, the first of its seeds, %s".formatted(name, describe(first))
+        : "no address of %s, the first of its seeds, has a member or is this node's; %s %s"
+            .formatted(name, first.seed(), describe(first));
   }
 
   private static JoinDecision decideAsFounder(JoinInput input) {
@@ -265,6 +343,11 @@ sealed interface JoinDecision {
     }
     if (silent.isPresent() && input.elapsed().compareTo(input.formAfter()) < 0) {
       return new Wait(silent.get().seed() + " " + describe(silent.get()));
+    }
+    if (!input.self().founder()
+        && !input.replicas().isEmpty()
+        && input.elapsed().compareTo(input.formAfter()) < 0) {
+      return new Wait("it waits for cusinart.cluster.form-after to hear from other replicas");
     }
     return input.claimed() ? new Form() : new Claim();
   }

@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.operator.OperatorRequest;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * the rest of its cluster still runs. Thread-safe.
  *
  * <p>Without a configured cluster size, all seeds must be members, so that the service can ask
- * them. A node that is alone at a fixed port waits until former peers, which probe the addresses of
- * missing members, could have invited it.
+ * them. Of a name with several addresses, one must be a member, because replicas come and go. A
+ * node that is alone at a fixed port waits until former peers, which probe the addresses of missing
+ * members, could have invited it.
  */
 final class FoundingGuard {
 
@@ -65,7 +68,9 @@ final class FoundingGuard {
   Optional<String> findObstacle(MembershipView view, boolean invited) {
     List<String> absent = settings.seeds().stream().filter(each -> !isMember(each, view)).toList();
     if (view.expectedWorkers() == 0 && !absent.isEmpty()) {
-      absent.stream().filter(asking::add).forEach(each -> scheduler.execute(() -> identify(each)));
+      absent.stream()
+          .filter(asking::add)
+          .forEach(each -> scheduler.execute(() -> identify(each, view)));
       return Optional.of(
           "the seeds %s are not members and may have data; start them, or set cluster.size"
               .formatted(absent));
@@ -95,20 +100,32 @@ final class FoundingGuard {
                 || Objects.equals(incarnations.get(seed), each.incarnation()));
   }
 
-  /** Asks a seed for its incarnation. Blocks during the name lookup. */
-  private void identify(String seed) {
+  /** Asks the addresses of a seed for their incarnations. Blocks during the name lookup. */
+  private void identify(String seed, MembershipView view) {
+    List<HostPort> addresses = SeedResolver.addressesOf(HostPort.of(seed));
+    LongPredicate counts =
+        incarnation ->
+            addresses.size() == 1
+                || view.nodes().stream().anyMatch(each -> each.incarnation() == incarnation);
     var _ =
-        CompletableFuture.completedStage(HostPort.of(seed))
-            .thenApply(NodeClient::resolve)
-            .thenCompose(at ->
-                client.ask(at, Optional.empty(), new OperatorRequest.Introduce(), REPLY_TIMEOUT))
-            .whenComplete((reply, failed) -> {
-              if (reply instanceof Introduction introduction) {
-                incarnations.put(seed, introduction.incarnation());
-              } else {
-                LOG.debug("No introduction from seed [{}]: [{}]", seed, String.valueOf(failed));
-              }
-              asking.remove(seed);
-            });
+        CompletableFuture.allOf(
+                addresses.stream()
+                    .map(each -> identify(seed, each, counts))
+                    .toArray(CompletableFuture<?>[]::new))
+            .whenComplete((_, _) -> asking.remove(seed));
+  }
+
+  private CompletableFuture<?> identify(String seed, HostPort address, LongPredicate counts) {
+    return CompletableFuture.completedFuture(address)
+        .thenApply(NodeClient::resolve)
+        .thenCompose(
+            at -> client.ask(at, Optional.empty(), new OperatorRequest.Introduce(), REPLY_TIMEOUT))
+        .whenComplete((reply, failed) -> {
+          if (!(reply instanceof Introduction introduction)) {
+            LOG.debug("No introduction from seed [{}]: [{}]", seed, String.valueOf(failed));
+          } else if (counts.test(introduction.incarnation())) {
+            incarnations.put(seed, introduction.incarnation());
+          }
+        });
   }
 }

@@ -123,7 +123,8 @@ public sealed interface OperatorRequest {
 
   /**
    * Invites a node that is alone to join the sender's cluster, to which it belongs. Answered with
-   * {@link OperatorReply.Introduction} if it joins, otherwise with a refusal.
+   * {@link OperatorReply.Introduction} if it joins, otherwise with a refusal. Without workers, it
+   * only tells a node that searches for a cluster to ask the sender too.
    *
    * @param address {@code HOST:PORT} of the sender
    * @param workers number of workers in the sender's cluster

@@ -16,10 +16,12 @@ import io.cusinart.core.settings.HostPort;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class JoinDecisionTest {
@@ -63,6 +65,54 @@ final class JoinDecisionTest {
 
   private static JoinDecision remembering(IntroductionReply... remembered) {
     return decide(FORM_AFTER.multipliedBy(100), List.of(), List.of(remembered));
+  }
+
+  /** Decides for replies from the addresses of one name. */
+  private static JoinDecision underOneName(Duration elapsed, IntroductionReply... replicas) {
+    Map<HostPort, HostPort> names =
+        Stream.of(replicas)
+            .collect(Collectors.toMap(IntroductionReply::seed, _ -> HostPort.of("shop:1")));
+    return JoinDecision.of(
+        new JoinInput(
+            introduction(1, SELF, false),
+            List.of(replicas),
+            names,
+            List.of(),
+            elapsed,
+            FORM_AFTER,
+            true));
+  }
+
+  @Test
+  void replicaWithTheLowestRunningAddressFormsTheClusterAfterFormAfter() {
+    IntroductionReply dead = new NoReply(at(9), "no answer");
+
+    assertThat(underOneName(FORM_AFTER.minusNanos(1), ITSELF)).isInstanceOf(Wait.class);
+    assertThat(underOneName(FORM_AFTER, dead, founder(2), ITSELF)).isEqualTo(new Form());
+    assertThat(underOneName(FORM_AFTER, ITSELF, founder(0))).isInstanceOf(Wait.class);
+    assertThat(underOneName(Duration.ZERO, ITSELF, dead, met(2, 2, true)))
+        .isEqualTo(new Join(List.of("h:12")));
+  }
+
+  @Test
+  void nodeThatIsNotAmongTheAddressesOfItsSeedWaits() {
+    assertThat(underOneName(FORM_AFTER, new NotRunning(at(2)), new NotRunning(at(3))))
+        .isEqualTo(
+            new Wait(
+                "no address of shop:1, the first of its seeds, has a member or is this node's; h:2 is not running"));
+  }
+
+  @Test
+  void replicaWaitsWhileSeveralAndAtLeastHalfOfAllAreSilent() {
+    IntroductionReply second = new NoReply(at(2), "no answer");
+    IntroductionReply third = new NoReply(at(3), "no answer");
+
+    assertThat(underOneName(FORM_AFTER, second, ITSELF)).isEqualTo(new Form());
+    assertThat(underOneName(FORM_AFTER, ITSELF, second, third, founder(4)))
+        .isInstanceOfSatisfying(
+            Wait.class, wait -> assertThat(wait.why()).startsWith("the replicas at [h:2, h:3] do"));
+    assertThat(underOneName(FORM_AFTER, ITSELF, second, third, founder(4), founder(5)))
+        .isEqualTo(new Form());
   }
 
   @Test
