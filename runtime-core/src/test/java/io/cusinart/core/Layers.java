@@ -34,9 +34,13 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("facts", "internal.heartbeats", "internal.admin"),
           Set.of("membership"),
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
-          Set.of("security", "datadir", "configuration", "internal.handles"),
           Set.of("internal.seeds"),
+<<<<<<< HEAD
           Set.of("settings", "internal.mailbox"),
+=======
+          Set.of("security", "datadir", "configuration", "internal.handles"),
+          Set.of("settings"),
+>>>>>>> 0eb35307 (node: choose the host auto and the name of a replica)
           Set.of("services", "json", "internal.files", "internal.exit"),
           Set.of("records", "program", "internal.heap"));
 

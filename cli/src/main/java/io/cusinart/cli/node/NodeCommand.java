@@ -2,6 +2,7 @@ package io.cusinart.cli.node;
 
 import io.cusinart.cli.ca.InvitedNode;
 import io.cusinart.cli.up.SupervisorClient;
+import io.cusinart.core.internal.seeds.ReplicaSettings;
 import io.cusinart.core.membership.DebuggedMembers;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.settings.NodeSettings;
@@ -76,7 +77,7 @@ public final class NodeCommand implements Callable<Integer> {
   public Integer call() {
     options.load();
     Optional<InvitedNode> invited = findInvitedNode();
-    NodeSettings settings = settings(invited);
+    NodeSettings settings = ReplicaSettings.complete(settings(invited));
     Optional<NodeProcess.OwnPlugin> healing =
         openProvisioner(options.config().healing().kubernetes())
             // Self-healing would restart a node that a debugger has suspended.

@@ -4,6 +4,7 @@ import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.joining.FormerMemberSeeds;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.NodeSettings;
@@ -30,7 +31,7 @@ final class NodeOptions {
   @Option(
       names = "--host",
       description =
-          "Name or address at which other nodes reach this one. Default: node.host, or 127.0.0.1.")
+          "Name or address at which other nodes reach this one; auto: that of the route to the seeds. Default: node.host, or 127.0.0.1.")
   private @Nullable String host;
 
   @Option(
@@ -93,7 +94,7 @@ final class NodeOptions {
     if (httpPort != null) {
       settings = settings.withHttpPort(httpPort);
     }
-    return tls.applyTo(settings);
+    return SeedResolver.withOwnHost(tls.applyTo(settings));
   }
 
   /**

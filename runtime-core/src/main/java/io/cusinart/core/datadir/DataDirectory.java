@@ -89,6 +89,16 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Returns the node of a data directory; empty if it has none, or {@link #open} would fail. */
+  public static Optional<NodeId> nodeOf(Path directory) {
+    try {
+      Optional<String> text = new AtomicFile(directory.resolve(ID_FILE)).read();
+      return text.flatMap(NodeIdFile::parse).map(NodeIdFile::node);
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
   private static RuntimeFailure.Invalid unusable(Path path, Exception failed) {
     return new RuntimeFailure.Invalid(
         "the data directory %s cannot be used: %s, or choose another directory (--data)"

@@ -1,4 +1,7 @@
-/** The addresses that the names of seeds stand for, and this machine's address towards them. */
+/**
+ * Settings that several nodes share: the addresses that the name of a seed stands for, and the
+ * address and name that each node chooses for itself.
+ */
 @NullMarked
 package io.cusinart.core.internal.seeds;
 
