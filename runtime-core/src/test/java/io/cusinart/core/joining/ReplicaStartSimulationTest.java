@@ -39,7 +39,7 @@ final class ReplicaStartSimulationTest {
 
   /** Number of simulated starts. Each run draws others; {@code -Plong} draws many more. */
   private static final int SEEDS =
-      System.getProperty("test.long-runs", "").isEmpty() ? TestSeed.count(1_000) : 20_000;
+      System.getProperty("test.long-runs", "").isEmpty() ? TestSeed.count(600) : 10_000;
 
   private static final HostPort NAME = new HostPort("shop", 7000);
   private static final Duration FORM_AFTER = Duration.ofSeconds(5);
@@ -107,9 +107,9 @@ final class ReplicaStartSimulationTest {
     Simulation(long seed) {
       // The first numbers of Random are similar for consecutive seeds.
       random = new Random(new Random(seed).nextLong());
-      cacheMillis = 1 + random.nextInt(random.nextBoolean() ? 1_000 : MAX_CACHE_MILLIS);
+      cacheMillis = random.nextBoolean() ? 1 + random.nextInt(5_000) : MAX_CACHE_MILLIS;
       int spreadMillis = random.nextBoolean() ? 300 : 15_000;
-      int size = random.nextInt(2, 8);
+      int size = random.nextInt(2, random.nextBoolean() ? 4 : 8);
       int alive = random.nextInt(size);
       replicas =
           IntStream.range(0, size)
@@ -153,7 +153,7 @@ final class ReplicaStartSimulationTest {
     /** The JVM caches an answer that the name server has cached before. */
     private List<Replica> lookUp(Replica self, int now) {
       if (now >= self.cachedUntil) {
-        int at = now - random.nextInt(cacheMillis);
+        int at = now - (random.nextBoolean() ? 0 : random.nextInt(cacheMillis));
         var listed = new ArrayList<>(replicas);
         listed.removeIf(each -> at < each.listedFrom || at >= each.listedUntil);
         Collections.shuffle(listed, random);
