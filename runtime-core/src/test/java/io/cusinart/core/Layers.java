@@ -35,12 +35,8 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("membership"),
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
           Set.of("internal.seeds"),
-<<<<<<< HEAD
-          Set.of("settings", "internal.mailbox"),
-=======
           Set.of("security", "datadir", "configuration", "internal.handles"),
-          Set.of("settings"),
->>>>>>> 0eb35307 (node: choose the host auto and the name of a replica)
+          Set.of("settings", "internal.mailbox"),
           Set.of("services", "json", "internal.files", "internal.exit"),
           Set.of("records", "program", "internal.heap"));
 
