@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.blocks.BlockSettings;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.seeds.ReplicaSettings;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
@@ -44,7 +45,12 @@ record NodeSetup(
 
   static NodeSetup of(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
     return new NodeSetup(
-        settings, Optional.empty(), extensions, hooks, fullBudget(), TaskStateMachine::new);
+        ReplicaSettings.complete(settings),
+        Optional.empty(),
+        extensions,
+        hooks,
+        fullBudget(),
+        TaskStateMachine::new);
   }
 
   static NodeSetup ofClient(ClientSettings client, Extensions extensions, NodeHooks hooks) {
