@@ -71,9 +71,14 @@ final class Lease {
     closedNanos = nowNanos;
   }
 
-  /** Records that the stream may have been closed by its relay, and not by the client's end. */
+  /** Records that the client has outlived the reset, which therefore says nothing any more. */
   void excuseReset() {
     reset = false;
+  }
+
+  /** Returns the time since the stream was closed in any way; 0 while it is open. */
+  long closedNanos(long nowNanos) {
+    return link == null ? nowNanos - closedNanos : 0;
   }
 
   long silentNanos(long nowNanos) {

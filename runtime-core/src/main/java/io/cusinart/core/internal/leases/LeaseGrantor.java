@@ -27,9 +27,7 @@ record LeaseGrantor(LeaseTable table, LeaseInquiries inquiries, ViewPublisher vi
 
   /** Publishes the changes of the registry, and drops the leases if this worker has left. */
   void onNodesChanged() {
-    if (views.publishChanges()) {
-      table.onWorkerLeft();
-    }
+    views.publishChanges();
     if (views.self().isEmpty()) {
       table.dropAll();
     }

@@ -16,9 +16,9 @@ import org.slf4j.LoggerFactory;
  * Ends the overdue leases of a worker after asking the other workers, and tells them of each end
  * until they have confirmed it. Not thread-safe.
  *
- * <p>A lease goes on while any worker hears its client. Otherwise it ends if all workers have
- * answered, or if a majority has and the client has been silent for the whole lease. So a minority
- * never ends a lease.
+ * <p>A lease goes on while any worker hears its client. Otherwise it ends if its stream was reset
+ * here and all workers have answered, or if it has expired at all workers that have answered, which
+ * must be a majority. So a minority never ends a lease.
  */
 final class LeaseInquiries {
   /** The time that all workers but one wait before they ask, so that usually only one does. */
@@ -34,10 +34,17 @@ final class LeaseInquiries {
     }
   }
 
-  /** The clients of an inquiry that the receiver hears, and those whose leases have ended. */
-  record Answer(List<Long> heard, List<Long> ended) {
+  /**
+   * The states of the overdue clients of an inquiry at its receiver.
+   *
+   * @param heard those whose streams are open, or just were
+   * @param lasting those whose leases have not expired, even if their streams are closed
+   * @param ended those whose leases have ended
+   */
+  record Answer(List<Long> heard, List<Long> lasting, List<Long> ended) {
     Answer {
       heard = List.copyOf(heard);
+      lasting = List.copyOf(lasting);
       ended = List.copyOf(ended);
     }
   }
@@ -73,6 +80,7 @@ final class LeaseInquiries {
     inquiry.ended().forEach(table::end);
     return new Answer(
         inquiry.overdue().stream().filter(table::hears).toList(),
+        inquiry.overdue().stream().filter(table::lasts).toList(),
         inquiry.overdue().stream().filter(table::hasEnded).toList());
   }
 
@@ -95,6 +103,7 @@ final class LeaseInquiries {
     private final List<Long> overdue;
     private final List<PeerId> others;
     private final Set<Long> heard = new HashSet<>();
+    private final Set<Long> lasting = new HashSet<>();
     private int awaited = 1;
     private int answered;
 
@@ -124,6 +133,8 @@ final class LeaseInquiries {
     private void onAnswer(PeerId worker, List<Long> ends, Answer answer) {
       answered++;
       heard.addAll(answer.heard());
+      lasting.addAll(answer.lasting());
+      answer.heard().forEach(table::onHeardElsewhere);
       answer.ended().forEach(table::end);
       unconfirmed.computeIfPresent(
           worker.incarnation(),
@@ -153,11 +164,12 @@ final class LeaseInquiries {
 
     private boolean isLost(long client) {
       boolean member = views.self().filter(each -> each.incarnation() == self).isPresent();
-      if (!member || heard.contains(client) || table.hears(client) || table.hasEnded(client)) {
+      if (!member || heard.contains(client)) {
         return false;
       }
       boolean majority = 2 * (answered + 1) > others.size() + 1;
-      return answered == others.size() || (majority && table.isExpired(client));
+      return (answered == others.size() && table.isReset(client))
+          || (majority && table.isExpired(client) && !lasting.contains(client));
     }
   }
 }

@@ -53,7 +53,6 @@ final class LeaseTable {
   private final ViewPublisher views;
   private final Map<Long, Lease> leases = new HashMap<>();
   private final RecentIncarnations ended = new RecentIncarnations(MAX_ENDED);
-  private long workerLeftNanos = -LeaseTimes.RESET_GRACE.toNanos();
 
   LeaseTable(Terms terms, NodeManager nodes, RunningClock clock, ViewPublisher views) {
     this.terms = terms;
@@ -165,24 +164,14 @@ final class LeaseTable {
   /**
    * Records that a stream has ended.
    *
-   * @param reset false if this worker has closed it because it was silent
+   * @param reset false if it was silent, or its relay has failed
    */
   void onClosed(long client, LeaseLink link, boolean reset) {
     Lease lease = leases.get(client);
     if (lease != null && lease.uses(link)) {
-      boolean excused = !clock.hasPassed(LeaseTimes.RESET_GRACE, workerLeftNanos);
-      lease.onClosed(reset && !excused, clock.now());
+      lease.onClosed(reset, clock.now());
       views.unfollow(client);
     }
-  }
-
-  /**
-   * Records that another worker has left. It may have relayed the streams that are reset about now,
-   * so their clients keep their whole leases: a suspended client cannot reconnect in time.
-   */
-  void onWorkerLeft() {
-    workerLeftNanos = clock.now();
-    leases.values().forEach(Lease::excuseReset);
   }
 
   /** Suspects the clients that have been silent, or have not reconnected. */
@@ -208,10 +197,34 @@ final class LeaseTable {
         .toList();
   }
 
-  /** Returns whether this worker lists a client and its lease is not overdue. */
+  /** Returns whether a client's lease has not expired, and its stream is open or just was. */
   boolean hears(long client) {
     Lease lease = leases.get(client);
-    return lease != null && !isExpired(lease, clock.now()) && !isReset(lease, clock.now());
+    return lease != null
+        && !isExpired(lease, clock.now())
+        && lease.closedNanos(clock.now()) < LeaseTimes.RESET_GRACE.toNanos();
+  }
+
+  /** Returns whether this worker lists a client that has not been silent for its whole lease. */
+  boolean lasts(long client) {
+    return leases.containsKey(client) && !isExpired(client);
+  }
+
+  /** Returns whether a client has not reconnected in time after its stream was reset. */
+  boolean isReset(long client) {
+    Lease lease = leases.get(client);
+    return lease != null && isReset(lease, clock.now());
+  }
+
+  /**
+   * Records that another worker hears a client. A reset long before that was not caused by the end
+   * of the client's process.
+   */
+  void onHeardElsewhere(long client) {
+    Lease lease = leases.get(client);
+    if (lease != null && lease.resetNanos(clock.now()) >= 2 * LeaseTimes.RESET_GRACE.toNanos()) {
+      lease.excuseReset();
+    }
   }
 
   /** Returns whether a client has been silent for its whole lease. */

@@ -94,14 +94,14 @@ final class ViewPublisher {
   }
 
   /**
-   * Reads the nodes and sends the changes to the followers. Returns whether another worker has
-   * left. If this worker has left, it publishes no more, because its registry then drops all nodes.
+   * Reads the nodes and sends the changes to the followers. If this worker has left, it publishes
+   * no more, because its registry then drops all nodes.
    */
-  boolean publishChanges() {
+  void publishChanges() {
     Map<Long, ViewEntry> now = readNodes();
     if (!now.containsKey(source.incarnation())) {
       setSource(Source.NONE);
-      return false;
+      return;
     }
     Map<Long, ViewEntry> before = published;
     published = now;
@@ -114,14 +114,14 @@ final class ViewPublisher {
         now.values().stream().filter(each -> !each.equals(before.get(each.incarnation()))).toList();
     List<ViewEntry> removed =
         before.values().stream().filter(each -> !now.containsKey(each.incarnation())).toList();
-    List<ViewEntry> workers = removed.stream().filter(each -> each.node().worker()).toList();
-    workers.forEach(each -> removedWorkers.add(each.incarnation()));
+    removed.stream()
+        .filter(each -> each.node().worker())
+        .forEach(each -> removedWorkers.add(each.incarnation()));
     if (!changed.isEmpty() || !removed.isEmpty()) {
       complete = null;
       List<Long> incarnations = removed.stream().map(ViewEntry::incarnation).toList();
       sendToFollowers(new View(false, changed, incarnations, source.leader().get()));
     }
-    return !workers.isEmpty();
   }
 
   /** A node that is down counts as removed, because it cannot return. */

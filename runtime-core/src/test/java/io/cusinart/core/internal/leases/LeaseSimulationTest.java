@@ -1,0 +1,171 @@
+package io.cusinart.core.internal.leases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.NodeState;
+import io.cusinart.core.TestSeed;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Leases under random sequences of faults, in simulated time. */
+@Tag("scaled")
+class LeaseSimulationTest {
+  private static final int FAULTS = 12;
+  private static final int SEEDS = System.getProperty("test.long-runs", "").isEmpty() ? 40 : 2_000;
+
+  private static LongStream seeds() {
+    return LongStream.range(0, SEEDS).map(each -> TestSeed.get() * 1_000_000 + each);
+  }
+
+  /** A cluster with one client, and the source of its faults. */
+  private static final class Run {
+    final long seed;
+    final Random random;
+    final LeaseSimulation cluster;
+    final LeaseSimulation.Client client;
+    int started;
+
+    Run(long seed) {
+      this.seed = seed;
+      this.random = new Random(seed);
+      this.cluster = new LeaseSimulation(random, 2 + random.nextInt(4));
+      this.client = cluster.startClient("c", false, "w0:1", "w1:1");
+      cluster.runFor(2);
+    }
+
+    LeaseSimulation.Worker anyWorker(int from) {
+      return cluster.worker(from + random.nextInt(cluster.members.size() - from));
+    }
+
+    Duration upTo(int seconds) {
+      return Duration.ofMillis(random.nextInt(seconds * 1_000));
+    }
+
+    /** Replaces a worker, which is killed or leaves, by a new one. */
+    void replace(LeaseSimulation.Worker worker) {
+      if (random.nextBoolean()) {
+        worker.host.kill();
+      }
+      cluster.remove(worker);
+      cluster.startWorker(random.nextBoolean() ? worker.info.id().value() : "n" + started++);
+    }
+
+    /** Gives a worker a processor for a moment every few seconds. */
+    void starve(LeaseSimulation.Worker worker) {
+      for (int each = 0; each < 5; each++) {
+        cluster.hosts.at(
+            Duration.ofSeconds(4L * each), () -> worker.host.pause(Duration.ofMillis(3_950)));
+      }
+    }
+
+    void disturb(LeaseSimulation.Worker worker) {
+      switch (random.nextInt(7)) {
+        case 0 -> worker.host.pause(upTo(40));
+        case 1 -> cluster.hosts.cutOneWay(client.host, worker.host);
+        case 2 -> cluster.hosts.cutOneWay(worker.host, client.host);
+        case 3 -> cluster.hosts.reset(client.host, worker.host);
+        case 4 -> worker.staleness = upTo(20);
+        case 5 -> starve(worker);
+        default -> replace(worker);
+      }
+    }
+
+    void partition() {
+      List<SimulatedHosts.Host> all = new ArrayList<>(List.of(client.host));
+      cluster.members.forEach(each -> all.add(each.host));
+      Collections.shuffle(all, random);
+      int split = 1 + random.nextInt(all.size() - 1);
+      for (SimulatedHosts.Host each : all.subList(0, split)) {
+        all.subList(split, all.size()).forEach(other -> cluster.hosts.cut(each, other));
+      }
+    }
+
+    void healAndSettle() {
+      cluster.hosts.heal();
+      cluster.runFor(90);
+    }
+
+    void assertAllAgreeOnTheLease() {
+      assertThat(cluster.listing(client)).as("seed %s", seed).isEqualTo(cluster.members);
+      assertThat(client.workers())
+          .as("seed %s", seed)
+          .containsExactlyInAnyOrderElementsOf(
+              cluster.members.stream().map(each -> each.info.incarnation()).toList());
+      assertThat(cluster.members)
+          .as("seed %s", seed)
+          .allMatch(each -> client.stateOf(each).equals(Optional.of(NodeState.UP)))
+          .allMatch(each -> each.nodes.suspicionsOf(client.info.incarnation()).isEmpty());
+    }
+  }
+
+  @Test
+  void leaseLastsWhileOneWorkerIsSoundAndTheClientPausesBriefly() {
+    seeds()
+        .forEach(seed -> {
+          var run = new Run(seed);
+          for (int fault = 0; fault < FAULTS; fault++) {
+            switch (run.random.nextInt(6)) {
+              case 0 -> {
+                run.client.host.pause(run.upTo(15));
+                run.cluster.runFor(17);
+              }
+              case 1 ->
+                  run.cluster.members.forEach(
+                      each -> run.cluster.hosts.reset(run.client.host, each.host));
+              case 2 -> run.cluster.hosts.heal();
+              default -> run.disturb(run.anyWorker(1));
+            }
+            run.cluster.runFor(2 + 10 * run.random.nextDouble());
+          }
+          run.healAndSettle();
+          assertThat(run.client.loss).as("seed %s", seed).isEmpty();
+          run.assertAllAgreeOnTheLease();
+        });
+  }
+
+  @Test
+  void afterAnyFaultsTheLeaseHoldsEverywhereOrHasEndedEverywhere() {
+    Map<Boolean, Long> outcomes =
+        seeds()
+            .mapToObj(Run::new)
+            .collect(Collectors.partitioningBy(this::survives, Collectors.counting()));
+
+    assertThat(outcomes.values()).allMatch(count -> count > 0);
+  }
+
+  private boolean survives(Run run) {
+    for (int fault = 0; fault < FAULTS; fault++) {
+      switch (run.random.nextInt(12)) {
+        case 0 -> run.client.host.pause(run.upTo(40));
+        case 1 -> run.partition();
+        case 2, 3, 4 -> run.cluster.hosts.heal();
+        default -> run.disturb(run.anyWorker(0));
+      }
+      run.cluster.runFor(10 * run.random.nextDouble());
+    }
+    if (run.random.nextInt(10) == 0) {
+      run.client.host.kill();
+    }
+    run.healAndSettle();
+    if (run.client.loss.isPresent() || run.client.host.isDead()) {
+      assertThat(run.cluster.listing(run.client)).as("seed %s", run.seed).isEmpty();
+      assertThat(run.cluster.members)
+          .as("seed %s", run.seed)
+          .noneMatch(each -> each.grantor.tick());
+      return false;
+    }
+    if (!run.client.workers().isEmpty()) {
+      run.assertAllAgreeOnTheLease();
+    }
+    return true;
+  }
+}
