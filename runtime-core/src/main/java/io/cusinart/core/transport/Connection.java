@@ -73,6 +73,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable Future<?> keepAliveTimer;
   private @Nullable CloseReason reason;
   private boolean pongDue;
+  private boolean relayed;
   private volatile String peer;
   private volatile boolean closed;
   private volatile boolean fresh = true;
@@ -280,6 +281,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     keepAlive.allowSilence(longest);
   }
 
+  /** Records that the peer has opened this connection through a relay. */
+  void markRelayed() {
+    relayed = true;
+  }
+
   /** Closes the connection without a goodbye. */
   void closeSilently() {
     close(CloseReason.planned("closed without a goodbye by this node"));
@@ -304,11 +310,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (reason != null) {
       return;
     }
-    reason = why;
+    // A relay that dies resets the connection, which then says as little about the peer as silence.
+    boolean isInconclusive = relayed && why.kind() == CloseReason.Kind.BROKEN;
+    reason = isInconclusive ? new CloseReason(CloseReason.Kind.SILENT, why.detail()) : why;
     if (pool != null) {
       pool.closing(this);
     }
-    stream.close(why);
+    stream.close(reason);
   }
 
   @Override

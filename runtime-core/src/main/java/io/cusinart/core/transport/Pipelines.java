@@ -53,7 +53,7 @@ final class Pipelines {
         .pipeline()
         .addLast(new FrameDecoder(pool == null))
         .addLast(new CompressionNotice(readsZstd))
-        .addLast(new PauseNotice(longestPause, connection::allowSilence))
+        .addLast(new ClientNotices(longestPause, connection))
         .addLast(connection);
     return connection;
   }

@@ -128,9 +128,11 @@ final class Routes {
   }
 
   private CompletableFuture<RawSocket> secureIf(boolean relayed, RawSocket socket, boolean server) {
-    return relayed
-        ? parts.pipelines().secure(socket, server)
-        : CompletableFuture.completedFuture(socket);
+    if (!relayed) {
+      return CompletableFuture.completedFuture(socket);
+    }
+    ClientNotices.markRelayed(socket.channel());
+    return parts.pipelines().secure(socket, server);
   }
 
   private CompletableFuture<RouteSearch.Found> search(PeerId node, HostPort advertised) {

@@ -27,9 +27,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests calls and messages between nodes, and the limits and faults of their connections. */
 @Timeout(60)
+@ParameterizedClass
+@EnumSource(PeerNodes.Route.class)
 final class NodePeersTest {
 
   record Ask(String text) {}
@@ -37,6 +41,12 @@ final class NodePeersTest {
   record Answer(String text) {}
 
   private static final PeerProtocol<Ask, Answer> PROTOCOL = protocol(Limits.DEFAULT);
+
+  private final PeerNodes.Route route;
+
+  NodePeersTest(PeerNodes.Route route) {
+    this.route = route;
+  }
 
   private static PeerProtocol<Ask, Answer> protocol(Limits limits) {
     return new PeerProtocol<>(
@@ -93,7 +103,7 @@ final class NodePeersTest {
 
   @Test
   void callReturnsTheReplyOfThePeerAndNamesTheCaller() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       var client = register(nodes.get(0), Recorder.echo());
       var _ = register(nodes.get(1), Recorder.echo());
 
@@ -105,7 +115,7 @@ final class NodePeersTest {
 
   @Test
   void broadcastCallsAllOtherMembers() {
-    try (var nodes = PeerNodes.start(3)) {
+    try (var nodes = PeerNodes.start(3, route)) {
       var client = register(nodes.get(0), Recorder.echo());
       var _ = register(nodes.get(1), Recorder.echo());
       var _ = register(nodes.get(2), Recorder.echo());
@@ -121,7 +131,7 @@ final class NodePeersTest {
 
   @Test
   void messagesArriveInOrderOnceTheConnectionIsOpen() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       var sender = Recorder.echo();
       var receiver = Recorder.echo();
       var client = register(nodes.get(0), sender);
@@ -142,7 +152,7 @@ final class NodePeersTest {
 
   @Test
   void failureOfAHandlerReachesTheCallerWithItsKind() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       var client = register(nodes.get(0), Recorder.echo());
       var _ =
           register(
@@ -166,7 +176,7 @@ final class NodePeersTest {
 
   @Test
   void callToAPeerThatNeverRepliesIsIndeterminateAfterItsTimeout() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       var limits = new Limits(Duration.ofMillis(300), 100, 1 << 20, 1 << 20);
       var client = nodes.get(0).peers().register(protocol(limits), Recorder.echo());
       var _ = register(nodes.get(1), Recorder.silent());
@@ -186,7 +196,7 @@ final class NodePeersTest {
 
   @Test
   void callWithoutAConnectionWasCertainlyNotCarriedOut() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       var client = register(nodes.get(0), Recorder.echo());
 
       var reply = client.call(nodes.get(1).id(), new Ask("nobody has registered there"));
@@ -199,7 +209,7 @@ final class NodePeersTest {
 
   @Test
   void blockingHandlerAndStagesOfItsClientRunOnVirtualThreads() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       PeerHandler<Ask, Answer> handler =
           PeerHandler.blocking((_, _) -> new Answer("" + Thread.currentThread().isVirtual()));
       var client = register(nodes.get(0), handler);
@@ -216,7 +226,7 @@ final class NodePeersTest {
 
   @Test
   void furtherCallsAreRefusedWhileTheLimitIsPending() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       var limits = new Limits(Duration.ofMinutes(1), 100, 1 << 20, 1 << 20);
       var client = nodes.get(0).peers().register(protocol(limits), Recorder.echo());
       var answer = new CompletableFuture<Answer>();
@@ -250,7 +260,7 @@ final class NodePeersTest {
   /** Fails if a connection outlives the incarnation in whose name it was opened. */
   @Test
   void callsComeFromTheNewIncarnationAfterAChangeWithoutAPause() {
-    try (var nodes = PeerNodes.start(2)) {
+    try (var nodes = PeerNodes.start(2, route)) {
       Node caller = nodes.get(0);
       Node called = nodes.get(1);
       var callers = new CopyOnWriteArrayList<Long>();

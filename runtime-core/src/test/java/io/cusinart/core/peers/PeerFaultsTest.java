@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.cusinart.api.NodeInfo;
-import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Relay;
 import io.cusinart.core.peers.PeerNodes.Node;
@@ -42,6 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests calls and messages while peers hang, restart, are cut off or are removed. */
 @Timeout(60)
@@ -110,12 +110,6 @@ final class PeerFaultsTest {
     }
   }
 
-  /** Returns the description of a node with another port, for example that of a relay. */
-  private static NodeInfo at(int port, NodeInfo node) {
-    return new NodeInfo(
-        node.id(), node.incarnation(), "127.0.0.1:" + port, Set.of(), true, NodeState.UP);
-  }
-
   /** Turns red when a waiting call has no timeout of its own: opening a stream takes 5 s. */
   @Test
   void peerThatAcceptsConnectionsAndNeverAnswersHoldsUpOnlyCallsToIt() throws IOException {
@@ -123,7 +117,7 @@ final class PeerFaultsTest {
         var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       var client = register(nodes.get(0), Handler.echo());
       var _ = register(nodes.get(2), Handler.echo());
-      PeerNodes.introduce(at(silent.getLocalPort(), nodes.get(1).info()), nodes.get(0));
+      PeerNodes.introduce(nodes.get(1).at(silent.getLocalPort()), nodes.get(0));
 
       var stuck = client.call(nodes.get(1).id(), new Counted(1), Duration.ofMillis(500));
       var other = client.call(nodes.get(2).id(), new Counted(2));
@@ -184,7 +178,7 @@ final class PeerFaultsTest {
       var caller = Handler.echo();
       var client = register(nodes.get(0), caller);
       var _ = register(nodes.get(1), Handler.echo());
-      PeerNodes.introduce(at(relay.address().getPort(), nodes.get(1).info()), nodes.get(0));
+      PeerNodes.introduce(nodes.get(1).at(relay.address().getPort()), nodes.get(0));
       assertThat(resultOf(client.call(nodes.get(1).id(), new Counted(1))).value()).isEqualTo(1);
 
       relay.refuse();
@@ -221,10 +215,11 @@ final class PeerFaultsTest {
   }
 
   /** Turns red when a message that finds no room is dropped without closing the connection. */
-  @Test
-  void slowPeerLosesMessagesWithNoticeAndHoldsUpOnlyItsOwnSenders() {
+  @ParameterizedTest
+  @EnumSource
+  void slowPeerLosesMessagesWithNoticeAndHoldsUpOnlyItsOwnSenders(PeerNodes.Route route) {
     var mayReceive = new CountDownLatch(1);
-    try (var nodes = PeerNodes.start(3)) {
+    try (var nodes = PeerNodes.start(3, route)) {
       var sender = Handler.echo();
       var client = register(nodes.get(0), sender);
       var slow = new Handler(CompletableFuture::completedStage, mayReceive);
@@ -284,9 +279,10 @@ final class PeerFaultsTest {
   }
 
   /** Turns red when a node keeps the streams that it has accepted after it was removed. */
-  @Test
-  void removedNodeAnswersNoCallOnItsOldConnections() {
-    try (var nodes = PeerNodes.start(2)) {
+  @ParameterizedTest
+  @EnumSource
+  void removedNodeAnswersNoCallOnItsOldConnections(PeerNodes.Route route) {
+    try (var nodes = PeerNodes.start(2, route)) {
       var client = register(nodes.get(0), Handler.echo());
       var _ = register(nodes.get(1), Handler.echo());
       PeerId peer = nodes.get(1).id();
@@ -303,9 +299,10 @@ final class PeerFaultsTest {
   }
 
   /** Turns red when a call that may have left the node is reported as not carried out. */
-  @Test
-  void callsThatEndAsUnavailableWereNeverCarriedOut() {
-    try (var nodes = PeerNodes.start(2)) {
+  @ParameterizedTest
+  @EnumSource
+  void callsThatEndAsUnavailableWereNeverCarriedOut(PeerNodes.Route route) {
+    try (var nodes = PeerNodes.start(2, route)) {
       Set<Long> carriedOut = ConcurrentHashMap.newKeySet();
       Set<Long> unavailable = ConcurrentHashMap.newKeySet();
       var client = register(nodes.get(0), Handler.echo());

@@ -9,8 +9,15 @@ import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.TransportSettings;
+import io.cusinart.core.transport.SilentChannel;
 import io.cusinart.core.transport.StreamManager;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +28,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** Nodes with peer protocols over real connections, whose membership the test decides. */
 final class PeerNodes implements AutoCloseable {
+
+  /** The way in which the first node reaches the others. */
+  enum Route {
+    DIRECT,
+    /** The others are thin clients of the first node. */
+    REVERSE,
+    /** The first node is a thin client that reaches only one further worker. */
+    RELAYED
+  }
 
   /** A node without actors and tasks. */
   record Node(
@@ -35,6 +52,30 @@ final class PeerNodes implements AutoCloseable {
 
     PeerId id() {
       return PeerId.of(info);
+    }
+
+    HostPort address() {
+      return HostPort.of(info.address());
+    }
+
+    /** Returns the address of another node in the view of this one. */
+    HostPort addressOf(Node other) {
+      return membership.now().nodes().stream()
+          .filter(each -> each.incarnation() == other.info.incarnation())
+          .map(each -> HostPort.of(each.address()))
+          .findFirst()
+          .orElseThrow();
+    }
+
+    /** Returns the description of this node with another port. */
+    NodeInfo at(int port) {
+      return new NodeInfo(
+          info.id(),
+          info.incarnation(),
+          "127.0.0.1:" + port,
+          Set.of(),
+          info.worker(),
+          NodeState.UP);
     }
   }
 
@@ -69,7 +110,12 @@ final class PeerNodes implements AutoCloseable {
     }
   }
 
+  static final TransportSettings TRANSPORT = NodeSettings.defaults().kernel().transport();
+
+  private static final int LEASE_MAGIC = 1;
+
   private final Function<String, Optional<TlsIdentity>> identities;
+  private final Socket unused = new Socket();
   private final List<Node> nodes = new ArrayList<>();
   private volatile boolean timersFire = true;
 
@@ -91,22 +137,106 @@ final class PeerNodes implements AutoCloseable {
     return all;
   }
 
-  /** Starts a node at this port, and makes it and the others members for each other. */
+  /** Starts nodes named node-1, node-2, …, of which the first reaches the others in this way. */
+  static PeerNodes start(int count, Route route) {
+    PeerNodes all = start(count);
+    List<Node> others = List.copyOf(all.nodes.subList(1, count));
+    switch (route) {
+      case DIRECT -> {}
+      case REVERSE -> others.forEach(each -> all.makeThin(each, all.get(0)));
+      case RELAYED -> {
+        Node relay = all.create("relay", 0, true, TRANSPORT);
+        all.nodes.forEach(each -> introduce(each.info(), relay));
+        all.get(0).streams().relayThrough(List.of(relay.address()));
+        others.forEach(each -> all.hide(each, all.get(0)));
+      }
+    }
+    return all;
+  }
+
+  /** Gives a node a lease at a worker, which can no longer connect to it. */
+  void makeThin(Node client, Node worker) {
+    var _ = client.streams().relayThrough(List.of(worker.address()));
+    var _ =
+        grantLease(
+            client,
+            worker,
+            token -> client.streams().openReverse(worker.id(), worker.address(), token));
+  }
+
+  /** Opens a stream as the client's lease, and passes the worker's tokens to a consumer. */
+  StreamManager.Registration grantLease(Node client, Node worker, LongConsumer tokens) {
+    listAsThin(client, worker);
+    var lease = new CompletableFuture<StreamManager.Registration>();
+    try (var _ =
+        worker
+            .streams()
+            .registerHandler(
+                LEASE_MAGIC,
+                (stream, _) -> {
+                  lease.complete(worker.streams().reachInReverse(client.id(), stream, tokens));
+                  return SilentChannel.on(stream);
+                })) {
+      client
+          .streams()
+          .negotiateWith(
+              worker.id(), client.addressOf(worker), LEASE_MAGIC, new byte[0], SilentChannel::on)
+          .toCompletableFuture()
+          .join();
+      return lease.join();
+    }
+  }
+
+  /** Makes a node a thin client with an unusable address in the view of {@code viewer}. */
+  void listAsThin(Node client, Node viewer) {
+    viewer.nodes().registerThin(client.at(closedPort()), Set.of(), Duration.ofSeconds(20));
+  }
+
+  /** Gives a node an address that refuses connections, in the view of {@code viewer}. */
+  void hide(Node hidden, Node viewer) {
+    introduce(hidden.at(closedPort()), viewer);
+  }
+
+  /** Returns a port that is bound, so that nothing else listens there. */
+  private int closedPort() {
+    try {
+      if (!unused.isBound()) {
+        unused.bind(new InetSocketAddress("127.0.0.1", 0));
+      }
+      return unused.getLocalPort();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  /** Starts a worker at this port, and makes it and the others members for each other. */
   Node add(String name, int port) {
+    return introduceToAll(create(name, port, true, TRANSPORT));
+  }
+
+  /** Starts a node with these settings, and makes it and the others members for each other. */
+  Node add(String name, boolean worker, TransportSettings settings) {
+    return introduceToAll(create(name, 0, worker, settings));
+  }
+
+  private Node introduceToAll(Node node) {
+    for (Node each : nodes) {
+      introduce(each.info(), node);
+      introduce(node.info(), each);
+    }
+    return node;
+  }
+
+  private Node create(String name, int port, boolean worker, TransportSettings settings) {
     long incarnation = 1_000L + nodes.size();
-    var streams =
-        StreamManager.start(
-            NodeSettings.defaults().kernel().transport(),
-            "127.0.0.1",
-            port,
-            identities.apply(name));
+    var streams = StreamManager.start(settings, "127.0.0.1", port, identities.apply(name));
     var info =
         new NodeInfo(
             new NodeId(name),
             incarnation,
             "127.0.0.1:" + streams.address().getPort(),
             Set.of(),
-            true,
+            worker,
             NodeState.UP);
     var known = new NodeManager();
     var membership = new ClusterMembership(new PeerId(info.id(), 0), known, () -> 0);
@@ -119,10 +249,6 @@ final class PeerNodes implements AutoCloseable {
             membership,
             new NodePeers(streams, membership, new SystemTimers(() -> timersFire)));
     nodes.add(node);
-    for (Node each : nodes) {
-      introduce(each.info(), node);
-      introduce(info, each);
-    }
     return node;
   }
 
@@ -144,5 +270,10 @@ final class PeerNodes implements AutoCloseable {
   @Override
   public void close() {
     nodes.forEach(each -> each.streams().close());
+    try {
+      unused.close();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 }

@@ -33,6 +33,24 @@ final class KeepAlivePolicyTest {
   }
 
   @Test
+  void ownPauseDoesNotCountAsSilenceOfThePeer() {
+    long due = policy.nanosToNextCheck(0);
+
+    policy.discountOwnPause(due + 60 * SECOND);
+
+    assertThat(policy.check(due + 60 * SECOND, true, false)).isInstanceOf(Action.Wait.class);
+    assertThat(policy.check(76 * SECOND, false, false)).isInstanceOf(Action.GiveUp.class);
+  }
+
+  @Test
+  void peerThatHasAnnouncedPausesIsGivenUpOnlyAfterTheLongestOne() {
+    policy.allowSilence(Duration.ofMinutes(1));
+
+    assertThat(policy.check(64 * SECOND, true, false)).isInstanceOf(Action.Ping.class);
+    assertThat(policy.check(66 * SECOND, false, false)).isInstanceOf(Action.GiveUp.class);
+  }
+
+  @Test
   void peerThatDoesNotConfirmTheEndOfAStreamIsGivenUp() {
     policy.streamChanged(10 * SECOND);
     policy.onRead(25 * SECOND);
