@@ -32,7 +32,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("events", "peers", "probes"),
           Set.of("health"),
           Set.of("facts", "internal.heartbeats", "internal.admin"),
-          Set.of("membership"),
+          Set.of("membership", "internal.ssh"),
           Set.of("serialization", "storage", "transport", "artery", "internal.monitoring"),
           Set.of("internal.seeds"),
           Set.of("security", "datadir", "configuration", "internal.handles"),

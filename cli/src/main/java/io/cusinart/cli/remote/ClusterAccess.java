@@ -5,6 +5,9 @@ import io.cusinart.cli.options.TlsOption;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.internal.ssh.NodeRoute;
+import io.cusinart.core.internal.ssh.SshClient;
+import io.cusinart.core.internal.ssh.SshTunnel;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
@@ -22,8 +25,6 @@ import java.util.stream.Stream;
  * port cannot be reached is reached through an SSH tunnel. Thread-safe; methods block.
  */
 public final class ClusterAccess implements AutoCloseable {
-
-  private static final int MAX_REPORTED = 3;
 
   private record Contact(String address, boolean isMember) {}
 
@@ -145,15 +146,9 @@ public final class ClusterAccess implements AutoCloseable {
       candidates = Stream.concat(Stream.of(node), candidates.stream()).distinct().toList();
       return routeTo(node);
     }
-    String start =
-        "`cusinart up --hosts %s`"
-            .formatted(nodeAt(candidates.getFirst()).map(ClusterProfile.Node::name).orElse("HOST"));
-    throw unavailable(
-        profile.filter(ClusterProfile::stopped).isPresent()
-            ? "`cusinart down` has stopped the cluster; %s starts all its nodes".formatted(start)
-            : "no node of the cluster replies (%s); check the network, or start the nodes with %s"
-                .formatted(
-                    String.join("; ", failures.stream().limit(MAX_REPORTED).toList()), start));
+    // Without a profile, the failure of the last worker was thrown above.
+    String host = nodeAt(candidates.getFirst()).map(ClusterProfile.Node::name).orElse("HOST");
+    throw unavailable(profile.orElseThrow().describeSilence(host, failures));
   }
 
   private static RuntimeFailure.Unavailable unavailable(String message) {
@@ -234,7 +229,7 @@ public final class ClusterAccess implements AutoCloseable {
         .flatMap(node -> Optional.ofNullable(node.ssh()))
         .map(ssh ->
             routes.computeIfAbsent(
-                ssh + " " + address, _ -> new NodeRoute(new SshDestination(ssh), address)));
+                ssh + " " + address, _ -> new NodeRoute(new SshClient(ssh), address)));
   }
 
   /** Returns the node of the profile with this address, or else one on its host. */

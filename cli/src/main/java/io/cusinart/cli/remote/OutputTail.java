@@ -1,83 +1,45 @@
 package io.cusinart.cli.remote;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
+import io.cusinart.core.internal.ssh.ProcessOutput;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
-/** Reads an output of a process on a thread of its own, and keeps the end of it. Thread-safe. */
+/** The released name of a {@link ProcessOutput}, to which it delegates. Thread-safe. */
 public final class OutputTail {
 
-  private static final int MAX_CHARS = 65_536;
+  private final ProcessOutput output;
 
-  private final StringBuilder text = new StringBuilder();
-  private boolean ended;
-
-  private OutputTail() {}
+  private OutputTail(ProcessOutput output) {
+    this.output = output;
+  }
 
   /** Starts to read a stream. */
   public static OutputTail of(InputStream stream) {
-    var tail = new OutputTail();
-    Thread.ofPlatform().daemon().name("process-output").start(() -> tail.read(stream));
-    return tail;
+    return new OutputTail(ProcessOutput.of(stream));
   }
 
-  private void read(InputStream stream) {
-    try (var reader = new InputStreamReader(stream, UTF_8)) {
-      var chars = new char[4096];
-      for (int count = reader.read(chars); count >= 0; count = reader.read(chars)) {
-        append(chars, count);
-      }
-    } catch (IOException _) {
-      // The process was destroyed, which closes its streams.
-    } finally {
-      end();
-    }
-  }
-
-  private synchronized void append(char[] chars, int count) {
-    text.append(chars, 0, count).delete(0, Math.max(0, text.length() - MAX_CHARS));
-    notifyAll();
-  }
-
-  private synchronized void end() {
-    ended = true;
-    notifyAll();
+  ProcessOutput output() {
+    return output;
   }
 
   /** Waits until the output contains a text or ends, and returns whether it contains the text. */
-  public synchronized boolean await(String expected, Duration timeout) throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
-    while (!ended && text.indexOf(expected) < 0 && end - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-    }
-    return text.indexOf(expected) >= 0;
+  public boolean await(String expected, Duration timeout) throws InterruptedException {
+    return output.await(expected, timeout);
   }
 
   /** Waits until the output ends, or for the timeout. */
-  public synchronized void awaitEnd(Duration timeout) throws InterruptedException {
-    long end = System.nanoTime() + timeout.toNanos();
-    while (!ended && end - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
-    }
+  public void awaitEnd(Duration timeout) throws InterruptedException {
+    output.awaitEnd(timeout);
   }
 
   /** Returns the lines so far that are not blank, without control characters. */
-  public synchronized List<String> lines() {
-    return text.toString()
-        .lines()
-        .map(line -> line.replaceAll("\\p{Cc}", " ").strip())
-        .filter(line -> !line.isEmpty())
-        .toList();
+  public List<String> lines() {
+    return output.lines();
   }
 
   /** Returns the last line, in which programs give the reason of a failure. */
   public String lastLineOr(String otherwise) {
-    List<String> lines = lines();
-    return lines.isEmpty() ? otherwise : lines.getLast();
+    return output.lastLineOr(otherwise);
   }
 }

@@ -210,7 +210,9 @@ public final class SubmitCommand implements Callable<Integer> {
     TlsSettings certificate = access.settings().kernel().tls();
     // Without an address, the program finds the profile itself.
     if (access.hasProfile() && at != null) {
-      System.setProperty(ClientSettings.ADDRESSES, String.join(",", access.addresses()));
+      // This access is never closed, so that a tunnel lasts as long as the program.
+      ClusterAccess lasting = ClusterAccess.of(ClusterFinder.ofUser().find(at, null, null), tls);
+      System.setProperty(ClientSettings.ADDRESSES, lasting.routeTo(access.addresses().getFirst()));
       useCertificate(Path.of(certificate.directory()));
       ConfigFactory.invalidateCaches();
     }

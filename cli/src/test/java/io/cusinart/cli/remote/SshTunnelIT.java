@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cusinart.core.internal.ssh.SshClient;
+import io.cusinart.core.internal.ssh.SshTunnel;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
@@ -55,7 +57,7 @@ final class SshTunnelIT {
 
     public static void main(String[] args) throws InterruptedException {
       ParentWatch.exitWithParent();
-      var tunnel = SshTunnel.open(new SshDestination("ada"), HostPort.of(args[0]), 0);
+      var tunnel = SshTunnel.open(new SshClient("ada"), HostPort.of(args[0]), 0);
       System.out.println("port " + tunnel.port());
       Thread.currentThread().join();
     }

@@ -35,6 +35,7 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
   public static final String VARIABLE = "CUSINART_PROFILE";
 
   private static final String FILE = "profile.json";
+  private static final int MAX_REPORTED = 3;
 
   /**
    * A worker.
@@ -147,6 +148,20 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
   /** Returns the addresses of the nodes. */
   public List<String> addresses() {
     return nodes.stream().map(Node::address).toList();
+  }
+
+  /**
+   * Returns the message for the case that no node has replied.
+   *
+   * @param host the node to suggest for {@code up --hosts}
+   * @param failures the reason for each node that was tried
+   */
+  public String describeSilence(String host, List<String> failures) {
+    String start = "`cusinart up --hosts %s`".formatted(host);
+    return stopped
+        ? "`cusinart down` has stopped the cluster; %s starts all its nodes".formatted(start)
+        : "no node of the cluster replies (%s); check the network, or start the nodes with %s"
+            .formatted(String.join("; ", failures.stream().limit(MAX_REPORTED).toList()), start);
   }
 
   /** Returns the settings with the user's certificate, unless they have a certificate. */

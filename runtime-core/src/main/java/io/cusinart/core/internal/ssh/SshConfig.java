@@ -1,4 +1,4 @@
-package io.cusinart.cli.remote;
+package io.cusinart.core.internal.ssh;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,10 +30,10 @@ record SshConfig(List<String> lines) {
   /** Reads the configuration. It is empty if {@code ssh} fails, which the login then reports. */
   static SshConfig read(List<String> options, String host) {
     Process ssh =
-        SshDestination.run(
+        SshClient.run(
             Stream.of(List.of("-G"), options, List.of("--", host)).flatMap(List::stream).toList());
     try {
-      OutputTail output = OutputTail.of(ssh.getInputStream());
+      ProcessOutput output = ProcessOutput.of(ssh.getInputStream());
       output.awaitEnd(TIMEOUT);
       return new SshConfig(output.lines());
     } catch (InterruptedException _) {

@@ -1,8 +1,8 @@
-package io.cusinart.cli.remote;
+package io.cusinart.core.internal.ssh;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.cli.remote.SshDestination.Login;
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.ssh.SshClient.Login;
 import io.cusinart.core.settings.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A loopback port that {@code ssh -L} forwards to an address. Thread-safe.
@@ -23,9 +24,10 @@ import java.util.Optional;
  * drops {@code -L}. So {@code ssh} runs as a master, and gets the forwarding from a second {@code
  * ssh} that reads no configuration.
  */
-final class SshTunnel implements AutoCloseable {
+public final class SshTunnel implements AutoCloseable {
 
   private static final String READY = "cusinart-tunnel-ready";
+  private static final String OPEN_FAILED = "open failed: ";
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
@@ -33,7 +35,7 @@ final class SshTunnel implements AutoCloseable {
   private static final int MAX_PARENT_LENGTH = 30;
 
   private final Process ssh;
-  private final OutputTail errors;
+  private final ProcessOutput errors;
   private final Path master;
   private final boolean isShared;
   private final HostPort target;
@@ -43,7 +45,7 @@ final class SshTunnel implements AutoCloseable {
   private final Thread cancellation = new Thread(this::cancelForwarding, "ssh-cancel");
 
   /** Starts {@code ssh}, as the master at {@code socket} unless it uses the user's. */
-  private SshTunnel(SshDestination host, Login login, Path socket, HostPort target) {
+  private SshTunnel(SshClient host, Login login, Path socket, HostPort target) {
     Optional<Path> shared = login == Login.SHARED ? host.config().findMaster() : Optional.empty();
     this.master = shared.orElse(socket);
     this.isShared = shared.isPresent();
@@ -53,7 +55,7 @@ final class SshTunnel implements AutoCloseable {
             ? List.of()
             : List.of("-o", "ControlMaster=yes", "-o", "ControlPersist=no", "-S", masterArgument());
     this.ssh = host.start(login, options, "echo " + READY + "; exec cat");
-    this.errors = OutputTail.of(ssh.getErrorStream());
+    this.errors = ProcessOutput.of(ssh.getErrorStream());
   }
 
   /**
@@ -63,13 +65,13 @@ final class SshTunnel implements AutoCloseable {
    * @param port the local port, if it is free; 0 for any
    * @throws RuntimeFailure.Unavailable if the host cannot be reached
    */
-  static SshTunnel open(SshDestination host, HostPort target, int port) {
+  public static SshTunnel open(SshClient host, HostPort target, int port) {
     Path directory = createDirectory();
     try {
       Path socket = directory.resolve("s");
       var tunnel = new SshTunnel(host, Login.SEPARATE, socket, target);
       Optional<String> failure = tunnel.connect(port);
-      if (failure.isPresent() && SshDestination.isLoginRefused(tunnel.errors)) {
+      if (failure.isPresent() && SshClient.isLoginRefused(tunnel.errors)) {
         tunnel = new SshTunnel(host, Login.SHARED, socket, target);
         failure = tunnel.connect(port);
       }
@@ -97,7 +99,7 @@ final class SshTunnel implements AutoCloseable {
   private Optional<String> connect(int preferredPort) {
     Optional<String> failure;
     try {
-      if (OutputTail.of(ssh.getInputStream()).await(READY, OPEN_TIMEOUT)) {
+      if (ProcessOutput.of(ssh.getInputStream()).await(READY, OPEN_TIMEOUT)) {
         // Another command may take a free port before ssh does.
         failure = forward(freePort(preferredPort));
         failure = failure.isEmpty() ? failure : forward(freePort(0));
@@ -133,11 +135,11 @@ final class SshTunnel implements AutoCloseable {
   private Optional<String> request(String name, int local) throws InterruptedException {
     String forwarding = "127.0.0.1:" + local + ":" + target;
     Process client =
-        SshDestination.run(
+        SshClient.run(
             List.of(
                 "-F", "/dev/null", "-S", masterArgument(), "-O", name, "-L", forwarding, "master"));
     try {
-      OutputTail problems = OutputTail.of(client.getErrorStream());
+      ProcessOutput problems = ProcessOutput.of(client.getErrorStream());
       problems.awaitEnd(REQUEST_TIMEOUT);
       return client.waitFor(Duration.ofSeconds(1)) && client.exitValue() == 0
           ? Optional.empty()
@@ -163,12 +165,12 @@ final class SshTunnel implements AutoCloseable {
   }
 
   /** Returns the local port. */
-  int port() {
+  public int port() {
     return port;
   }
 
   /** Returns the local end, as {@code HOST:PORT}. */
-  String address() {
+  public String address() {
     return "127.0.0.1:" + port;
   }
 
@@ -178,12 +180,25 @@ final class SshTunnel implements AutoCloseable {
   }
 
   /** Returns the reason for which the host last failed to connect to the target. */
-  Optional<String> forwardingFailure() {
-    String prefix = "open failed: ";
+  public Optional<String> forwardingFailure() {
     return errors.lines().reversed().stream()
-        .filter(line -> line.contains(prefix))
-        .map(line -> line.substring(line.indexOf(prefix) + prefix.length()))
+        .filter(line -> line.contains(OPEN_FAILED))
+        .map(line -> line.substring(line.indexOf(OPEN_FAILED) + OPEN_FAILED.length()))
         .findFirst();
+  }
+
+  /**
+   * Waits until {@code ssh} ends or the host fails to connect to the target, and returns whether
+   * that has happened.
+   */
+  public boolean awaitFailure(Duration timeout) throws InterruptedException {
+    return errors.await(OPEN_FAILED, timeout) || errors.hasEnded() || !isOpen();
+  }
+
+  /** Closes the tunnel, and waits briefly until its port is free. */
+  public void closeAndAwaitEnd() {
+    close();
+    var _ = ssh.onExit().completeOnTimeout(ssh, 2, TimeUnit.SECONDS).join();
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.cusinart.cli.remote;
+package io.cusinart.core.internal.ssh;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.settings.HostPort;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The route to one member on a host with SSH: direct if its port accepts connections, and otherwise
  * a tunnel. Thread-safe; a host that is slow delays no other route.
  */
-final class NodeRoute {
+public final class NodeRoute {
 
   /** A firewall that drops packets delays each command by this time. */
   private static final int PROBE_MILLIS = 300;
@@ -21,7 +21,7 @@ final class NodeRoute {
   /** The time after which a direct route is probed again, because this machine may have moved. */
   private static final Duration DIRECT_TIME = Duration.ofSeconds(30);
 
-  private final SshDestination host;
+  private final SshClient host;
   private final String address;
   private volatile @Nullable SshTunnel tunnel;
 
@@ -31,13 +31,14 @@ final class NodeRoute {
   /** The port of the last tunnel, which the next one takes so that its clients can reconnect. */
   private int port;
 
-  NodeRoute(SshDestination host, String address) {
+  /** Creates the route to the node port at this address. Opens nothing yet. */
+  public NodeRoute(SshClient host, String address) {
     this.host = host;
     this.address = address;
   }
 
   /** Tests if a port accepts connections. */
-  static boolean accepts(String address) {
+  public static boolean accepts(String address) {
     HostPort node = HostPort.of(address);
     try (var socket = new Socket()) {
       socket.connect(new InetSocketAddress(node.host(), node.port()), PROBE_MILLIS);
@@ -52,7 +53,7 @@ final class NodeRoute {
    *
    * @throws RuntimeFailure.Unavailable if it needs a tunnel, and SSH fails
    */
-  synchronized String open() {
+  public synchronized String open() {
     SshTunnel present = tunnel;
     if (present != null) {
       return present.isOpen() ? present.address() : openTunnel();
@@ -67,7 +68,7 @@ final class NodeRoute {
   }
 
   /** Replaces the route by a new tunnel, and returns its address. */
-  synchronized String openTunnel() {
+  public synchronized String openTunnel() {
     close();
     SshTunnel opened = SshTunnel.open(host, HostPort.of(address), port);
     port = opened.port();
@@ -76,12 +77,13 @@ final class NodeRoute {
     return opened.address();
   }
 
-  Optional<SshTunnel> tunnel() {
+  /** Returns the tunnel; empty if the route is direct or closed. */
+  public Optional<SshTunnel> tunnel() {
     return Optional.ofNullable(tunnel);
   }
 
   /** Closes the tunnel, if there is one. The route may be opened again. */
-  void close() {
+  public void close() {
     tunnel().ifPresent(SshTunnel::close);
     tunnel = null;
   }
