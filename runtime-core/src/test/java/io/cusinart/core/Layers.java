@@ -28,7 +28,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
           Set.of("protocol", "task", "scheduling", "internal.context"),
-          Set.of("balancing"),
+          Set.of("balancing", "internal.leases"),
           Set.of("events", "peers", "probes"),
           Set.of("health"),
           Set.of("facts", "internal.heartbeats", "internal.admin"),

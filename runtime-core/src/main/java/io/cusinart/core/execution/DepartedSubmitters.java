@@ -41,6 +41,9 @@ final class DepartedSubmitters {
     var left = new HashSet<>(present);
     left.removeAll(now);
     present = now;
+    if (left.isEmpty()) {
+      return left;
+    }
     var remembered = new LinkedHashSet<>(departed);
     remembered.addAll(left);
     while (remembered.size() > MAX_REMEMBERED) {

@@ -4,6 +4,7 @@ import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +98,11 @@ public final class ClusterMembership implements Membership {
   /** Returns whether an incarnation is a thin client, to which no node can connect. */
   public boolean isThin(long incarnation) {
     return nodes.isThin(incarnation);
+  }
+
+  /** Returns the length of a thin client's lease; empty for other nodes. */
+  public Optional<Duration> leaseOf(long incarnation) {
+    return nodes.leaseOf(incarnation);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.cusinart.core.shared;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.leases.ThinClients;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
@@ -10,8 +11,11 @@ import io.cusinart.core.services.PeerId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
 
 /**
  * Reads an encoded value from its owner, one chunk at a time. Thread-safe.
@@ -52,9 +56,10 @@ record ValueFetcher(
     var request = new SharedMessage(id, false, position, Payload.EMPTY);
     while (true) {
       try {
-        return Stages.join(client.call(peerNamed(owner), request, CALL_TIMEOUT));
+        return askEach(
+            peersNamed(owner), peer -> Stages.join(client.call(peer, request, CALL_TIMEOUT)));
       } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate failure) {
-        if (kernel.scheduler().nanoTime() - startNanos > PATIENCE.toNanos()) {
+        if (kernel.scheduler().nanoTime() - startNanos > patienceWith(owner).toNanos()) {
           throw new RuntimeFailure.Unavailable(
               "a shared value cannot be fetched from its owner %s: %s"
                   .formatted(owner, failure.getMessage()),
@@ -67,13 +72,39 @@ record ValueFetcher(
     }
   }
 
-  private PeerId peerNamed(String owner) {
+  /** A thin client may be suspended for as long as its lease lasts. */
+  private Duration patienceWith(String owner) {
+    return peersNamed(owner).stream()
+        .map(peer -> ThinClients.leaseOf(kernel.membership(), peer.incarnation()))
+        .reduce(PATIENCE, BinaryOperator.maxBy(Comparator.naturalOrder()));
+  }
+
+  /**
+   * Returns the first reply of the nodes with the owner's name. Two clients can have one name after
+   * a partition; only one of them has the value, because its id is random.
+   */
+  static <R> R askEach(List<PeerId> peers, Function<PeerId, R> call) {
+    RuntimeFailure failure = null;
+    for (PeerId peer : peers) {
+      try {
+        return call.apply(peer);
+      } catch (RuntimeFailure.Invalid closed) {
+        failure = failure == null ? closed : failure;
+      } catch (RuntimeFailure.Unavailable | RuntimeFailure.Indeterminate unanswered) {
+        failure = unanswered;
+      }
+    }
+    throw failure != null
+        ? failure
+        : new RuntimeFailure.Unavailable(
+            "it has left the cluster; share the value again", RETRY_DELAY);
+  }
+
+  private List<PeerId> peersNamed(String owner) {
     return kernel.membership().now().nodes().stream()
         .filter(node -> node.id().value().equals(owner) && node.state() != NodeState.DOWN)
-        .max(Comparator.comparing(node -> node.state() == NodeState.UP))
+        .sorted(Comparator.comparing(node -> node.state() != NodeState.UP))
         .map(PeerId::of)
-        .orElseThrow(() ->
-            new RuntimeFailure.Unavailable(
-                "it has left the cluster; share the value again", RETRY_DELAY));
+        .toList();
   }
 }

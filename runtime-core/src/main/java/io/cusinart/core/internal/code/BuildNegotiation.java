@@ -3,6 +3,7 @@ package io.cusinart.core.internal.code;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.execution.TaskRefusedException;
+import io.cusinart.core.internal.leases.ThinClients;
 import io.cusinart.core.security.AuditLog;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
@@ -155,6 +156,11 @@ record BuildNegotiation(
   }
 
   private <R> R call(CodeMessage request, Class<R> reply) {
+    return ThinClients.callPatiently(
+        worker.kernel(), client.incarnation(), () -> callMember(request, reply));
+  }
+
+  private <R> R callMember(CodeMessage request, Class<R> reply) {
     return reply.cast(
         callWithRetries(
             () -> Stages.join(peers.call(client, request)),

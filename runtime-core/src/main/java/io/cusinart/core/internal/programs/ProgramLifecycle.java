@@ -4,6 +4,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.leases.ThinClients;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
@@ -80,6 +81,10 @@ final class ProgramLifecycle {
    * @throws RuntimeFailure.Unavailable if the client does not answer
    */
   ProgramEnvironment environmentOf(long program) {
+    return ThinClients.callPatiently(kernel, program, () -> awaitEnvironment(program));
+  }
+
+  private ProgramEnvironment awaitEnvironment(long program) {
     CompletableFuture<ProgramEnvironment> reply =
         environments.computeIfAbsent(program, this::fetch);
     try {
