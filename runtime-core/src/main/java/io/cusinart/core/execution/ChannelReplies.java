@@ -47,6 +47,11 @@ record ChannelReplies(CommunicationChannel<Reply, Request> channel, ReplySender 
   @Override
   public void tellAndFlush(Reply reply) {
     tell(reply);
+    awaitSent();
+  }
+
+  /** Waits briefly until the replies that the channel has accepted have left this process. */
+  void awaitSent() {
     channel.awaitSent(MAX_FLUSH_TIME);
   }
 

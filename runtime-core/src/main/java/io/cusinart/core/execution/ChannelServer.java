@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The actor grants a submitter the right to open channels, identified by a random token. A
  * submitter that knows this node's profile needs no token: it names the actor for its replies
- * instead. When the actor stops or restarts, its channels are closed and its tokens expire.
+ * instead. A thin client names its incarnation, and needs a lease. When the actor stops or
+ * restarts, its channels are closed and its tokens expire.
  */
 public final class ChannelServer implements StreamHandler {
 
@@ -56,8 +58,6 @@ public final class ChannelServer implements StreamHandler {
    * is removed, and its submitter must ask for another.
    */
   static final int MAX_GRANTS = 10_000;
-
-  private static final String THIN_PREFIX = "thin:";
 
   private static final String RESTARTED =
       "the executor has restarted since it granted this channel; ask it for another one";
@@ -78,6 +78,7 @@ public final class ChannelServer implements StreamHandler {
           });
   private final Set<ChannelRequests> openChannels = ConcurrentHashMap.newKeySet();
   private final DeferredReplies deferredReplies;
+  private final ThinSubmitters thinSubmitters;
   private final AtomicReference<StreamManager.Registration> registration =
       new AtomicReference<>(() -> {});
 
@@ -86,11 +87,13 @@ public final class ChannelServer implements StreamHandler {
 
   private volatile BooleanSupplier ready = () -> true;
 
-  private ChannelServer(StreamManager streams, long incarnation, long maxMessageBytes) {
+  private ChannelServer(
+      StreamManager streams, long incarnation, long maxMessageBytes, LongPredicate hasLease) {
     this.streams = streams;
     this.incarnation = incarnation;
     this.maxMessageBytes = maxMessageBytes;
     this.deferredReplies = new DeferredReplies(maxMessageBytes);
+    this.thinSubmitters = new ThinSubmitters(maxMessageBytes, hasLease);
   }
 
   /**
@@ -98,7 +101,13 @@ public final class ChannelServer implements StreamHandler {
    */
   public static ChannelServer create(
       StreamManager streams, long incarnation, long maxMessageBytes) {
-    var server = new ChannelServer(streams, incarnation, maxMessageBytes);
+    return create(streams, incarnation, maxMessageBytes, _ -> false);
+  }
+
+  /** Creates a server that also accepts the thin clients whose incarnations have a lease. */
+  public static ChannelServer create(
+      StreamManager streams, long incarnation, long maxMessageBytes, LongPredicate hasLease) {
+    var server = new ChannelServer(streams, incarnation, maxMessageBytes, hasLease);
     server.registration.set(streams.registerHandler(MAGIC, server));
     return server;
   }
@@ -127,7 +136,13 @@ public final class ChannelServer implements StreamHandler {
    * @param resolver returns the actor at a path
    */
   void grantAll(RequestHandler handler, Function<String, ActorRef<Reply>> resolver) {
-    directGrants = path -> new Grant(handler, replies(resolver.apply(path)));
+    directGrants =
+        address ->
+            new Grant(
+                handler,
+                address.startsWith(ThinSubmitters.ADDRESS_PREFIX)
+                    ? thinSubmitters.repliesTo(address)
+                    : replies(resolver.apply(address)));
   }
 
   /**
@@ -148,16 +163,17 @@ public final class ChannelServer implements StreamHandler {
 
   /** Tests if no reply waits for a channel. */
   boolean isIdle() {
-    return deferredReplies.isEmpty();
+    return deferredReplies.isEmpty() && thinSubmitters.isIdle();
   }
 
   /**
    * Sends replies that wait for a channel, and fails those that have waited too long. Must be
-   * called regularly unless the server is idle.
+   * called regularly, and often unless the server is idle.
    */
   void sweep(long nowNanos) {
     openChannels.forEach(ChannelRequests::sendDeferred);
     deferredReplies.sendExpired(nowNanos);
+    thinSubmitters.sweep();
   }
 
   /** Closes all channels and revokes all tokens. */
@@ -204,7 +220,7 @@ public final class ChannelServer implements StreamHandler {
 
   /** Returns the text that a thin client sends in its greeting instead of an actor path. */
   public static String thinReplyAddress(long client) {
-    return THIN_PREFIX + client;
+    return ThinSubmitters.ADDRESS_PREFIX + client;
   }
 
   @Override
@@ -268,9 +284,13 @@ public final class ChannelServer implements StreamHandler {
     }
 
     void useChannel(ChannelReplies opened) {
-      replies = opened;
-      channel = opened::offer;
       flush = opened.channel()::flush;
+      if (grant.submitter() instanceof HeldReplies held) {
+        held.useChannel(opened.channel());
+      } else {
+        replies = opened;
+        channel = opened::offer;
+      }
     }
 
     void close() {
@@ -280,7 +300,9 @@ public final class ChannelServer implements StreamHandler {
 
     /** Sends the replies that were held back until this submitter's channel opened. */
     void sendDeferred() {
-      if (!deferredReplies.isEmpty()) {
+      if (grant.submitter() instanceof HeldReplies held) {
+        held.sendHeld();
+      } else if (!deferredReplies.isEmpty()) {
         deferredReplies.sendWaiting(grant.submitter(), channel);
       }
     }

@@ -292,7 +292,8 @@ final class NodeGuardian {
   private ActorRef<TaskExecutor.Command> spawnExecutor(NodeInfo self, WorkerPools pools) {
     Optional<ChannelServer> server =
         taskStreams()
-            .map(each -> ChannelServer.create(each, self.incarnation(), maxMessageBytes()));
+            .map(each ->
+                ChannelServer.create(each, self.incarnation(), maxMessageBytes(), nodes::isThin));
     server.ifPresent(each -> cleanups.add(each::close));
     StartProgress services = dependencies.registries().services().progress();
     server.ifPresent(each -> each.refuseUntil(services.gateForTasks()));

@@ -263,8 +263,7 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
     suspicions.clear(incarnation);
     dependencies
         .submitter()
-        .accept(
-            new SubmitterActor.ChannelUp(incarnation, new ChannelRoute(channel, target.executor)));
+        .accept(new SubmitterActor.ChannelUp(incarnation, target.executor.routeOver(channel)));
   }
 
   private void onNotOpened(ChannelOffer offer, Throwable failure) {

@@ -2,9 +2,12 @@ package io.cusinart.core.routing;
 
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.core.execution.ChannelServer;
+import io.cusinart.core.internal.fallback.ChannelOffer;
 import io.cusinart.core.internal.fallback.ExecutorFallback;
 import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.submission.PendingTasks;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The executors that are known from their nodes' profiles, without any message. Used by one actor.
@@ -104,11 +108,19 @@ final class DirectExecutors {
       known.put(
           incarnation,
           new ChannelSupervisor.OpenChannel(
-              incarnation,
-              executor.get(),
-              Optional.of(() -> TaskChannelConnector.directOffer(worker, maxBytes))));
+              incarnation, executor.get(), Optional.of(() -> directOffer(worker, maxBytes))));
       routes.addDirect(incarnation, executor.get());
     }
+  }
+
+  /** Returns the offer that a worker makes by its profile. */
+  private CompletionStage<ChannelOffer> directOffer(NodeInfo worker, long maxMessageBytes) {
+    HostPort at = HostPort.of(worker.address());
+    return fallback
+        .lookUp(at.host())
+        .thenApply(host ->
+            new ChannelOffer(
+                worker.incarnation(), host, at.port(), ChannelServer.NO_TOKEN, maxMessageBytes));
   }
 
   /** Opens the channels that are needed now, and closes the others. */

@@ -84,6 +84,11 @@ final class RoutingTable {
     return direct.containsKey(incarnation) || executors.find(incarnation).isPresent();
   }
 
+  /** Sends the requests that wait for room in a channel. */
+  void sendHeld() {
+    direct.values().forEach(ExecutorRef::sendHeld);
+  }
+
   /** Forgets all channels. */
   void removeAllChannels() {
     channels.clear();
@@ -92,7 +97,7 @@ final class RoutingTable {
 
   /** Removes the routes to an executor that is gone. */
   void removeExecutor(long incarnation) {
-    direct.remove(incarnation);
+    Optional.ofNullable(direct.remove(incarnation)).ifPresent(ExecutorRef::discard);
     opening.remove(incarnation);
     channels.remove(incarnation);
     downSince.remove(incarnation);

@@ -47,6 +47,9 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
   /** Interval of sweeps while no task is in flight. */
   private static final Duration IDLE_SWEEP_INTERVAL = Duration.ofSeconds(1);
 
+  /** A longer gap between two sweeps means that the process was paused, as by a debugger. */
+  private static final Duration PAUSE = Duration.ofSeconds(10);
+
   /** The messages that this actor accepts. */
   public sealed interface Command {}
 
@@ -141,6 +144,7 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
   private final Registration watching;
   private final SuspicionDeadline cutOff = new SuspicionDeadline();
   private Collection<Fact> facts = List.of();
+  private long sweptNanos = System.nanoTime();
 
   /** Outlasts a restart of this actor, because the receptionist may not know the executor. */
   private final AtomicReference<@Nullable ExecutorStarted> started;
@@ -437,6 +441,12 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
 
   private void onSweep() {
     long nowNanos = System.nanoTime();
+    if (nowNanos - sweptNanos > PAUSE.toNanos()) {
+      // The answers of suspected workers may have arrived while this process stood still.
+      cutOff.reset();
+    }
+    sweptNanos = nowNanos;
+    routes.sendHeld();
     submissions.sweep(nowNanos);
     // On a worker, the worker pools perform this check. A client has none.
     CarrierThreads.ofThisJvm().check(nowNanos);

@@ -19,6 +19,11 @@ final class SuspicionDeadline {
 
   private final Map<Long, Long> sinceNanos = new HashMap<>();
 
+  /** Starts all timeouts again. */
+  void reset() {
+    sinceNanos.clear();
+  }
+
   /** Returns the workers whose attempts count as lost now. Each is returned once per timeout. */
   List<Long> update(NodeManager nodes, long nowNanos) {
     Set<Long> cutOff = nodes.suspectedFor(Set.of(Suspicion.UNHEALTHY));

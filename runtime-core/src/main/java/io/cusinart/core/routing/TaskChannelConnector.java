@@ -1,20 +1,20 @@
 package io.cusinart.core.routing;
 
-import io.cusinart.api.NodeInfo;
 import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.internal.fallback.ChannelOffer;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.RequestCodec;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.transport.ChannelListener;
 import io.cusinart.core.transport.CloseReason;
 import io.cusinart.core.transport.CommunicationChannel;
 import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.TransportStream;
-import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -30,21 +30,30 @@ final class TaskChannelConnector {
   }
 
   /**
-   * Opens the offered channel. Fails like {@link StreamManager#negotiateLongLived}.
+   * Opens the offered channel. Fails like {@link StreamManager#negotiateWith}.
    *
    * @param onClosed called on an event loop when the channel has closed
    */
   CompletionStage<CommunicationChannel<Request, Reply>> connect(
       ChannelOffer offer, BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed) {
-    long incarnation = offer.incarnation();
+    Optional<PeerId> worker = peerOf(offer);
+    if (worker.isEmpty()) {
+      return CompletableFuture.failedStage(
+          new IllegalStateException("the node has left the cluster"));
+    }
     return dependencies
         .streams()
-        .negotiateLongLived(
+        .negotiateWith(
+            worker.get(),
             address(offer),
-            dependencies.nodes().nameOf(incarnation),
             ChannelServer.MAGIC,
             greeting(offer),
             stream -> channel(offer, stream, onClosed));
+  }
+
+  private Optional<PeerId> peerOf(ChannelOffer offer) {
+    long incarnation = offer.incarnation();
+    return dependencies.nodes().nameOf(incarnation).map(name -> new PeerId(name, incarnation));
   }
 
   private byte[] greeting(ChannelOffer offer) {
@@ -55,27 +64,15 @@ final class TaskChannelConnector {
         : ChannelServer.greeting(offer.token(), offer.incarnation(), maxBytes);
   }
 
-  /** Returns the offer that a worker makes by its profile, with its host looked up. */
-  static CompletionStage<ChannelOffer> directOffer(NodeInfo worker, long maxMessageBytes) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          HostPort at = HostPort.of(worker.address());
-          var resolved = new InetSocketAddress(at.host(), at.port());
-          String host =
-              resolved.isUnresolved() ? at.host() : resolved.getAddress().getHostAddress();
-          return new ChannelOffer(
-              worker.incarnation(), host, at.port(), ChannelServer.NO_TOKEN, maxMessageBytes);
-        },
-        Thread::startVirtualThread);
-  }
-
   /** Returns whether a process listens at the address of this offer. */
   CompletionStage<StreamManager.Reachability> probe(ChannelOffer offer) {
-    return dependencies.streams().probe(address(offer));
+    return peerOf(offer)
+        .map(worker -> dependencies.streams().probe(worker, address(offer)))
+        .orElseGet(() -> CompletableFuture.completedStage(StreamManager.Reachability.SILENT));
   }
 
-  private static InetSocketAddress address(ChannelOffer offer) {
-    return new InetSocketAddress(offer.host(), offer.port());
+  private static HostPort address(ChannelOffer offer) {
+    return new HostPort(offer.host(), offer.port());
   }
 
   private CommunicationChannel<Request, Reply> channel(

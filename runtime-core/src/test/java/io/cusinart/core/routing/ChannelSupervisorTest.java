@@ -384,12 +384,7 @@ final class ChannelSupervisorTest {
   }
 
   private void crashSupervisor() {
-    TestProbe<TaskExecutor.Command> strange = kit.createTestProbe();
-    supervisor.openChannel(OTHER, strange.ref());
-    strange
-        .expectMessageClass(TaskExecutor.OpenChannel.class)
-        .replyTo()
-        .tell(new TaskExecutor.ChannelOffered(OTHER, "127.0.0.1", 70_000, 1, MOST));
+    supervisor.crash();
   }
 
   // Fails if a restarted supervisor does not lift old suspicions, which no other actor lifts.

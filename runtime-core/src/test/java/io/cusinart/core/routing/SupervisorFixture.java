@@ -3,6 +3,7 @@ package io.cusinart.core.routing;
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.internal.fallback.ArteryFallback;
 import io.cusinart.core.internal.fallback.ChannelOffer;
+import io.cusinart.core.internal.fallback.ChannelsOnly;
 import io.cusinart.core.internal.fallback.ExecutorFallback;
 import io.cusinart.core.internal.fallback.ExecutorRef;
 import io.cusinart.core.internal.mailbox.Mailbox;
@@ -13,6 +14,7 @@ import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.transport.StreamManager;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -61,6 +63,17 @@ final class SupervisorFixture implements ExecutorFallback.Listener {
 
   void closeChannel(long incarnation) {
     supervisor.tell(new ChannelSupervisor.CloseChannel(incarnation));
+  }
+
+  /** Makes the supervisor throw an exception. */
+  void crash() {
+    supervisor.tell(
+        new ChannelSupervisor.OpenChannel(
+            0,
+            new ChannelsOnly(0).find(0).orElseThrow(),
+            Optional.of(() -> {
+              throw new IllegalStateException("thrown by the test");
+            })));
   }
 
   @Override

@@ -3,7 +3,10 @@ package io.cusinart.core.internal.fallback;
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.protocol.ActorMessageLimit;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.submission.ExecutorRoute;
+import io.cusinart.core.transport.CommunicationChannel;
 import java.util.Locale;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -14,6 +17,11 @@ import org.apache.pekko.actor.typed.ActorRef;
  */
 record ActorRoute(ActorRef<TaskExecutor.Command> executor, ActorRef<Object> replyTo)
     implements ExecutorRef {
+
+  @Override
+  public ExecutorRoute routeOver(CommunicationChannel<Request, Reply> channel) {
+    return new ChannelRoute(channel, this);
+  }
 
   @Override
   public boolean isLocal() {

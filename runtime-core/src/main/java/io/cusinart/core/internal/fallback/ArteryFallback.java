@@ -5,8 +5,11 @@ import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.LocalMessage;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
@@ -74,6 +77,16 @@ public final class ArteryFallback implements ExecutorFallback {
   @Override
   public String replyAddress() {
     return resolver.toSerializationFormat(actor);
+  }
+
+  @Override
+  public CompletionStage<String> lookUp(String host) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          var resolved = new InetSocketAddress(host, 0);
+          return resolved.isUnresolved() ? host : resolved.getAddress().getHostAddress();
+        },
+        Thread::startVirtualThread);
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.cusinart.core.internal.fallback;
 
 import io.cusinart.core.execution.ChannelServer;
-import io.cusinart.core.protocol.Request;
+import io.cusinart.core.internal.mailbox.HoldingQueue;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The fallback of a thin client, which has no way to an executor but its channel. Tasks wait while
@@ -10,6 +12,9 @@ import java.util.Optional;
  */
 public final class ChannelsOnly implements ExecutorFallback {
 
+  private static final long MAX_HELD_BYTES = 64L << 20;
+
+  private final HoldingQueue.SharedLimit limit = new HoldingQueue.SharedLimit(MAX_HELD_BYTES);
   private final long self;
 
   /** Creates the fallback of the thin client with this incarnation. */
@@ -22,7 +27,7 @@ public final class ChannelsOnly implements ExecutorFallback {
 
   @Override
   public Optional<ExecutorRef> find(long incarnation) {
-    return Optional.of(new ClosedChannel());
+    return Optional.of(new HoldingRoute(limit));
   }
 
   @Override
@@ -30,42 +35,13 @@ public final class ChannelsOnly implements ExecutorFallback {
     return ChannelServer.thinReplyAddress(self);
   }
 
+  /** Returns the host unchanged, because only a relay may be able to look it up. */
+  @Override
+  public CompletionStage<String> lookUp(String host) {
+    return CompletableFuture.completedStage(host);
+  }
+
   /** Does nothing, because a client's refused connection is no evidence for the cluster. */
   @Override
   public void reportRefused(ChannelOffer offer) {}
-
-  private static final class ClosedChannel implements ExecutorRef {
-
-    @Override
-    public boolean accepts(int bytes) {
-      return false;
-    }
-
-    @Override
-    public boolean isOpening() {
-      return true;
-    }
-
-    @Override
-    public String rejectionReason(int bytes) {
-      return "its channel is being opened";
-    }
-
-    @Override
-    public void send(Request request) {}
-
-    @Override
-    public boolean isLocal() {
-      return false;
-    }
-
-    @Override
-    public void requestOffer() {}
-
-    @Override
-    public void watch() {}
-
-    @Override
-    public void register() {}
-  }
 }

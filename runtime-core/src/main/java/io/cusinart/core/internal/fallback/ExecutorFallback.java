@@ -3,6 +3,7 @@ package io.cusinart.core.internal.fallback;
 import io.cusinart.core.protocol.Reply;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** Reaches executors without a channel. Thread-safe and non-blocking. */
 public interface ExecutorFallback {
@@ -34,6 +35,9 @@ public interface ExecutorFallback {
 
   /** Returns the address to which a worker sends replies while its channel is closed. */
   String replyAddress();
+
+  /** Returns the host for an offer, in the form that {@link #reportRefused} needs. */
+  CompletionStage<String> lookUp(String host);
 
   /** Reports that no process listens at the address of an offer. */
   void reportRefused(ChannelOffer offer);

@@ -1,6 +1,7 @@
 /**
- * Runs components that handle one message at a time and need no actor system. Only {@code
- * PekkoDispatcher} uses Pekko.
+ * Queues of messages that need no actor system: mailboxes, whose components handle one message at a
+ * time, and a queue that holds messages while a channel is closed. Only {@code PekkoDispatcher}
+ * uses Pekko.
  */
 @NullMarked
 package io.cusinart.core.internal.mailbox;

@@ -1,4 +1,4 @@
-package io.cusinart.core.routing;
+package io.cusinart.core.internal.fallback;
 
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
