@@ -54,6 +54,7 @@ final class HouseRulesTest {
           "MemberIncarnation.startFirst",
           "MemberIncarnation.terminateFailedStart",
           "RunningNode.await",
+          "ThinIncarnation.awaitListed",
           "ClientStarter.pauseAfter",
           // On a separate thread, for as long as a network partition lasts.
           "RejoinLoop.awaitNext",

@@ -123,6 +123,15 @@ final class MemberIncarnation implements Incarnation {
     }
   }
 
+  /** The cause of a start that failed because another member has the node's name. */
+  static final class NameTakenException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    NameTakenException() {
+      super("another member has the name", null, false, false);
+    }
+  }
+
   /**
    * Returns a stage that completes when the actor system has terminated, at the latest {@link
    * #TERMINATION_TIMEOUT} after the node's actors have stopped.
@@ -247,9 +256,12 @@ final class MemberIncarnation implements Incarnation {
           && node.id().equals(self.id())
           && !node.address().equals(self.address())
           && other.isOlderThan(asMember)) {
-        throw new RuntimeFailure.Invalid(
-            "the name %s is taken by the node at %s; choose another name"
-                .formatted(node.id(), node.address()));
+        var taken =
+            new RuntimeFailure.Invalid(
+                "the name %s is taken by the node at %s; choose another name"
+                    .formatted(node.id(), node.address()));
+        taken.initCause(new NameTakenException());
+        throw taken;
       }
     }
   }

@@ -92,7 +92,7 @@ final class MemberStarter implements IncarnationStarter {
           ActorSystem.create(
               NodeGuardian.create(
                   new NodeGuardian.NodeParts(
-                      dependencies, state.nodes(), streams, state.diagnostics()),
+                      dependencies, state.nodes(), streams, state.diagnostics(), state.leases()),
                   this::onStarted,
                   progress),
               settings.cluster(),

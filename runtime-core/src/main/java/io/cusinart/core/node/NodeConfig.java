@@ -84,6 +84,9 @@ final class NodeConfig {
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());
+      if (settings.worker()) {
+        roles.add(MemberRoles.LEASES);
+      }
     }
     return roles;
   }

@@ -4,7 +4,6 @@ import io.cusinart.api.Options;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
-import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PluginOptions;
@@ -59,18 +58,17 @@ record NodeDependencies(
    * Creates the collaborators from the settings.
    *
    * @throws IllegalArgumentException if a setting names something that does not exist
-   * @throws io.cusinart.api.RuntimeFailure.Invalid if the certificate is invalid or missing
    */
   static NodeDependencies of(
       LiveSettings live,
+      Optional<TlsIdentity> identity,
       Extensions extensions,
       NodeHooks hooks,
       RetryBudget budget,
       Function<Options, TaskStateMachine> stateMachines) {
     ClassLoader ofCaller = Thread.currentThread().getContextClassLoader();
-    ClassLoader loader = ofCaller == null ? NodeGuardian.class.getClassLoader() : ofCaller;
+    ClassLoader loader = ofCaller == null ? NodeDependencies.class.getClassLoader() : ofCaller;
     NodeSettings settings = live.now();
-    Optional<TlsIdentity> identity = NodeIdentity.of(settings);
     var keyOwners = new KeyOwnerRegistry(extensions.owners());
     return new NodeDependencies(
         new Registries(

@@ -4,13 +4,14 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.core.console.SharedSettings;
 import io.cusinart.core.facts.ClusterFacts;
 import io.cusinart.core.facts.Fact;
+import io.cusinart.core.internal.leases.LeaseService;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.membership.NodeManager;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -26,7 +27,8 @@ final class NodeFacts {
   private final NodeManager nodes;
   private final SharedSettings settings;
   private final Cluster cluster;
-  private final Consumer<Collection<Fact>> listener;
+  private final FactHandler handler;
+  private final Optional<LeaseService> leases;
   private final ActorRef<ClusterFacts.Command> clusterFacts;
   private final NodeDirectory.Listening registration;
   private Set<Long> known = Set.of();
@@ -38,18 +40,19 @@ final class NodeFacts {
    * Creates the facts of an incarnation. Nothing is published before {@link #startPublishing}.
    *
    * @param self the fact that describes this node
+   * @param leases passes the facts on to thin clients; empty unless this node is a worker
    */
   NodeFacts(
       ActorContext<?> context,
       Fact.OfNode self,
-      NodeManager nodes,
-      SharedSettings settings,
-      Consumer<Collection<Fact>> listener) {
+      FactHandler handler,
+      Optional<LeaseService> leases) {
     this.self = self;
-    this.nodes = nodes;
-    this.settings = settings;
+    this.nodes = handler.nodes();
+    this.settings = handler.settings();
     this.cluster = Cluster.get(context.getSystem());
-    this.listener = listener;
+    this.handler = handler;
+    this.leases = leases;
     this.clusterFacts = context.spawn(ClusterFacts.create(this::applyFacts), ClusterFacts.NAME);
     this.registration =
         nodes.onChange(seen -> {
@@ -60,20 +63,10 @@ final class NodeFacts {
         });
   }
 
-  /**
-   * Applies new facts. Runs on virtual threads. A fact that this node drains is ignored, because
-   * its worker pools know their state better.
-   */
+  /** Runs on virtual threads. */
   private void applyFacts(Collection<Fact> facts) {
-    for (Fact fact : facts) {
-      if (fact instanceof Fact.OfNode node
-          && node.draining()
-          && node.incarnation() != self.incarnation()) {
-        nodes.markDraining(node.incarnation());
-      }
-    }
-    listener.accept(facts);
-    settings.applyFacts(facts);
+    handler.applyFacts(facts);
+    leases.ifPresent(each -> each.setFacts(facts));
   }
 
   /** Removes the facts about nodes that have left. Only the leader does, on behalf of all nodes. */
@@ -100,6 +93,12 @@ final class NodeFacts {
     settings.publishTo(this::publish);
   }
 
+  /** Starts to grant leases to thin clients, which get their facts from this worker. */
+  void startLeases(NodeInfo worker) {
+    leases.ifPresent(
+        each -> each.attach(worker, this::publish, () -> MemberObserver.leader(cluster)));
+  }
+
   private synchronized void setResourcesPending(boolean pending) {
     resourcesPending = pending;
   }
@@ -124,6 +123,7 @@ final class NodeFacts {
   }
 
   void close() {
+    leases.ifPresent(LeaseService::detach);
     registration.close();
     settings.stopPublishing();
   }

@@ -10,6 +10,7 @@ import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.HealthMonitor;
 import io.cusinart.core.internal.fallback.ArteryFallback;
 import io.cusinart.core.internal.mailbox.PekkoDispatcher;
+import io.cusinart.core.internal.leases.LeaseService;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.plugins.StartProgress;
 import io.cusinart.core.membership.DeathWitness;
@@ -71,6 +72,7 @@ final class NodeGuardian {
   private final AtomicReference<ExecutionEngine> engine = new AtomicReference<>();
   private final StreamManager streams;
   private final NodeDiagnostics diagnostics;
+  private final Optional<LeaseService> leases;
 
   /**
    * Cleanup actions, run in reverse order when the guardian stops. They undo its registrations with
@@ -83,7 +85,8 @@ final class NodeGuardian {
       NodeDependencies dependencies,
       NodeManager nodes,
       StreamManager streams,
-      NodeDiagnostics diagnostics) {}
+      NodeDiagnostics diagnostics,
+      Optional<LeaseService> leases) {}
 
   /**
    * Pings the node's actors. The returned stage completes when they have processed the message, so
@@ -137,6 +140,7 @@ final class NodeGuardian {
     this.nodes = parts.nodes();
     this.streams = parts.streams();
     this.diagnostics = parts.diagnostics();
+    this.leases = parts.leases();
   }
 
   private Behavior<Command> start(
@@ -151,9 +155,8 @@ final class NodeGuardian {
     SubmissionPath path = startSubmissionPath(self, fallback, cluster);
     Incarnation.Components components = path.components();
     engine.set(components.engine());
-    var facts =
-        new NodeFacts(
-            context, describeSelf(self), nodes, dependencies.live().shared(), path::applyFacts);
+    var handler = new FactHandler(self.incarnation(), nodes, path, dependencies.live().shared());
+    var facts = new NodeFacts(context, describeSelf(self), handler, leases);
     cleanups.add(facts::close);
     onStarted.accept(components, cluster);
     cluster
@@ -214,6 +217,7 @@ final class NodeGuardian {
               if (!ready.isDone()) {
                 facts.startPublishing();
                 startExecutor(path, fallback);
+                facts.startLeases(path.components().self());
                 ready.complete(path.components());
               }
               return Behaviors.same();

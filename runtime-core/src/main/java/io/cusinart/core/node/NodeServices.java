@@ -80,6 +80,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
     this.incarnations = incarnations;
     this.peers = new NodePeers(rejoinState.streams(), rejoinState.membership(), scheduler);
     rejoinState.diagnostics().registerProtocols(peers);
+    rejoinState.leases().ifPresent(each -> each.register(peers));
     peers.startClosingUnused();
     this.storages = new ServiceStorages(rejoinState.data(), metrics());
     this.memory = new NodeMemory(this, rejoinState.data().isPresent());

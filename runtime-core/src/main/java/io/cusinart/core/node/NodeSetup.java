@@ -7,6 +7,8 @@ import io.cusinart.core.internal.blocks.BlockSettings;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.seeds.ReplicaSettings;
+import io.cusinart.core.security.NodeIdentity;
+import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
@@ -83,12 +85,18 @@ record NodeSetup(
     var _ = CodeSettings.from(config);
     var _ = BlockSettings.from(config);
     JoinSettings join = JoinSettings.from(config);
-    NodeAddress.requireReachable(requested);
+    boolean mayBeThin = client.isPresent() && ClientStarter.mayBeThin(requested, join);
+    if (!mayBeThin) {
+      NodeAddress.requireReachable(requested);
+    }
     Extensions configured = extensions.withPlugins(extensions.plugins().withConfig(config));
     LiveSettings live = LiveSettings.open(withClusterOfData(join), configured);
+    NodeSettings settings = live.now();
+    Optional<TlsIdentity> identity =
+        mayBeThin ? NodeIdentity.ofThinClient(settings) : NodeIdentity.of(settings);
     var state =
         new RejoinState(
-            live.now(), NodeDependencies.of(live, configured, hooks, budget, stateMachines));
+            settings, NodeDependencies.of(live, identity, configured, hooks, budget, stateMachines));
     var _ = extensions.readyAfter().thenRun(state.diagnostics()::onServicesStarted);
     live.onChange(kernel -> kernel.cluster().size(), _ -> state.membership().update());
     live.onChange(
@@ -96,7 +104,7 @@ record NodeSetup(
     try {
       return new Opened(
           state,
-          client.isPresent() ? new ClientStarter(state, client.get()) : state.member(),
+          client.isPresent() ? new ClientStarter(state, client.get(), mayBeThin) : state.member(),
           join);
     } catch (RuntimeException | Error failed) {
       state.close();

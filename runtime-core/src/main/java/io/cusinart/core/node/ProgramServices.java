@@ -57,6 +57,11 @@ final class ProgramServices {
     return shipping ? ShippingRole.addTo(config) : config;
   }
 
+  /** Returns whether this is a worker that loads the builds of clients. */
+  boolean shipping() {
+    return shipping;
+  }
+
   UserObjectCodec codec() {
     return codec;
   }

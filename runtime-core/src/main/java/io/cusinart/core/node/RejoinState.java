@@ -8,6 +8,7 @@ import io.cusinart.core.console.ConsoleCommandHandler;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.console.SettingsRequestHandler;
 import io.cusinart.core.datadir.DataDirectory;
+import io.cusinart.core.internal.leases.LeaseService;
 import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
@@ -59,6 +60,7 @@ final class RejoinState {
   private final StreamManager streams;
   private final OperatorService operators;
   private final NodeHandover handover;
+  private final Optional<LeaseService> leases;
   private final NodeAddress address;
   private final NodeDiagnostics diagnostics;
   private final AtomicReference<Runnable> drain = new AtomicReference<>(() -> {});
@@ -106,8 +108,29 @@ final class RejoinState {
       data.ifPresent(DataDirectory::close);
       throw failed;
     }
+    this.leases = createLeaseService();
     installHandler(OperatorService.NOT_YET);
     data.ifPresent(directory -> directory.members().port(streams.address().getPort()));
+  }
+
+  private Optional<LeaseService> createLeaseService() {
+    if (!settings.worker() || !settings.kernel().transport().enabled()) {
+      return Optional.empty();
+    }
+    boolean shipping = programs().shipping();
+    streams.admit(peer -> peer.mayBeClient(shipping));
+    return Optional.of(
+        new LeaseService(
+            settings.cluster(),
+            streams,
+            nodes,
+            () -> live().kernel().cluster().removeAfter(),
+            shipping));
+  }
+
+  /** Returns the service for thin clients; empty unless this is a worker with task channels. */
+  Optional<LeaseService> leases() {
+    return leases;
   }
 
   /**
@@ -214,9 +237,14 @@ final class RejoinState {
   void adoptNames(String cluster, NodeId name) {
     if (!cluster.equals(settings.cluster()) || !name.equals(settings.name())) {
       settings = settings.withCluster(cluster).withName(name.value());
-      member.ifPresent(MemberStarter::close);
-      member = Optional.empty();
+      dropMember();
     }
+  }
+
+  /** Closes the starter of members, which a thin incarnation does not need. */
+  void dropMember() {
+    member.ifPresent(MemberStarter::close);
+    member = Optional.empty();
   }
 
   /** Tests if the node has accepted an invitation and has not joined that cluster yet. */
@@ -282,6 +310,7 @@ final class RejoinState {
     member.ifPresent(MemberStarter::close);
     programs().close();
     diagnostics.close();
+    leases.ifPresent(LeaseService::close);
     streams.close();
     data.ifPresent(DataDirectory::close);
   }
@@ -310,6 +339,11 @@ final class RejoinState {
   void onRemoved() {
     member.ifPresent(MemberStarter::onRemoved);
     setOutsideReason("the other nodes removed it, and it is rejoining");
+    detachIncarnation();
+  }
+
+  /** Undoes {@link #onStarted} for an incarnation that has ended. */
+  void detachIncarnation() {
     installHandler(_ ->
         OperatorService.refused(
             "node %s is not a member of cluster %s: %s; ask another node, or try again later"

@@ -116,6 +116,11 @@ public final class RunningNode implements AutoCloseable {
     return start(NodeSetup.ofClient(ClientSettings.locate(settings), extensions, hooks));
   }
 
+  /** Starts a client that keeps the name in its settings, unless another node has it. */
+  public static RunningNode connectAs(NodeSettings named) {
+    return start(NodeSetup.ofClient(ClientSettings.ofNamed(named), Extensions.NONE, NodeHooks.NONE));
+  }
+
   /** Starts a node with another task state machine. For tests. */
   public static RunningNode start(
       NodeSettings settings, Function<Options, TaskStateMachine> stateMachines) {

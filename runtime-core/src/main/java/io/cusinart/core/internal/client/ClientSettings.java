@@ -6,6 +6,7 @@ import io.cusinart.core.internal.client.ClusterFinder.Address;
 import io.cusinart.core.internal.client.ClusterFinder.Choice;
 import io.cusinart.core.internal.client.ClusterFinder.Profile;
 import io.cusinart.core.internal.client.ClusterFinder.Up;
+import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.security.PeerIdentity;
@@ -36,7 +37,6 @@ public final class ClientSettings {
   public static final String DRIVER_OF = "cusinart-command.driver-of";
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-  private static final int MAX_PROBED = 3;
   private static final int MAX_NAME_PREFIX = 40;
 
   private final NodeSettings client;
@@ -70,6 +70,16 @@ public final class ClientSettings {
               case Up up -> given.withSeeds(UpClusters.seedsOf(up));
             });
     return new ClientSettings(client.withName(nameOf(client)), choice instanceof Profile);
+  }
+
+  /** Takes the name, the address and the seeds as they are given. */
+  public static ClientSettings ofNamed(NodeSettings named) {
+    return new ClientSettings(named.asClient(), false);
+  }
+
+  /** Tests if a worker has started this process to run a program. */
+  public static boolean isDriver() {
+    return System.getProperty(DRIVER_OF) != null;
   }
 
   /** Returns the settings, in which the cluster's name is still the configured one. */
@@ -163,11 +173,11 @@ public final class ClientSettings {
 
   /** Returns the result for the first seed that answers. */
   private static <T> T askSeeds(NodeSettings client, Function<OperatorClient, T> question) {
-    List<String> seeds = client.seeds().stream().limit(MAX_PROBED).toList();
+    List<String> seeds = SeedResolver.expand(client.seeds());
     for (int i = 0; ; i++) {
       try (OperatorClient node = OperatorClient.of(seeds.get(i), client)) {
         return question.apply(node);
-      } catch (RuntimeFailure.Unavailable silent) {
+      } catch (RuntimeFailure silent) {
         if (i == seeds.size() - 1) {
           throw silent;
         }
@@ -193,12 +203,17 @@ public final class ClientSettings {
     if (certified.isPresent()) {
       return certified.get().name().value();
     }
-    String given = settings.name().value();
+    return withSuffix(settings.name(), ThreadLocalRandom.current().nextInt()).value();
+  }
+
+  /** Returns a name that is unique with high probability, for a client without a certificate. */
+  public static NodeId withSuffix(NodeId name, int random) {
+    String given = name.value();
     String prefix =
         given.equals("node")
             ? "client"
             : given.substring(0, Math.min(given.length(), MAX_NAME_PREFIX));
-    return prefix + "-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    return new NodeId(prefix + "-" + HexFormat.of().toHexDigits(random));
   }
 
   /** Replaces the loopback address by the one of the route to a remote cluster. Sends nothing. */
