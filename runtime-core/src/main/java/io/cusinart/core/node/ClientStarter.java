@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.leases.LeaseClient;
 import io.cusinart.core.internal.leases.LeaseRefusedException;
+import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.node.Incarnation.StartTimeouts;
 import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.settings.HostPort;
@@ -123,7 +124,7 @@ final class ClientStarter implements IncarnationStarter {
     NodeSettings settings = state.settings();
     state.dropMember();
     relay.close();
-    relay = state.streams().relayThrough(settings.seeds().stream().map(HostPort::of).toList());
+    relay = state.streams().relayThrough(relaysOf(settings.seeds()));
     state
         .streams()
         .announcePauses(LeaseClient.lengthOfLease(settings.kernel().cluster().removeAfter()));
@@ -138,6 +139,14 @@ final class ClientStarter implements IncarnationStarter {
       state.streams().announcePauses(Duration.ZERO);
       return Optional.empty();
     }
+  }
+
+  /** Includes the names themselves, because their addresses may change during an incarnation. */
+  private static List<HostPort> relaysOf(List<String> seeds) {
+    return Stream.concat(SeedResolver.expand(seeds).stream(), seeds.stream())
+        .distinct()
+        .map(HostPort::of)
+        .toList();
   }
 
   private Incarnation leaseUnderFreeName(Duration timeout) {
@@ -188,7 +197,10 @@ final class ClientStarter implements IncarnationStarter {
     try {
       started = start.apply(state.member());
     } catch (RuntimeFailure.Invalid refused) {
-      if (joined || !(refused.getCause() instanceof MemberIncarnation.NameTakenException)) {
+      boolean mayRename =
+          refused.getCause() instanceof MemberIncarnation.NameTakenException taken
+              && (taken.suffixAccepted || state.identity().isEmpty());
+      if (joined || !mayRename) {
         throw refused;
       }
       state.prepareNextStart();

@@ -4,6 +4,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.membership.MemberObserver;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Objects;
@@ -127,8 +128,12 @@ final class MemberIncarnation implements Incarnation {
   static final class NameTakenException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    NameTakenException() {
+    /** False if a worker is of a release that accepts only the name in a client's certificate. */
+    final boolean suffixAccepted;
+
+    NameTakenException(boolean suffixAccepted) {
       super("another member has the name", null, false, false);
+      this.suffixAccepted = suffixAccepted;
     }
   }
 
@@ -260,10 +265,19 @@ final class MemberIncarnation implements Incarnation {
             new RuntimeFailure.Invalid(
                 "the name %s is taken by the node at %s; choose another name"
                     .formatted(node.id(), node.address()));
-        taken.initCause(new NameTakenException());
+        taken.initCause(new NameTakenException(allWorkersGrantLeases(cluster)));
         throw taken;
       }
     }
+  }
+
+  private static boolean allWorkersGrantLeases(Cluster cluster) {
+    for (Member member : cluster.state().getMembers()) {
+      if (member.hasRole(MemberRoles.WORKER) && !member.hasRole(MemberRoles.LEASES)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.cusinart.core.internal.client.ClusterFinder.Address;
 import io.cusinart.core.internal.client.ClusterFinder.Choice;
 import io.cusinart.core.internal.client.ClusterFinder.Profile;
 import io.cusinart.core.internal.client.ClusterFinder.Up;
+import io.cusinart.core.internal.seeds.ReplicaSettings;
 import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;
@@ -69,12 +70,12 @@ public final class ClientSettings {
                   own.withCertificate(given).withSeeds(own.addresses());
               case Up up -> given.withSeeds(UpClusters.seedsOf(up));
             });
-    return new ClientSettings(client.withName(nameOf(client)), choice instanceof Profile);
+    return new ClientSettings(ReplicaSettings.complete(client.withName(nameOf(client))), choice instanceof Profile);
   }
 
   /** Takes the name, the address and the seeds as they are given. */
   public static ClientSettings ofNamed(NodeSettings named) {
-    return new ClientSettings(named.asClient(), false);
+    return new ClientSettings(ReplicaSettings.complete(named.asClient()), false);
   }
 
   /** Tests if a worker has started this process to run a program. */
@@ -120,7 +121,7 @@ public final class ClientSettings {
    * @throws RuntimeFailure if no node answers
    */
   public static Optional<String> findObstacle(NodeSettings seeded) {
-    NodeSettings client = withAddress(seeded);
+    NodeSettings client = SeedResolver.withOwnHost(withAddress(seeded));
     Optional<PeerIdentity> certified = identityOf(client);
     if (certified.filter(own -> !own.may(Role.NODE)).isPresent()) {
       return Optional.of("the certificate lacks the role node");
@@ -201,7 +202,8 @@ public final class ClientSettings {
     }
     Optional<PeerIdentity> certified = identityOf(settings);
     if (certified.isPresent()) {
-      return certified.get().name().value();
+      PeerIdentity own = certified.get();
+      return (own.mayBeNamed(settings.name()) ? settings.name() : own.name()).value();
     }
     return withSuffix(settings.name(), ThreadLocalRandom.current().nextInt()).value();
   }
