@@ -138,7 +138,7 @@ final class ThinClientTest {
 
       client.running().down();
 
-      assertThat(Stages.join(held.outcome())).isNotInstanceOf(Outcome.Succeeded.class);
+      assertThat(Stages.join(held.outcome())).isInstanceOf(Outcome.Unknown.class);
       await()
           .atMost(PATIENCE)
           .until(() ->
