@@ -188,7 +188,9 @@ final class ThinClientTest {
   void aClientKeepsTheNameOfItsCertificateUnlessItIsInUse(boolean joins, @TempDir Path directory) {
     var authority = TestAuthority.create("thin");
     NodeSettings secure =
-        NodeSettings.defaults().withName("w").withTls("" + authority.node(directory.resolve("w"), "w"));
+        NodeSettings.defaults()
+            .withName("w")
+            .withTls("" + authority.node(directory.resolve("w"), "w"));
     try (Cusinart worker = Cusinart.start(secure)) {
       NodeSettings shared =
           seededBy(worker).withTls("" + authority.node(directory.resolve("ada"), "ada"));

@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the incarnations of a client of {@code Cusinart.connect}. Each is thin if the settings and
- * all workers allow that, and otherwise a member. The first one learns the cluster's name, and takes
- * another name for the client if its own is in use. Only one incarnation may be started at a time.
+ * all workers allow that, and otherwise a member. The first one learns the cluster's name, and
+ * takes another name for the client if its own is in use. Only one incarnation may be started at a
+ * time.
  */
 final class ClientStarter implements IncarnationStarter {
 
@@ -53,8 +54,8 @@ final class ClientStarter implements IncarnationStarter {
   }
 
   /**
-   * Tests if the settings allow a thin client. One with a fixed port may be the seed of other nodes,
-   * unless it is a driver, whose worker has chosen the port.
+   * Tests if the settings allow a thin client. One with a fixed port may be the seed of other
+   * nodes, unless it is a driver, whose worker has chosen the port.
    */
   static boolean mayBeThin(NodeSettings settings, JoinSettings join) {
     return !join.clientJoins()

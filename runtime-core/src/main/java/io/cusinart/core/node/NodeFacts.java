@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -31,6 +32,7 @@ final class NodeFacts {
   private final Optional<LeaseService> leases;
   private final ActorRef<ClusterFacts.Command> clusterFacts;
   private final NodeDirectory.Listening registration;
+  private NodeDirectory.Listening listing = () -> {};
   private Set<Long> known = Set.of();
 
   /** True if this node's resources wait for a member that cannot read them from its profile. */
@@ -93,10 +95,20 @@ final class NodeFacts {
     settings.publishTo(this::publish);
   }
 
-  /** Starts to grant leases to thin clients, which get their facts from this worker. */
+  /**
+   * Starts to grant leases to thin clients, which get their facts from this worker. It waits until
+   * the registry, which another actor fills, lists the worker.
+   */
   void startLeases(NodeInfo worker) {
-    leases.ifPresent(
-        each -> each.attach(worker, this::publish, () -> MemberObserver.leader(cluster)));
+    leases.ifPresent(service -> {
+      var attached = new AtomicBoolean();
+      listing =
+          nodes.onChange(_ -> {
+            if (nodes.isMember(worker.incarnation()) && !attached.getAndSet(true)) {
+              service.attach(worker, this::publish, () -> MemberObserver.leader(cluster));
+            }
+          });
+    });
   }
 
   private synchronized void setResourcesPending(boolean pending) {
@@ -123,6 +135,7 @@ final class NodeFacts {
   }
 
   void close() {
+    listing.close();
     leases.ifPresent(LeaseService::detach);
     registration.close();
     settings.stopPublishing();

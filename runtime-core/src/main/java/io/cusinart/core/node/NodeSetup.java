@@ -96,7 +96,8 @@ record NodeSetup(
         mayBeThin ? NodeIdentity.ofThinClient(settings) : NodeIdentity.of(settings);
     var state =
         new RejoinState(
-            settings, NodeDependencies.of(live, identity, configured, hooks, budget, stateMachines));
+            settings,
+            NodeDependencies.of(live, identity, configured, hooks, budget, stateMachines));
     var _ = extensions.readyAfter().thenRun(state.diagnostics()::onServicesStarted);
     live.onChange(kernel -> kernel.cluster().size(), _ -> state.membership().update());
     live.onChange(

@@ -66,6 +66,7 @@ final class RejoinState {
   private final AtomicReference<Runnable> drain = new AtomicReference<>(() -> {});
   private final AtomicReference<Runnable> leave = new AtomicReference<>(() -> {});
   private final CompletableFuture<Void> portsBound = new CompletableFuture<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile NodeSettings settings;
   private volatile Optional<MemberStarter> member = Optional.empty();
   private volatile Optional<String> outsideReason = Optional.of(STARTING);
@@ -313,6 +314,12 @@ final class RejoinState {
     leases.ifPresent(LeaseService::close);
     streams.close();
     data.ifPresent(DataDirectory::close);
+    closed.complete(null);
+  }
+
+  /** Adds a last step to {@link #close}, or runs it now if the node is closed. */
+  void afterClose(Runnable step) {
+    var _ = closed.thenRun(step);
   }
 
   /** Sets the action that drains the node on an operator's request. It must not block. */

@@ -113,12 +113,21 @@ public final class RunningNode implements AutoCloseable {
    * like {@link #start(NodeSettings, Extensions)}.
    */
   public static RunningNode connect(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
-    return start(NodeSetup.ofClient(ClientSettings.locate(settings), extensions, hooks));
+    ClientSettings client = ClientSettings.locate(settings);
+    try {
+      RunningNode node = start(NodeSetup.ofClient(client, extensions, hooks));
+      node.rejoinState.afterClose(client::close);
+      return node;
+    } catch (RuntimeException | Error failed) {
+      client.close();
+      throw failed;
+    }
   }
 
   /** Starts a client that keeps the name in its settings, unless another node has it. */
   public static RunningNode connectAs(NodeSettings named) {
-    return start(NodeSetup.ofClient(ClientSettings.ofNamed(named), Extensions.NONE, NodeHooks.NONE));
+    return start(
+        NodeSetup.ofClient(ClientSettings.ofNamed(named), Extensions.NONE, NodeHooks.NONE));
   }
 
   /** Starts a node with another task state machine. For tests. */

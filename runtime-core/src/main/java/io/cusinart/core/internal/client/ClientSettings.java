@@ -29,8 +29,11 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
-/** Completes the settings of a client from its cluster and its certificate. Immutable. */
-public final class ClientSettings {
+/**
+ * Completes the settings of a client from its cluster and its certificate, and holds the SSH tunnel
+ * of a profile. Thread-safe.
+ */
+public final class ClientSettings implements AutoCloseable {
   /** The system property by which {@code cusinart submit} names the nodes, separated by commas. */
   public static final String ADDRESSES = "cusinart-command.connect";
 
@@ -41,11 +44,11 @@ public final class ClientSettings {
   private static final int MAX_NAME_PREFIX = 40;
 
   private final NodeSettings client;
-  private final boolean fromProfile;
+  private final Optional<ProfileSeeds> profile;
 
-  private ClientSettings(NodeSettings client, boolean fromProfile) {
+  private ClientSettings(NodeSettings client, Optional<ProfileSeeds> profile) {
     this.client = client;
-    this.fromProfile = fromProfile;
+    this.profile = profile;
   }
 
   /**
@@ -55,27 +58,44 @@ public final class ClientSettings {
    * @throws RuntimeFailure if no node answers, or the node cannot connect to this machine
    */
   public static NodeSettings complete(NodeSettings given) {
-    return locate(given).contact();
+    try (ClientSettings located = locate(given)) {
+      return located.contact();
+    }
   }
 
-  /** Finds the seeds, and chooses the client's name and address. Sends nothing. */
+  /**
+   * Finds the seeds, and chooses the client's name and address. For a profile, it blocks until a
+   * worker has answered, if necessary through an SSH tunnel, which stays open until {@link #close}.
+   */
   public static ClientSettings locate(NodeSettings given) {
     Choice choice = given.seeds().isEmpty() ? findCluster() : null;
-    NodeSettings client =
-        withAddress(
-            switch (choice) {
-              case null -> given;
-              case Address(String named) -> given.withSeeds(List.of(named.split(",", -1)));
-              case Profile(ClusterProfile own) ->
-                  own.withCertificate(given).withSeeds(own.addresses());
-              case Up up -> given.withSeeds(UpClusters.seedsOf(up));
-            });
-    return new ClientSettings(ReplicaSettings.complete(client.withName(nameOf(client))), choice instanceof Profile);
+    return switch (choice) {
+      case null -> ofSeeded(given, Optional.empty());
+      case Address(String named) ->
+          ofSeeded(given.withSeeds(List.of(named.split(",", -1))), Optional.empty());
+      case Profile(ClusterProfile own) -> ofProfile(own, own.withCertificate(given));
+      case Up up -> ofSeeded(given.withSeeds(UpClusters.seedsOf(up)), Optional.empty());
+    };
+  }
+
+  private static ClientSettings ofProfile(ClusterProfile own, NodeSettings certified) {
+    ProfileSeeds seeds = ProfileSeeds.open(own, certified);
+    try {
+      return ofSeeded(certified.withSeeds(seeds.addresses()), Optional.of(seeds));
+    } catch (RuntimeException failed) {
+      seeds.close();
+      throw failed;
+    }
+  }
+
+  private static ClientSettings ofSeeded(NodeSettings seeded, Optional<ProfileSeeds> profile) {
+    NodeSettings client = withAddress(seeded);
+    return new ClientSettings(ReplicaSettings.complete(client.withName(nameOf(client))), profile);
   }
 
   /** Takes the name, the address and the seeds as they are given. */
   public static ClientSettings ofNamed(NodeSettings named) {
-    return new ClientSettings(ReplicaSettings.complete(named.asClient()), false);
+    return new ClientSettings(ReplicaSettings.complete(named.asClient()), Optional.empty());
   }
 
   /** Tests if a worker has started this process to run a program. */
@@ -103,15 +123,26 @@ public final class ClientSettings {
    * @throws RuntimeFailure if no node answers, or the node cannot connect to this machine
    */
   public NodeSettings contact() {
-    Contact contact = fromProfile ? contactProfile(client) : contactSeed(client);
+    if (profile.filter(ProfileSeeds::isTunnel).isPresent()) {
+      throw new RuntimeFailure.Unavailable(
+          "only SSH leads to the workers, but this client must join as a member, because of its settings or an older worker; `cusinart submit` without --local runs the program in the cluster instead",
+          RETRY_DELAY);
+    }
+    Contact contact = contactSeed(client);
     if (contact.problem().isPresent()) {
       String advice =
-          System.getProperty(DRIVER_OF) == null
+          !isDriver()
               ? ", as behind NAT, a firewall or a forwarded port; `cusinart submit` without --local runs the program in the cluster instead"
               : ", where main runs; set cusinart.drivers.first-port on the workers, and let them reach each other at those ports";
       throw new RuntimeFailure.Unavailable(contact.problem().get() + advice, RETRY_DELAY);
     }
     return client.withCluster(contact.cluster());
+  }
+
+  /** Closes the SSH tunnel, if there is one. Idempotent. */
+  @Override
+  public void close() {
+    profile.ifPresent(ProfileSeeds::close);
   }
 
   /**
@@ -150,18 +181,6 @@ public final class ClientSettings {
 
   /** The name of a seed's cluster, and the reason why the seed cannot connect to the client. */
   private record Contact(String cluster, Optional<String> problem) {}
-
-  /** Commands reach the workers of a profile through SSH if necessary, but a client cannot. */
-  private static Contact contactProfile(NodeSettings client) {
-    try {
-      return contactSeed(client);
-    } catch (RuntimeFailure.Unavailable silent) {
-      throw new RuntimeFailure.Unavailable(
-          "%s; if only SSH leads to the workers, `cusinart submit` without --local runs the program in the cluster"
-              .formatted(silent.getMessage()),
-          RETRY_DELAY);
-    }
-  }
 
   private static Contact contactSeed(NodeSettings client) {
     return askSeeds(
