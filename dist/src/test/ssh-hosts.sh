@@ -107,6 +107,8 @@ laptop() { # COMMAND...
     CUSINART_OPTS="${LAPTOP_JAVA_OPTIONS--Xshare:auto -XX:TieredStopAtLevel=1}" "$@"
 }
 
+laptop_processes() { ip netns pids "$net-laptop" | xargs -r ps -o comm= -p || true; }
+
 destroy() {
   local each
   for each in $(ip netns list | awk -v prefix="$net-" 'index($1, prefix) == 1 { print $1 }'); do

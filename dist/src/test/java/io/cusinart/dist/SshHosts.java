@@ -57,6 +57,22 @@ final class SshHosts implements AutoCloseable {
     return start(Stream.concat(Stream.of("laptop", command), Stream.of(arguments.split(" ", -1))));
   }
 
+  /** Starts a program of the JDK on the laptop. */
+  Started jdkTool(String name, List<String> arguments) throws IOException {
+    String command = Path.of(System.getProperty("java.home"), "bin", name).toString();
+    return onLaptop(Stream.concat(Stream.of(command), arguments.stream()).toList());
+  }
+
+  /** Starts a command on the laptop. */
+  Started onLaptop(List<String> command) throws IOException {
+    return start(Stream.concat(Stream.of("laptop"), command.stream()));
+  }
+
+  /** Returns the directory of the installation's jars. */
+  Path libraries() {
+    return installation.home().resolve("lib");
+  }
+
   /** Returns the laptop's working directory. */
   Path work() {
     return installation.work();
