@@ -288,7 +288,8 @@ public interface ExecutionEngine extends AutoCloseable {
    * <p><b>Futures.</b> {@code get} returns the value or throws an {@link
    * java.util.concurrent.ExecutionException} whose cause is the {@link RuntimeFailure} named in the
    * table above. An exception thrown by the task arrives as text in {@link
-   * RuntimeFailure.ComputationFailed}. {@code get} throws a {@link
+   * RuntimeFailure.ComputationFailed}; if {@code cusinart.serialization.exceptions} lists its
+   * class, the cause is that exception itself. {@code get} throws a {@link
    * java.util.concurrent.CancellationException} if the task was cancelled, also by the timeout of
    * {@code options}, which is 5 minutes by default. {@code cancel(true)} completes the Future at
    * once and requests the cancellation of the task; {@code cancel(false)} only completes the

@@ -3,6 +3,7 @@ package io.cusinart.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An error reported by the runtime. The subclasses differ in what the caller should do next.
@@ -185,6 +186,9 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
    * waited for the task. The cause has the stack trace on the node, with further causes and
    * suppressed exceptions. If the exception came from a nested task, the message names the node and
    * the line of that task.
+   *
+   * <p>If the submitter's {@code cusinart.serialization.exceptions} lists the exception's class,
+   * the cause is a copy of the exception itself.
    */
   public static final class ComputationFailed extends RuntimeFailure {
     private static final long serialVersionUID = 1L;
@@ -237,6 +241,13 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
     @Override
     public synchronized Throwable fillInStackTrace() {
       return this;
+    }
+
+    /** Returns a copy with another cause, such as the original exception. */
+    public ComputationFailed withCause(@Nullable Throwable cause) {
+      var copy = new ComputationFailed(this, getMessage());
+      copy.initCause(cause);
+      return copy;
     }
 
     /** Returns the class name of the original exception. */

@@ -62,7 +62,11 @@ public interface TaskContext {
    * Returns the object of this type that a service provides on the node that runs this attempt,
    * such as the entities, the client of the key-value store, or a plugin's connection pool. All
    * tasks of the node share the object, so they must not close it. Blocks for up to a minute while
-   * the service starts.
+   * the service starts. The node's {@code NodeHooks} may add the objects of the application.
+   *
+   * <p>If this node lacks the object and the task lets the exception propagate, the task is started
+   * again on the other workers in turn, and fails only if none has the object. A task whose
+   * delivery allows only one start fails at once.
    *
    * @throws RuntimeFailure.Invalid if no service provides the type; the message says how to enable
    *     one

@@ -8,6 +8,8 @@ import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import java.io.Serializable;
+import java.security.PrivilegedAction;
+import java.security.PrivilegedExceptionAction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -55,6 +57,18 @@ final class JdkExecutorHelpersTest {
     public Integer call() throws InterruptedException {
       GATE.await();
       return -1;
+    }
+  }
+
+  record Idle() implements Runnable {
+    @Override
+    public void run() {}
+  }
+
+  record ThreadName() implements PrivilegedAction<String>, PrivilegedExceptionAction<String> {
+    @Override
+    public String run() {
+      return Thread.currentThread().getName();
     }
   }
 
@@ -111,6 +125,22 @@ final class JdkExecutorHelpersTest {
 
     assertThat(ended).containsExactly(9, -1);
     assertThat(service.poll()).isNull();
+  }
+
+  @Test
+  void adaptersOfExecutorsRunTheirTasksOnTheCluster() throws Exception {
+    var unsendable = new Counted();
+
+    assertThat(executor.submit(Executors.callable(new Idle(), unsendable)).get())
+        .isSameAs(unsendable);
+    assertThat(
+            executor.invokeAll(
+                List.of(
+                    Executors.callable(new Idle()),
+                    Executors.callable((PrivilegedAction<?>) new ThreadName()),
+                    Executors.callable((PrivilegedExceptionAction<?>) new ThreadName()))))
+        .extracting(each -> String.valueOf(each.get()).replaceAll("-local.*", ""))
+        .containsExactly("null", "cusinart-cpu", "cusinart-cpu");
   }
 
   @Test

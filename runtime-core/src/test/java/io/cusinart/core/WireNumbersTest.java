@@ -65,7 +65,7 @@ final class WireNumbersTest {
   @ValueSource(
       strings = {
         "protocol.TaskCodec",
-        "protocol.TaskCodec$LoadField",
+        "protocol.LoadFields",
         "protocol.RequestCodec",
         "protocol.ReplyCodec"
       })

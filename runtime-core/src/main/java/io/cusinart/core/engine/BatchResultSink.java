@@ -37,7 +37,7 @@ record BatchResultSink<O>(
       TaskOutcome outcome, int[] elements, TaskBatch.Receipts receipts) {
     var outcomes = new ArrayList<Outcome<O>>(elements.length);
     for (int element : elements) {
-      outcomes.add(OutcomeDecoder.withoutResult(outcome, receipts.of(element)));
+      outcomes.add(decoder.withoutResult(outcome, receipts.of(element)));
     }
     return outcomes;
   }

@@ -89,10 +89,9 @@ final class ClusterExecutorService extends AbstractExecutorService {
   // The body is a Callable<T>, so its result is a T, or null if T allows it.
   @SuppressWarnings({"unchecked", "NullAway"})
   private <T extends @Nullable Object> EngineFuture<T> createFuture(Callable<T> body) {
+    ExecutorsAdapters.Unwrapped task = ExecutorsAdapters.unwrap(Objects.requireNonNull(body));
     return new EngineFuture<>(
-        new CallableComputation(Objects.requireNonNull(body)),
-        this,
-        result -> (T) result.orElse(null));
+        new CallableComputation(task.body()), this, result -> (T) task.value().apply(result));
   }
 
   @Override
@@ -187,14 +186,14 @@ final class ClusterExecutorService extends AbstractExecutorService {
         caller == null || caller.equals(parent)
             ? job
             : new JobSubmitter(engine.get(), TaskGroup.Kind.EXECUTOR, options, caller);
+    TaskEncoder encoder = owner.engine().encoder;
     EncodedTask task =
         BodyThreads.as(
             owner.parent,
             () ->
-                owner
-                    .engine()
-                    .encoder
-                    .encode(future.call(), CallableComputation.NO_INPUT, options));
+                encoder
+                    .encode(future.call(), CallableComputation.NO_INPUT, options)
+                    .withOrigin(encoder.captureOrigin()));
     var outcome = new CompletableFuture<Outcome<Optional<Object>>>();
     var sent =
         new JobTask<Optional<Object>>(
@@ -304,7 +303,8 @@ final class ClusterExecutorService extends AbstractExecutorService {
       } else if (remainingCount.decrementAndGet() == 0) {
         // Callers expect an ExecutionException if no task succeeds. The exception is wrapped
         // because it may be the CancellationException of a task that reached its deadline.
-        winner.completeExceptionally(new CompletionException(thrown));
+        winner.completeExceptionally(
+            thrown instanceof CompletionException ? thrown : new CompletionException(thrown));
       }
     }
 

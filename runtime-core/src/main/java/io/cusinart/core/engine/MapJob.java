@@ -8,6 +8,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.jobs.JobProgress;
 import io.cusinart.core.jobs.JobReporter;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.SharedHandle;
 import io.cusinart.core.services.Registration;
@@ -42,6 +43,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   private final JobSubmitter submitter;
   private final JobServices services;
   private final MapBatcher.Work<I, O> work;
+  private final @Nullable Origin origin;
   private final Shape<I, O, R> shape;
   private Optional<JobProgress> progress = Optional.empty();
   private Optional<SharedHandle<?>> handle = Optional.empty();
@@ -51,10 +53,15 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   /** Keeps the shared results in the computation for the inputs that are not read yet. */
   private Registration capturedResults = () -> {};
 
-  MapJob(JobSubmitter submitter, MapBatcher.Work<I, O> work, Shape<I, O, R> shape) {
+  MapJob(
+      JobSubmitter submitter,
+      MapBatcher.Work<I, O> work,
+      @Nullable Origin origin,
+      Shape<I, O, R> shape) {
     this.submitter = submitter;
     this.services = submitter.engine().services();
     this.work = work;
+    this.origin = origin;
     this.shape = shape;
   }
 
@@ -137,7 +144,8 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
           }
           sink.accept(shaped);
         };
-    return new JobTask<>(submitter, task, work.encoded(), convert).submit(holders);
+    return new JobTask<>(submitter, task.withOrigin(origin), work.encoded(), convert)
+        .submit(holders);
   }
 
   /** Replaces the first outcome by a failure if the heap has no room for further results. */

@@ -4,7 +4,9 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.internal.results.StoreFailure;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply.Flaw;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.IncompatibleClassException;
@@ -30,9 +32,12 @@ final class OutcomeDecoder {
           + " instead of keeping all results, or raise -Xmx";
 
   private final UserObjectCodec codec;
+  private final List<String> exceptions;
 
-  OutcomeDecoder(UserObjectCodec codec) {
+  /** Creates a decoder that accepts the exception classes that a task's origin lists. */
+  OutcomeDecoder(UserObjectCodec codec, @Nullable Origin origin) {
     this.codec = codec;
+    this.exceptions = origin == null ? List.of() : origin.exceptions();
   }
 
   /** Returns the outcome of a single task. */
@@ -46,11 +51,11 @@ final class OutcomeDecoder {
    * Returns the outcome of a task or element without a result. If it completed, the outcome says
    * that the result was lost.
    */
-  static <O> Outcome<O> withoutResult(TaskOutcome outcome, Receipt receipt) {
+  <O> Outcome<O> withoutResult(TaskOutcome outcome, Receipt receipt) {
     return switch (outcome) {
       case TaskOutcome.Completed _ ->
           new Outcome.Unknown<>("the reply of its node has no result", receipt);
-      case TaskOutcome.Failed(RuntimeFailure cause) -> new Outcome.Failed<>(cause, receipt);
+      case TaskOutcome.Failed(RuntimeFailure cause) -> new Outcome.Failed<>(decode(cause), receipt);
       case TaskOutcome.Rejected(var reason, String detail, Duration retryAfter) ->
           new Outcome.Rejected<>(reason, detail, retryAfter, receipt);
       case TaskOutcome.Cancelled(boolean started, var by) ->
@@ -90,10 +95,14 @@ final class OutcomeDecoder {
     return outcomes;
   }
 
-  private static RuntimeFailure cause(Flaw flaw, NodeId node) {
+  private RuntimeFailure cause(Flaw flaw, NodeId node) {
     return flaw.type().isEmpty()
         ? new RuntimeFailure.Invalid("on node " + node + ": " + flaw.message())
-        : new RuntimeFailure.ComputationFailed(node, flaw.type(), flaw.message(), flaw.stack());
+        : decode(flaw.undecodedFailure(node));
+  }
+
+  private RuntimeFailure decode(RuntimeFailure failure) {
+    return new ExceptionCodec(codec, exceptions).decode(failure);
   }
 
   private interface ResultReader {

@@ -60,7 +60,8 @@ final class ResultSubmitter {
       DistributedComputation<I, O> computation, I input, Options options) {
     requireSupported(options);
     EncodedTask task = engine.encoder.encode(SharingComputation.of(computation), input, options);
-    return submit(task, LocatedInputs.holdersOf(input), common.group);
+    Origin origin = engine.encoder.captureOrigin();
+    return submit(task.withOrigin(origin), LocatedInputs.holdersOf(input), common.group);
   }
 
   <I, O> List<SharedResult<O>> submitAll(
@@ -68,13 +69,14 @@ final class ResultSubmitter {
     requireSupported(options.tasks());
     SharingComputation<I> sharing = SharingComputation.of(computation);
     Payload encoded = engine.encoder.encodeComputation(sharing);
+    Origin origin = engine.encoder.captureOrigin();
     var group = new TaskGroup(TaskGroup.Kind.MAP);
     var job = new SharedJob(engine.services().reporter(), computation, inputs.size(), options);
     var results = new ArrayList<SharedResult<O>>(inputs.size());
     try {
       for (I input : inputs) {
         EncodedTask task = engine.encoder.encode(sharing, encoded, input, options.tasks());
-        results.add(submit(task, LocatedInputs.holdersOf(input), group));
+        results.add(submit(task.withOrigin(origin), LocatedInputs.holdersOf(input), group));
         var _ = results.getLast().task().outcome().thenAccept(job::count);
       }
     } catch (RuntimeException failed) {
@@ -101,7 +103,7 @@ final class ResultSubmitter {
     OwnedResults results = engine.services().results();
     var producer =
         new TaskProducer(
-            task.withoutCaptures().withOrigin(engine.submitters.originOf(parent)),
+            task.withoutCaptures(),
             holders,
             parent == null ? 0 : parent.depth() + 1,
             task.isDependent());
@@ -224,7 +226,7 @@ final class ResultSubmitter {
         Consumer<Outcome<ResultSummary>> sink) {
       PendingTasks tasks = target.pendingTasks;
       long submittedMillis = System.currentTimeMillis();
-      var decoder = new OutcomeDecoder(target.submitters.codecsOf(null).values());
+      var decoder = new OutcomeDecoder(target.submitters.codecsOf(null).values(), run.origin());
       return tasks.createTask(
           run,
           (ended, result, receipt) ->

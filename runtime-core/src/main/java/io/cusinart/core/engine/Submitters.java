@@ -2,9 +2,13 @@ package io.cusinart.core.engine;
 
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.TaskCodecs;
 import io.cusinart.core.serialization.UserObjectCodec;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +19,26 @@ public final class Submitters {
   private record Program(TaskCodecs codecs, @Nullable Origin origin) {}
 
   private final TaskCodecs own;
+  private final Propagators propagators;
+  private final List<String> exceptions;
   private volatile Program program;
 
-  /** Creates the selector of a node whose tasks have no origin, as those of a worker. */
-  public Submitters(UserObjectCodec codec) {
+  /**
+   * Creates the selector of a node whose tasks have no build, as those of a worker.
+   *
+   * @param exceptions the exception classes that this node accepts as objects
+   */
+  public Submitters(UserObjectCodec codec, Propagators propagators, List<String> exceptions) {
     this.own = new TaskCodecs(codec);
-    this.program = new Program(own, null);
+    this.propagators = propagators;
+    this.exceptions = List.copyOf(exceptions);
+    this.program =
+        new Program(own, exceptions.isEmpty() ? null : Origin.NONE.withExceptions(exceptions));
   }
 
   /** Sets the codec and the origin of the tasks that the program submits from now on. */
   public void setProgram(UserObjectCodec codec, Origin origin) {
-    program = new Program(new TaskCodecs(codec), origin);
+    program = new Program(new TaskCodecs(codec), origin.withExceptions(exceptions));
   }
 
   /** Returns the codecs of a body, or those of the program for null. */
@@ -37,7 +50,21 @@ public final class Submitters {
     return build == null ? own : build.codecs();
   }
 
-  @Nullable Origin originOf(@Nullable CallingBody body) {
-    return body == null ? program.origin() : body.originOfChildren();
+  /** Returns the origin of a task or job that the calling thread submits, with its context. */
+  @Nullable Origin captureOrigin(@Nullable CallingBody body) {
+    if (body == null) {
+      return withContext(program.origin(), propagators);
+    }
+    // A shipped build may run any code here, so it also decides which exceptions it accepts.
+    TaskScope.Build build = body.build();
+    return build == null
+        ? withContext(body.originOfChildren().withExceptions(exceptions), propagators)
+        : withContext(body.originOfChildren(), build.propagators(propagators));
+  }
+
+  private static @Nullable Origin withContext(@Nullable Origin origin, Propagators propagators) {
+    Origin base = Objects.requireNonNullElse(origin, Origin.NONE);
+    Map<String, String> headers = propagators.capture(base.headers());
+    return headers.equals(base.headers()) ? origin : base.withHeaders(headers);
   }
 }

@@ -8,9 +8,11 @@ import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes tasks with the codec of the calling program or body, and checks their size. Thread-safe.
@@ -30,6 +32,11 @@ record TaskEncoder(Submitters submitters, int maxBytes) {
     return body instanceof NamedComputation named
         ? requireNonNull(named.computationName(), "computationName")
         : body.getClass().getName();
+  }
+
+  /** Returns the origin of a task or job of the calling thread. Must be called once for each. */
+  @Nullable Origin captureOrigin() {
+    return submitters.captureOrigin(BodyThreads.caller());
   }
 
   Payload encodeComputation(DistributedComputation<?, ?> computation) {

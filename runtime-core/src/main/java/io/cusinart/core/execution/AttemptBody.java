@@ -8,6 +8,8 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.internal.context.Propagators;
+import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.internal.exit.ExitError;
 import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.internal.handles.InputLoader;
@@ -25,6 +27,7 @@ import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Registration;
 import java.nio.charset.Charset;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -51,6 +54,7 @@ final class AttemptBody {
   private volatile RunningAttempt.@Nullable Failure firstFailure;
   private volatile @Nullable ExitTrap trap;
   private volatile @Nullable ExitError ignoredExit;
+  private volatile RuntimeFailure.@Nullable Invalid missingService;
   private @Nullable LineSplitter out;
   private @Nullable LineSplitter err;
 
@@ -98,7 +102,9 @@ final class AttemptBody {
     try {
       return context.services().byType().apply(type);
     } catch (TaskRefusedException missing) {
-      throw new RuntimeFailure.Invalid(String.valueOf(missing.getMessage()));
+      var failure = new RuntimeFailure.Invalid(String.valueOf(missing.getMessage()));
+      missingService = failure;
+      throw failure;
     }
   }
 
@@ -129,7 +135,7 @@ final class AttemptBody {
   Reply run() {
     try {
       Optional<Reply> refusal = openScope().or(this::loadInputs);
-      return refusal.isPresent() ? refusal.get() : runInScope();
+      return refusal.isPresent() ? refusal.get() : runInContext();
     } finally {
       views.close();
       TaskScope.Build build = build();
@@ -204,6 +210,19 @@ final class AttemptBody {
   private Reply refused(Outcome.Reason reason, String detail) {
     String text = "node %s: %s".formatted(context.node(), ThrowableFormatter.shorten(detail));
     return new Reply.Refused(task.key(), reason, text, RETRY_AFTER);
+  }
+
+  /** Restores the submitter's context for the whole attempt, so only once for a batch. */
+  private Reply runInContext() {
+    Map<String, String> headers = task.originOrNone().headers();
+    if (headers.isEmpty()) {
+      return runInScope();
+    }
+    var ofNode = (Propagators) context.services().byType().apply(Propagators.class);
+    TaskScope.Build build = build();
+    try (var _ = (build == null ? ofNode : build.propagators(ofNode)).restore(headers, attempt)) {
+      return runInScope();
+    }
   }
 
   private Reply runInScope() {
@@ -365,8 +384,34 @@ final class AttemptBody {
         task.elements() == null
             ? recordFailure(attempt.id(), task.input(), thrown)
             : ThrowableFormatter.of(thrown);
-    long retryAfter = TransientFailures.retryAfterNanos(thrown);
+    Reply.Flaw sent = complete(flaw, thrown, 0);
     return new Reply.Threw(
-        task.key(), flaw.type(), flaw.message(), flaw.stack(), attempt.timing(), retryAfter);
+        task.key(),
+        sent.type(),
+        sent.message(),
+        sent.stack(),
+        attempt.timing(),
+        sent.retryAfterNanos(),
+        sent.exceptions(),
+        sent.missingService());
+  }
+
+  /**
+   * Adds to the text of an exception whether a retry may succeed, and the exception as an object.
+   *
+   * @param position of an element, its position in the attempt
+   */
+  Reply.Flaw complete(Reply.Flaw text, Throwable thrown, int position) {
+    Throwable missing = missingService;
+    boolean lacksService = missing != null && TransientFailures.isCausedBy(thrown, missing);
+    long retryAfter = lacksService ? 1 : TransientFailures.retryAfterNanos(thrown);
+    return new Reply.Flaw(
+        text.type(),
+        text.message(),
+        text.stack(),
+        retryAfter,
+        retryAfter == 0 ? 0 : position,
+        new ExceptionCodec(codec(), task.originOrNone().exceptions()).encode(thrown),
+        lacksService);
   }
 }

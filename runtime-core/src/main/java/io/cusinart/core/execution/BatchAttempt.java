@@ -132,11 +132,7 @@ final class BatchAttempt {
       }
       TaskId id = Request.Elements.idOf(attempt.id(), elements.indexOf(position));
       Flaw flaw = attempt.body().recordFailure(id, inputs.encoded(), thrown);
-      long retryAfter = TransientFailures.retryAfterNanos(thrown);
-      addFlaw(
-          retryAfter == 0
-              ? flaw
-              : new Flaw(flaw.type(), flaw.message(), flaw.stack(), retryAfter, position));
+      addFlaw(attempt.body().complete(flaw, thrown, position));
       return true;
     }
     addResult(result, position);
@@ -173,8 +169,8 @@ final class BatchAttempt {
   }
 
   private void addFlaw(Flaw flaw) {
-    int bytes =
-        BYTES_PER_CHAR * (flaw.type().length() + flaw.message().length() + flaw.stack().length());
+    int chars = flaw.type().length() + flaw.message().length() + flaw.stack().length();
+    int bytes = BYTES_PER_CHAR * chars + (flaw.exceptions() == null ? 0 : flaw.exceptions().size());
     if (results.size() + flawBytes + bytes >= MAX_MESSAGE_BYTES) {
       sendAll();
     }

@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.serialization.TaskCodecs;
 import java.util.function.BooleanSupplier;
@@ -25,6 +26,9 @@ public record TaskScope(@Nullable Build build, String missingClassAdvice, @Nulla
 
     /** Returns the codecs for the classes of the build. */
     TaskCodecs codecs();
+
+    /** Returns the propagators of the node, followed by those that the build declares. */
+    Propagators propagators(Propagators ofNode);
 
     /** Returns a test whether the build was unloaded, which does not keep it in memory. */
     BooleanSupplier unloaded();

@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -33,6 +34,12 @@ final class TransientFailures {
     } catch (RuntimeException | Error _) { // from getCause of a user's subclass
       return 0;
     }
+  }
+
+  /** Tests if an exception is, or was caused by, this very instance. */
+  @SuppressWarnings("ReferenceEquality") // A user's exception may override equals.
+  static boolean isCausedBy(Throwable thrown, Throwable cause) {
+    return ExceptionCodec.chainOf(thrown).stream().anyMatch(each -> each == cause);
   }
 
   private static boolean isWrapper(Throwable thrown) {

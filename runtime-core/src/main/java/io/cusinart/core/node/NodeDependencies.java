@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.Options;
+import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.scheduling.KeyOwnerRegistry;
 import io.cusinart.core.scheduling.TaskScheduler;
@@ -9,6 +10,7 @@ import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskStateMachine;
 import java.util.Optional;
@@ -70,14 +72,16 @@ record NodeDependencies(
     ClassLoader loader = ofCaller == null ? NodeDependencies.class.getClassLoader() : ofCaller;
     NodeSettings settings = live.now();
     var keyOwners = new KeyOwnerRegistry(extensions.owners());
+    Propagators propagators = hooks.propagators(ProgramClassLoader.of(loader));
     return new NodeDependencies(
         new Registries(
             keyOwners,
-            hooks.createRegistry(extensions.readyAfter(), loader),
+            hooks.createRegistry(extensions.readyAfter(), propagators),
             extensions.plugins(),
             hooks.metrics()),
         liveScheduler(live, extensions, keyOwners),
-        new ProgramServices(settings, loader, extensions.plugins(), identity.isPresent()),
+        new ProgramServices(
+            settings, loader, extensions.plugins(), propagators, identity.isPresent()),
         budget,
         stateMachines,
         loader,

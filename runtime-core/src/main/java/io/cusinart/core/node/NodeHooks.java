@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections between a node and the application that embeds it: the context of requests, the
@@ -19,16 +20,15 @@ import java.util.stream.Stream;
 public final class NodeHooks {
 
   /** No hooks. */
-  public static final NodeHooks NONE =
-      new NodeHooks(List.of(), _ -> Optional.empty(), Metrics.NONE);
+  public static final NodeHooks NONE = new NodeHooks(List.of(), null, Metrics.NONE);
 
   private final List<ContextPropagator> propagators;
-  private final Function<Class<?>, Optional<?>> serviceLookup;
+  private final @Nullable Function<Class<?>, Optional<?>> serviceLookup;
   private final Metrics metrics;
 
   private NodeHooks(
       List<ContextPropagator> propagators,
-      Function<Class<?>, Optional<?>> serviceLookup,
+      @Nullable Function<Class<?>, Optional<?>> serviceLookup,
       Metrics metrics) {
     this.propagators = propagators;
     this.serviceLookup = serviceLookup;
@@ -64,10 +64,15 @@ public final class NodeHooks {
     return new NodeHooks(propagators, serviceLookup, requireNonNull(registry, "registry"));
   }
 
-  /** Creates a node's registry of services, with these propagators and those of a class loader. */
-  ServiceRegistry createRegistry(CompletionStage<?> programReady, ClassLoader loader) {
+  /** Returns these propagators, and those that the application's class loader declares. */
+  Propagators propagators(ClassLoader loader) {
+    return Propagators.of(propagators).withProvidersOf(loader);
+  }
+
+  /** Creates a node's registry of services, in which tasks also find the node's propagators. */
+  ServiceRegistry createRegistry(CompletionStage<?> programReady, Propagators ofNode) {
     var registry = new ServiceRegistry(programReady, serviceLookup);
-    registry.provideBuiltIn(Propagators.class, Propagators.of(propagators).withProvidersOf(loader));
+    registry.provideBuiltIn(Propagators.class, ofNode);
     return registry;
   }
 

@@ -10,6 +10,8 @@ import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.BuildSelector;
 import io.cusinart.core.internal.code.ClassPath;
 import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.context.Propagators;
+import io.cusinart.core.internal.exceptions.ListedExceptions;
 import io.cusinart.core.internal.history.TimelineCommand;
 import io.cusinart.core.internal.history.TraceService;
 import io.cusinart.core.internal.programs.ClientSupport;
@@ -37,15 +39,18 @@ final class ProgramServices {
   private final boolean shipping;
   private final CompletableFuture<TaskScopes> scopes = new CompletableFuture<>();
 
-  ProgramServices(NodeSettings settings, ClassLoader loader, PluginOptions options, boolean tls) {
+  ProgramServices(
+      NodeSettings settings,
+      ClassLoader loader,
+      PluginOptions options,
+      Propagators propagators,
+      boolean tls) {
+    Config config = options.config().orElseGet(() -> ReferenceConf.load("cusinart"));
     this.loader = loader;
     this.codec = UserObjectCodec.create(settings.kernel().serialization(), loader);
-    this.submitters = new Submitters(codec);
+    this.submitters = new Submitters(codec, propagators, ListedExceptions.from(config));
     this.classPath = ClassPath.of(ProgramClassLoader.of(loader), settings.host());
-    this.shipping =
-        settings.worker()
-            && CodeSettings.from(options.config().orElseGet(() -> ReferenceConf.load("cusinart")))
-                .shipping();
+    this.shipping = settings.worker() && CodeSettings.from(config).shipping();
     // With TLS, only the role deploy may ship code, but this codec reads the bytes of all members.
     if (shipping && !tls) {
       codec.allowBuildClassesWhen(() -> true);

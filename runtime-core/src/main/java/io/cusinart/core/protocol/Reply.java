@@ -4,8 +4,11 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.WireMessage;
 import java.time.Duration;
@@ -128,13 +131,17 @@ public sealed interface Reply extends WireMessage {
    * @param stack stack trace of the exception, or empty
    * @param retryAfterNanos as in {@link Threw}
    * @param position of a transient error, the element's position among those of the attempt
+   * @param exceptions as in {@link Threw}
+   * @param missingService as in {@link Threw}
    */
   record Flaw(
       String type,
       String message,
       String stack,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long retryAfterNanos,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int position) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) int position,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Payload exceptions,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean missingService) {
 
     public Flaw {
       requireNonNull(type, "type");
@@ -142,9 +149,19 @@ public sealed interface Reply extends WireMessage {
       requireNonNull(stack, "stack");
     }
 
+    /** Creates an error that consists only of text. */
+    public Flaw(String type, String message, String stack, long retryAfterNanos, int position) {
+      this(type, message, stack, retryAfterNanos, position, null, false);
+    }
+
     /** Creates an error that is not transient. */
     public Flaw(String type, String message, String stack) {
       this(type, message, stack, 0, 0);
+    }
+
+    /** Returns the failure of a body that has thrown on this node, see {@link ExceptionCodec}. */
+    public RuntimeFailure undecodedFailure(NodeId node) {
+      return ExceptionCodec.undecoded(node, type, message, stack, exceptions);
     }
   }
 
@@ -181,6 +198,9 @@ public sealed interface Reply extends WireMessage {
    * The body threw an exception.
    *
    * @param retryAfterNanos above 0 if the failure is transient: the delay before another attempt
+   * @param exceptions the exceptions in the chain of causes whose classes the submitter has listed
+   * @param missingService whether the cause is a service that this worker lacks; such a failure is
+   *     also transient, so that older submitters try another worker too
    */
   record Threw(
       AttemptKey key,
@@ -188,7 +208,9 @@ public sealed interface Reply extends WireMessage {
       String message,
       String stack,
       Timing timing,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long retryAfterNanos)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long retryAfterNanos,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Payload exceptions,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean missingService)
       implements Reply {
 
     public Threw {
@@ -199,9 +221,25 @@ public sealed interface Reply extends WireMessage {
       requireNonNull(timing, "timing");
     }
 
+    /** Creates the reply for a failure that consists only of text. */
+    public Threw(
+        AttemptKey key,
+        String type,
+        String message,
+        String stack,
+        Timing timing,
+        long retryAfterNanos) {
+      this(key, type, message, stack, timing, retryAfterNanos, null, false);
+    }
+
     /** Creates the reply for a failure that is not transient. */
     public Threw(AttemptKey key, String type, String message, String stack, Timing timing) {
       this(key, type, message, stack, timing, 0);
+    }
+
+    /** Returns the failure in the form that the element of a batch has. */
+    public Flaw flaw() {
+      return new Flaw(type, message, stack, retryAfterNanos, 0, exceptions, missingService);
     }
   }
 

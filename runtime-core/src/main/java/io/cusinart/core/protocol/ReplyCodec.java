@@ -45,8 +45,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
           case Reply.Completed completed -> completed.result().size();
           case Reply.Partial(_, Reply.Results results, _) -> bytes(results);
           case Reply.Finished finished -> bytes(finished.results());
-          case Reply.Threw threw ->
-              bytes(threw.type()) + bytes(threw.message()) + bytes(threw.stack());
+          case Reply.Threw threw -> bytes(threw.flaw());
           case Reply.Unusable(_, String message) -> bytes(message);
           case Reply.Foreign foreign -> bytes(foreign.message());
           case Reply.Refused refused -> bytes(refused.detail());
@@ -60,9 +59,14 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   private static int bytes(Reply.Results results) {
     int bytes = results.values().size() + POSITION_BYTES * results.reused().size();
     for (Reply.Flaw flaw : results.flaws()) {
-      bytes += FLAW_BYTES + bytes(flaw.type()) + bytes(flaw.message()) + bytes(flaw.stack());
+      bytes += FLAW_BYTES + bytes(flaw);
     }
     return bytes;
+  }
+
+  private static int bytes(Reply.Flaw flaw) {
+    int encoded = flaw.exceptions() == null ? 0 : flaw.exceptions().size();
+    return bytes(flaw.type()) + bytes(flaw.message()) + bytes(flaw.stack()) + encoded;
   }
 
   private static int bytes(String text) {
@@ -142,8 +146,7 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   private static void writeThrew(Reply.Threw threw, ByteBuf target) {
     var out = TaskCodec.startMessage(target, THREW, threw.key());
     TaskCodec.writeTiming(out, threw.timing());
-    TaskCodec.writeTexts(out, threw.type(), threw.message(), threw.stack());
-    TaskCodec.writeRetryAfter(out, threw.retryAfterNanos());
+    TaskCodec.writeFlaw(out, threw.flaw());
   }
 
   private static void writeRecalled(Reply.Recalled recalled, ByteBuf target) {
@@ -165,7 +168,14 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
       case COMPLETED -> new Reply.Completed(in.key(), in.firstBytes, in.timing(), in.load, in.flag);
       case THREW ->
           new Reply.Threw(
-              in.key(), in.firstText, in.secondText, in.thirdText, in.timing(), in.retryAfterNanos);
+              in.key(),
+              in.firstText,
+              in.secondText,
+              in.thirdText,
+              in.timing(),
+              in.retryAfterNanos,
+              in.firstBytes.size() == 0 ? null : in.firstBytes,
+              in.flag);
       case UNUSABLE -> new Reply.Unusable(in.key(), in.firstText);
       case FOREIGN -> new Reply.Foreign(in.key(), in.identity, in.firstText);
       case REFUSED -> new Reply.Refused(in.key(), in.outcomeReason(), in.firstText, in.duration());

@@ -1,5 +1,6 @@
 package io.cusinart.core.protocol;
 
+import io.cusinart.core.internal.context.ContextHeaders;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtocolFailure;
@@ -31,15 +32,17 @@ public enum RequestCodec implements MessageWriter<Request>, MessageReader<Reques
   public int weigh(Request request) {
     return switch (request) {
       case Request.RunTask task ->
-          task.computation().size() + task.input().size() + indexBytes(task) + locationBytes(task);
+          task.computation().size() + task.input().size() + indexBytes(task) + originBytes(task);
       case Request.Cancel _, Request.Recall _, Request.Backlog _ -> KEY_BYTES;
       case Request.StatusQuery(var keys) -> KEY_BYTES * keys.size();
     };
   }
 
-  private static int locationBytes(Request.RunTask task) {
-    Payload locations = task.originOrNone().inputs();
-    return locations == null ? 0 : locations.size();
+  private static int originBytes(Request.RunTask task) {
+    Origin origin = task.originOrNone();
+    Payload locations = origin.inputs();
+    int headerBytes = origin.headers().isEmpty() ? 0 : ContextHeaders.sizeOf(origin.headers());
+    return headerBytes + (locations == null ? 0 : locations.size());
   }
 
   private static int indexBytes(Request.RunTask task) {

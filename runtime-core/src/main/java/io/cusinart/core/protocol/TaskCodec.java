@@ -11,8 +11,11 @@ import io.cusinart.core.services.ProtocolFailure;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,21 +61,8 @@ final class TaskCodec {
   private static final int RETRY_AFTER = 35;
   private static final int INPUTS = 36;
   private static final int RECOMPUTATION = 37;
-
-  /** Field numbers of a load report, which is a nested message. */
-  private static final class LoadField {
-    private static final int PROCESSORS = 2;
-    private static final int CPU_LOAD = 3;
-    private static final int HEAP_USED = 4;
-    private static final int INCARNATION = 5;
-    private static final int HEAP_MAX = 6;
-    private static final int QUEUED = 7;
-    private static final int RUNNING = 8;
-    private static final int BACKLOG = 9;
-    private static final int COMPLETED = 10;
-    private static final int SERVICE = 11;
-    private static final int STUCK = 12;
-  }
+  private static final int HEADERS = 38;
+  private static final int EXCEPTIONS = 39;
 
   int kind;
   long firstNanos;
@@ -111,6 +101,8 @@ final class TaskCodec {
   private @Nullable TaskId parent;
   private @Nullable Payload inputs;
   private boolean recomputation;
+  private Map<String, String> headers = Map.of();
+  private List<String> exceptions = List.of();
 
   /** Reads a message. */
   static TaskCodec read(ProtobufReader in) {
@@ -150,8 +142,9 @@ final class TaskCodec {
       case CPU_POOL -> cpuPool = in.numbers();
       case BLOCKING_POOL -> blockingPool = in.numbers();
       case PROVEN -> proven = in.flag();
-      case LOAD -> load = readLoad(in.nested());
-      case PROGRAM, BUILD, OUTPUT, PARENT, INPUTS, RECOMPUTATION -> readOriginField(field, in);
+      case LOAD -> load = LoadFields.read(in.nested());
+      case PROGRAM, BUILD, OUTPUT, PARENT, INPUTS, RECOMPUTATION, HEADERS, EXCEPTIONS ->
+          readOriginField(field, in);
       default -> in.skip();
     }
   }
@@ -170,15 +163,32 @@ final class TaskCodec {
       case OUTPUT -> output = in.flag();
       case INPUTS -> inputs = in.bytes(Payload::new);
       case RECOMPUTATION -> recomputation = in.flag();
+      case HEADERS -> readHeader(in.nested());
+      case EXCEPTIONS -> exceptions = append(exceptions, in.text());
       default -> parent = readKey(in.nested()).task();
     }
   }
 
+  private void readHeader(ProtobufReader in) {
+    String name = "";
+    String value = "";
+    for (int field = in.next(); field != 0; field = in.next()) {
+      switch (field) {
+        case FIRST_TEXT -> name = in.text();
+        case SECOND_TEXT -> value = in.text();
+        default -> in.skip();
+      }
+    }
+    headers = headers.isEmpty() ? new HashMap<>() : headers;
+    headers.put(name, value);
+  }
+
   /** Returns the origin of a task, or null if it has none. */
   @Nullable Origin origin() {
-    return build == 0 && parent == null && inputs == null && !recomputation
+    boolean unrelated = build == 0 && parent == null && inputs == null && !recomputation;
+    return unrelated && headers.isEmpty() && exceptions.isEmpty()
         ? null
-        : new Origin(program, build, output, parent, inputs, recomputation);
+        : new Origin(program, build, output, parent, inputs, recomputation, headers, exceptions);
   }
 
   private void readKeyField(int field, ProtobufReader in) {
@@ -329,10 +339,6 @@ final class TaskCodec {
     out.number(MEMORY, bytes);
   }
 
-  static ProtobufWriter writeRetryAfter(ProtobufWriter out, long nanos) {
-    return out.number(RETRY_AFTER, nanos);
-  }
-
   static void writeOrigin(ProtobufWriter out, Origin origin) {
     out.fixed(PROGRAM, origin.program()).fixed(BUILD, origin.build()).flag(OUTPUT, origin.output());
     TaskId parent = origin.parent();
@@ -341,6 +347,14 @@ final class TaskCodec {
     }
     writeBytes(out, INPUTS, Objects.requireNonNullElse(origin.inputs(), Payload.EMPTY));
     out.flag(RECOMPUTATION, origin.recomputation());
+    if (!origin.headers().isEmpty()) {
+      // Sorted, so that equal tasks have equal bytes.
+      new TreeMap<>(origin.headers())
+          .forEach((name, value) -> out.nested(HEADERS, each -> writeTexts(each, name, value, "")));
+    }
+    for (int i = 0; i < origin.exceptions().size(); i++) {
+      out.text(EXCEPTIONS, origin.exceptions().get(i));
+    }
   }
 
   static ProtobufWriter writeIdentity(ProtobufWriter out, long identity) {
@@ -399,77 +413,36 @@ final class TaskCodec {
     return out.numbers(INDEXES, results.reused());
   }
 
-  private static void writeFlaw(ProtobufWriter out, Reply.Flaw flaw) {
+  static void writeFlaw(ProtobufWriter out, Reply.Flaw flaw) {
     writeTexts(out, flaw.type(), flaw.message(), flaw.stack());
-    writeRetryAfter(out, flaw.retryAfterNanos()).number(FIRST, flaw.position());
+    out.number(RETRY_AFTER, flaw.retryAfterNanos()).number(FIRST, flaw.position());
+    writeBytes(out, FIRST_BYTES, Objects.requireNonNullElse(flaw.exceptions(), Payload.EMPTY));
+    out.flag(FLAG, flaw.missingService());
   }
 
   static void writeLoad(ProtobufWriter out, @Nullable LoadReport load) {
     if (load != null) {
-      out.nested(LOAD, nested -> writeLoadFields(nested, load));
+      out.nested(LOAD, nested -> LoadFields.write(nested, load));
     }
-  }
-
-  private static void writeLoadFields(ProtobufWriter out, LoadReport load) {
-    out.fixed(LoadField.INCARNATION, load.incarnation())
-        .number(LoadField.PROCESSORS, load.processors())
-        .real(LoadField.CPU_LOAD, load.cpuLoad())
-        .number(LoadField.HEAP_USED, load.heapUsedBytes())
-        .number(LoadField.HEAP_MAX, load.heapMaxBytes())
-        .number(LoadField.QUEUED, load.queued())
-        .number(LoadField.RUNNING, load.running())
-        .number(LoadField.BACKLOG, load.backlogNanos())
-        .number(LoadField.COMPLETED, load.completed())
-        .number(LoadField.SERVICE, load.serviceNanos())
-        .number(LoadField.STUCK, load.stuck());
-  }
-
-  private static LoadReport readLoad(ProtobufReader in) {
-    long[] numbers = new long[LoadField.STUCK + 1];
-    long incarnation = 0;
-    double cpu = 0;
-    for (int field = in.next(); field != 0; field = in.next()) {
-      switch (field) {
-        case LoadField.INCARNATION -> incarnation = in.fixed();
-        case LoadField.CPU_LOAD -> cpu = in.real();
-        case LoadField.PROCESSORS, LoadField.QUEUED, LoadField.RUNNING, LoadField.STUCK ->
-            numbers[field] = in.smallNumber();
-        case LoadField.HEAP_USED,
-            LoadField.HEAP_MAX,
-            LoadField.BACKLOG,
-            LoadField.COMPLETED,
-            LoadField.SERVICE ->
-            numbers[field] = in.number();
-        default -> in.skip();
-      }
-    }
-    return new LoadReport(
-        incarnation,
-        (int) numbers[LoadField.PROCESSORS],
-        cpu,
-        numbers[LoadField.HEAP_USED],
-        numbers[LoadField.HEAP_MAX],
-        (int) numbers[LoadField.QUEUED],
-        (int) numbers[LoadField.RUNNING],
-        numbers[LoadField.BACKLOG],
-        numbers[LoadField.COMPLETED],
-        numbers[LoadField.SERVICE],
-        (int) numbers[LoadField.STUCK],
-        null);
   }
 
   private static Reply.Flaw readFlaw(ProtobufReader in) {
     String[] texts = {"", "", ""};
     long retryAfter = 0;
     int position = 0;
+    Payload encoded = null;
+    boolean missingService = false;
     for (int field = in.next(); field != 0; field = in.next()) {
       switch (field) {
         case FIRST_TEXT, SECOND_TEXT, THIRD_TEXT -> texts[field - FIRST_TEXT] = in.text();
         case RETRY_AFTER -> retryAfter = in.number();
         case FIRST -> position = in.smallNumber();
+        case FIRST_BYTES -> encoded = in.bytes(Payload::new);
+        case FLAG -> missingService = in.flag();
         default -> in.skip();
       }
     }
-    return new Reply.Flaw(texts[0], texts[1], texts[2], retryAfter, position);
+    return new Reply.Flaw(
+        texts[0], texts[1], texts[2], retryAfter, position, encoded, missingService);
   }
 }

@@ -2,7 +2,6 @@ package io.cusinart.core.routing;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.internal.mailbox.Mailbox;
@@ -140,8 +139,7 @@ final class ReplyHandler {
   private AttemptResult computationFailed(Reply.Threw threw) {
     NodeId node = views.nameOf(threw.key().incarnation());
     return new AttemptResult.Failed(
-        new RuntimeFailure.ComputationFailed(node, threw.type(), threw.message(), threw.stack()),
-        threw.retryAfterNanos());
+        threw.flaw().undecodedFailure(node), threw.retryAfterNanos(), threw.missingService());
   }
 
   private void attemptEnded(AttemptKey key, AttemptResult result) {

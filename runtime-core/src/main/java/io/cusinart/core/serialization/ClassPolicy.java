@@ -73,22 +73,29 @@ final class ClassPolicy {
    * @throws IllegalArgumentException if an entry matches nothing or names the platform
    */
   static ClassPolicy of(List<String> allow) {
-    for (String entry : allow) {
+    checkEntries("cusinart.serialization.allow", allow);
+    return new ClassPolicy(List.copyOf(allow), false);
+  }
+
+  /** Checks the entries of a setting that lists classes. */
+  static void checkEntries(String setting, List<String> entries) {
+    for (String entry : entries) {
       String name = entry.endsWith(".*") ? entry.substring(0, entry.length() - 2) : entry;
       if (!isName(name)) {
         throw new IllegalArgumentException(
-            "cusinart.serialization.allow must hold class names or packages with .* but one is ["
+            setting
+                + " must hold class names or packages with .* but one is ["
                 + UnsupportedTypeException.oneLine(entry)
                 + "]");
       }
       if (startsWithAny(name + ".", DENIED_PREFIXES)) {
         throw new IllegalArgumentException(
-            "cusinart.serialization.allow must name application classes but one is ["
+            setting
+                + " must name application classes but one is ["
                 + entry
                 + "], of the platform; send a value it can be made from");
       }
     }
-    return new ClassPolicy(List.copyOf(allow), false);
   }
 
   /** Returns the policy that also allows the classes of a build. */
@@ -181,7 +188,7 @@ final class ClassPolicy {
     String name = type.getName();
     if (DistributedComputation.class.isAssignableFrom(type)
         || API_VALUES.contains(name)
-        || isListed(name)) {
+        || isListed(allow, name)) {
       return checkNesting(type);
     }
     if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
@@ -289,8 +296,8 @@ final class ClassPolicy {
     return !allow.isEmpty();
   }
 
-  private boolean isListed(String name) {
-    for (String entry : allow) {
+  static boolean isListed(List<String> entries, String name) {
+    for (String entry : entries) {
       boolean named =
           entry.endsWith(".*")
               ? name.startsWith(entry.substring(0, entry.length() - 1))

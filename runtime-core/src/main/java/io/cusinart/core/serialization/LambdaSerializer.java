@@ -196,7 +196,8 @@ final class LambdaSerializer extends Serializer<Object> {
     if (captured != null && policy.check(captured.getClass()) instanceof Decision.Denied) {
       throw new UnsupportedTypeException(
           ("lambda at %s captures this (%s); make it a static method reference or copy what it"
-                  + " needs into a local variable")
+                  + " needs into a local variable; get a service or bean on the worker with"
+                  + " task.service(Type.class)")
               .formatted(capturingClass.getName(), captured.getClass().getName()));
     }
   }

@@ -47,6 +47,24 @@ final class SerialReflection {
                 Object.class.getConstructors()[0]));
   }
 
+  /** Creates an exception by the constructor of {@link Throwable} alone. */
+  static Throwable constructException(
+      Class<?> type, @Nullable String message, @Nullable Throwable cause) {
+    try {
+      var constructor =
+          (Constructor<?>)
+              call(
+                  "newConstructorForSerialization",
+                  new Class<?>[] {Class.class, Constructor.class},
+                  type,
+                  Throwable.class.getConstructor(String.class, Throwable.class));
+      return (Throwable) Objects.requireNonNull(constructor).newInstance(message, cause);
+    } catch (ReflectiveOperationException e) {
+      throw UnsupportedTypeException.withCause(
+          "class %s cannot be instantiated".formatted(type.getName()), e);
+    }
+  }
+
   /** Returns the exception by which a stream tells {@code readObject} that its data has ended. */
   static IOException endOfData() {
     return (IOException)

@@ -10,6 +10,7 @@ import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.SerializationSettings;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -176,6 +177,52 @@ public final class UserObjectCodec {
       throw undecodable(value.size(), session, e);
     } finally {
       releaseSession(session);
+    }
+  }
+
+  /**
+   * Checks the entries of a setting that lists classes as {@code serialization.allow} does.
+   *
+   * @throws IllegalArgumentException if an entry matches nothing or names the platform
+   */
+  public static void checkEntries(String setting, List<String> entries) {
+    ClassPolicy.checkEntries(setting, entries);
+  }
+
+  /** Tests if one of the entries of such a setting matches the name of a class. */
+  public static boolean isListed(List<String> entries, String className) {
+    return ClassPolicy.isListed(entries, className);
+  }
+
+  /**
+   * Encodes the message and the fields of an application's exception, as one value.
+   *
+   * @throws RuntimeFailure.Invalid as {@link #encode} does
+   */
+  public byte[] encodeException(Throwable thrown) {
+    try {
+      return encode(new ExceptionState(thrown.getClass()).of(thrown));
+    } catch (UnsupportedTypeException refused) {
+      throw new RuntimeFailure.Invalid(String.valueOf(refused.getMessage()));
+    }
+  }
+
+  /**
+   * Decodes the bytes of {@link #encodeException}. The caller must have checked that the class is
+   * listed.
+   *
+   * @throws RuntimeFailure.Invalid if the class is missing or different, or the bytes are invalid
+   */
+  public Throwable decodeException(String className, byte[] bytes, @Nullable Throwable cause) {
+    try {
+      Class<?> type =
+          new ApplicationClasses(serializers.loader()).find(className, policy::checkName);
+      if (type == null) {
+        throw new RuntimeFailure.Invalid(ApplicationClasses.notFoundMessage(className));
+      }
+      return new ExceptionState(type).create(decode(bytes), cause);
+    } catch (UnsupportedTypeException refused) {
+      throw new RuntimeFailure.Invalid(String.valueOf(refused.getMessage()));
     }
   }
 

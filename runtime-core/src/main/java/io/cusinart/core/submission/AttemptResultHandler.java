@@ -89,7 +89,7 @@ final class AttemptResultHandler {
 
   /** Makes a transient failure final if the task's deadline would pass during the delay. */
   private static AttemptResult withinDeadline(PendingTask entry, AttemptResult outcome) {
-    return outcome instanceof AttemptResult.Failed(RuntimeFailure cause, long retryAfterNanos)
+    return outcome instanceof AttemptResult.Failed(RuntimeFailure cause, long retryAfterNanos, _)
             && !hasTimeFor(entry, retryAfterNanos)
         ? new AttemptResult.Failed(cause)
         : outcome;

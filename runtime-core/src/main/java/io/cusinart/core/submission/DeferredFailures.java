@@ -18,7 +18,7 @@ public final class DeferredFailures {
   private record Failure(int attempt, NodeId node, Flaw flaw) {
 
     RuntimeFailure cause() {
-      return new RuntimeFailure.ComputationFailed(node, flaw.type(), flaw.message(), flaw.stack());
+      return flaw.undecodedFailure(node);
     }
   }
 
@@ -55,7 +55,10 @@ public final class DeferredFailures {
       }
     }
     return Optional.ofNullable(longest)
-        .map(
-            failure -> new AttemptResult.Failed(failure.cause(), failure.flaw().retryAfterNanos()));
+        .map(failure ->
+            new AttemptResult.Failed(
+                failure.cause(),
+                failure.flaw().retryAfterNanos(),
+                failure.flaw().missingService()));
   }
 }

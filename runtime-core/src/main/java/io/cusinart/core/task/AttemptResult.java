@@ -26,8 +26,15 @@ public sealed interface AttemptResult {
    * The body threw, or the task could not be decoded, or its result could not be sent.
    *
    * @param retryAfterNanos above 0 if the failure is transient: the delay before another attempt
+   * @param missingService whether the node lacks a service that another node may have
    */
-  record Failed(RuntimeFailure cause, long retryAfterNanos) implements AttemptResult {
+  record Failed(RuntimeFailure cause, long retryAfterNanos, boolean missingService)
+      implements AttemptResult {
+
+    /** Creates a failure that is not specific to its node. */
+    public Failed(RuntimeFailure cause, long retryAfterNanos) {
+      this(cause, retryAfterNanos, false);
+    }
 
     /** Creates a failure that is not transient. */
     public Failed(RuntimeFailure cause) {

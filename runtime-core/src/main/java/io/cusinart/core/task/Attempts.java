@@ -25,6 +25,10 @@ final class Attempts {
   private final List<Attempt> all = new ArrayList<>(1);
   private final PoisonTaskGuard poisonGuard = new PoisonTaskGuard();
   private NodeRefusals refusals = NodeRefusals.NONE;
+
+  /** The incarnations on which an attempt has failed because they lack a service. */
+  private Set<Long> withoutService = Set.of();
+
   private int sent;
   private int failures;
   private boolean startedSomewhere;
@@ -90,6 +94,39 @@ final class Attempts {
   int keepFailure(RuntimeFailure cause) {
     lastFailure = cause;
     return ++failures;
+  }
+
+  /** Records that a node lacks a service of the task. Its attempt does not count to the limit. */
+  void recordMissingService(long incarnation) {
+    var more = new HashSet<>(withoutService);
+    more.add(incarnation);
+    withoutService = more;
+  }
+
+  /** Returns whether a node has lacked a service of the task. */
+  boolean lacksService(long incarnation) {
+    return withoutService.contains(incarnation);
+  }
+
+  /** Returns whether any node has lacked a service of the task. */
+  boolean seeksService() {
+    return !withoutService.isEmpty();
+  }
+
+  /**
+   * Returns the incarnations that the next attempt avoids. While a service is sought, a node whose
+   * attempt has ended for another reason is not avoided, since it may be the only one that has it.
+   */
+  Set<Long> toAvoid() {
+    // A node that has refused the task keeps its attempt for as long as the refusal counts.
+    return all.stream()
+        .filter(a ->
+            !seeksService()
+                || lacksService(a.incarnation())
+                || a.outstanding()
+                || a.end() == End.REFUSED)
+        .map(Attempt::incarnation)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /** Marks an attempt as lost; returns whether it was outstanding. */
@@ -210,7 +247,7 @@ final class Attempts {
 
   /** Returns whether one more attempt stays within these limits. */
   boolean allowAnother(int maxAttempts, int maxNodeDeaths) {
-    return startedOrLost() < maxAttempts
+    return startedOrLost() - withoutService.size() < maxAttempts
         && !poisonGuard.isConvicted()
         && poisonGuard.countPossibleDeaths(outstanding()) < maxNodeDeaths;
   }

@@ -24,12 +24,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>A reply counts only if it names an attempt that was sent, by number and incarnation, and
  *       whose node is not known to be gone for good.
  *   <li>No more attempts are started than the delivery allows, whether after a loss, after a
- *       failure or as a hedge. A rejected attempt was not started.
+ *       failure or as a hedge. A rejected attempt was not started. If the delivery allows more than
+ *       one start, an attempt on a node that lacks a service does not count, and that node gets no
+ *       other.
  *   <li>With at-most-once delivery a task is never started twice; with at-least-once delivery it is
  *       moved to another node as soon as its node is suspected.
  *   <li>A failed task is retried only if its body threw, and the failure is transient or the
- *       options say so, and only after a {@link TaskAction.Pause}. A task that cannot be decoded or
- *       whose result cannot be sent would fail again.
+ *       options say so, and only after a {@link TaskAction.Pause} unless a service was missing. A
+ *       task that cannot be decoded or whose result cannot be sent would fail again.
  *   <li>There is at most one hedge, on a node that has not had the task, and only while exactly one
  *       attempt is outstanding and its node is trusted.
  *   <li>A task is not started again after {@value #MAX_NODE_DEATHS} nodes have died while running
@@ -96,12 +98,24 @@ public class TaskStateMachine {
       if (attempts.incarnations().contains(incarnation)) {
         return new TaskAction.Wait();
       }
+    } else if (attempts.seeksService() && attempts.toAvoid().contains(incarnation)) {
+      return onNoNodeWithService();
     } else if (refusals.soonest() != null && refusals.nodes().contains(incarnation)) {
       return rejectOrWait(refusals.soonest());
     }
     parked = false;
     attempts.add(Attempt.sent(attempts.nextNumber(), node, incarnation));
     return new TaskAction.Send();
+  }
+
+  /** Ends a task that all nodes have tried, unless one is only busy or may still reply. */
+  private TaskAction onNoNodeWithService() {
+    if (attempts.outstanding().isEmpty() && !attempts.refusals().areTemporary()) {
+      return end(attempts.exhausted(maxNodeDeaths()));
+    }
+    parked = true;
+    attempts.forgetRefused();
+    return new TaskAction.Wait();
   }
 
   /**
@@ -228,16 +242,20 @@ public class TaskStateMachine {
     attempts.recordResult(named.get(), result, queuedNanos, ranNanos, cancelledBy != null);
     return switch (result) {
       case AttemptResult.Returned _ -> end(new TaskOutcome.Completed());
-      case AttemptResult.Failed failed -> onFailed(failed);
+      case AttemptResult.Failed failed -> onFailed(failed, incarnation);
       case AttemptResult.Refused _, AttemptResult.GivenUp _ -> continueTask();
     };
   }
 
-  private TaskAction onFailed(AttemptResult.Failed failed) {
+  private TaskAction onFailed(AttemptResult.Failed failed, long incarnation) {
     if (!failed.isRetriedWith(options) || cancelledBy != null) {
       return end(new TaskOutcome.Failed(failed.cause()));
     }
     int failures = attempts.keepFailure(failed.cause());
+    if (failed.missingService() && maxAttempts() > 1) {
+      attempts.recordMissingService(incarnation);
+      return continueTask();
+    }
     if (!attempts.open().isEmpty() || !mayStart()) {
       return continueTask();
     }
@@ -394,8 +412,7 @@ public class TaskStateMachine {
   }
 
   private TaskAction dispatch() {
-    // A node that has refused the task keeps its attempt for as long as the refusal counts.
-    Set<Long> avoid = attempts.isEmpty() ? Set.of() : Set.copyOf(attempts.incarnations());
+    Set<Long> avoid = attempts.isEmpty() ? Set.of() : attempts.toAvoid();
     return new TaskAction.Dispatch(attempts.nextNumber(), avoid);
   }
 

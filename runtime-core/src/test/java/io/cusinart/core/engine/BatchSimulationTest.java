@@ -146,7 +146,7 @@ final class BatchSimulationTest {
       Delivery delivery = random.nextInt(4) == 0 ? Delivery.atMostOnce() : Delivery.atLeastOnce(3);
       var sink =
           new BatchResultSink<Integer>(
-              new OutcomeDecoder(Orders.CODEC), Runnable::run, this::received);
+              new OutcomeDecoder(Orders.CODEC, null), Runnable::run, this::received);
       PendingTask entry =
           pendingTasks.createBatch(
               new EncodedTask(

@@ -36,6 +36,13 @@ final class TaskSamples {
     return new Request.RunTask(KEY, 4, 5, false, priority, payload(1), payload(2), null, 0, null);
   }
 
+  private static Request.RunTask withContext() {
+    Origin origin =
+        Origin.NONE.withHeaders(Map.of("b", "é", "a", "")).withExceptions(List.of("s.*", "t.E"));
+    return new Request.RunTask(
+        KEY, 4, 5, false, Priority.NORMAL, payload(1), payload(2), null, 0, origin);
+  }
+
   static Map<String, Request> requests() {
     Map<String, Request> samples = new LinkedHashMap<>();
     samples.put(
@@ -63,6 +70,7 @@ final class TaskSamples {
       samples.put("Order/" + each.name().toLowerCase(Locale.ROOT), task(each));
     }
     samples.put("Order/memory", Orders.declaring(300, task(Priority.NORMAL)));
+    samples.put("Order/context", withContext());
     samples.put("Cancel", new Request.Cancel(KEY));
     samples.put("Recall", new Request.Recall(KEY));
     samples.put("Backlog", new Request.Backlog(KEY, 300));
@@ -81,6 +89,10 @@ final class TaskSamples {
     var waited = new Reply.Timing(7, 1_000, 6, 900);
     samples.put("Completed/waited", new Reply.Completed(KEY, payload(6), waited, null));
     samples.put("Threw", new Reply.Threw(KEY, "T", "é", "at", TIMING));
+    var objects = new Reply.Threw(KEY, "T", "m", "at", TIMING, 1, payload(3, 4), true);
+    samples.put("Threw/objects", objects);
+    var flawed = new Reply.Results(0, 1, payload(0), List.of(objects.flaw()));
+    samples.put("Partial/objects", new Reply.Partial(KEY, flawed, TIMING));
     samples.put("Unusable", new Reply.Unusable(KEY, "no"));
     samples.put("Foreign", new Reply.Foreign(KEY, -5, "no"));
     for (Outcome.Reason each : Outcome.Reason.values()) {

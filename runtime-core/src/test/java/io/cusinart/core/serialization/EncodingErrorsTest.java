@@ -224,7 +224,8 @@ class EncodingErrorsTest {
     assertRejected(
         new Shop.Task(new Shop.Service().capturing(), 1),
         "Task.computation: lambda at com.acme.Shop$Service captures this (com.acme.Shop$Service);"
-            + " make it a static method reference or copy what it needs into a local variable");
+            + " make it a static method reference or copy what it needs into a local variable; get"
+            + " a service or bean on the worker with task.service(Type.class)");
   }
 
   @Test

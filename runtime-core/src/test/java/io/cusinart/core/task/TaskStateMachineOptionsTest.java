@@ -10,6 +10,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,59 @@ final class TaskStateMachineOptionsTest {
         attempt,
         node,
         new AttemptResult.Refused(Outcome.Reason.QUEUE_FULL, "full", retryAfter));
+  }
+
+  @Nested
+  class WithAMissingService {
+
+    private final RuntimeFailure cause = thrown("no service");
+    private final AttemptResult missing = new AttemptResult.Failed(cause, 1, true);
+    private final TaskAction failed = new TaskAction.End(new TaskOutcome.Failed(cause));
+    private final TaskStateMachine machine =
+        runningOnA(Options.DEFAULT.withDelivery(Delivery.atLeastOnce(2)));
+
+    @Test
+    void everyNodeIsTriedOnceWithoutUsingUpAttempts() {
+      assertThat(endAttempt(machine, 1, A, missing))
+          .isEqualTo(new TaskAction.Dispatch(2, Set.of(A)));
+      attemptPlaced(machine, B);
+      endAttempt(machine, 2, B, missing);
+      attemptPlaced(machine, C);
+
+      assertThat(endAttempt(machine, 3, C, missing))
+          .isEqualTo(new TaskAction.Dispatch(4, Set.of(A, B, C)));
+      assertThat(attemptPlaced(machine, A)).isEqualTo(failed);
+    }
+
+    @Test
+    void taskWaitsForANodeThatIsOnlyFull() {
+      endAttempt(machine, 1, A, missing);
+      attemptPlaced(machine, B);
+      refusedAfter(machine, 2, B, Duration.ofSeconds(1));
+
+      assertThat(attemptPlaced(machine, A)).isEqualTo(WAIT);
+      assertThat(machine.retryPlacement()).isEqualTo(new TaskAction.Dispatch(3, Set.of(A)));
+    }
+
+    @Test
+    void nodeWithAnotherFailureIsTriedAgainWithinTheLimit() {
+      var unavailable = new AttemptResult.Failed(cause, 5);
+      endAttempt(machine, 1, A, missing);
+      attemptPlaced(machine, B);
+      endAttempt(machine, 2, B, unavailable);
+
+      assertThat(machine.resumeAfterPause()).isEqualTo(new TaskAction.Dispatch(3, Set.of(A)));
+      assertThat(attemptPlaced(machine, B)).isEqualTo(new TaskAction.Send());
+      assertThat(endAttempt(machine, 3, B, unavailable)).isEqualTo(failed);
+    }
+
+    @Test
+    void taskThatMayStartOnlyOnceFailsAtOnce() {
+      for (Delivery once : List.of(Delivery.atMostOnce(), Delivery.atLeastOnce(1))) {
+        assertThat(endAttempt(runningOnA(Options.DEFAULT.withDelivery(once)), 1, A, missing))
+            .isEqualTo(failed);
+      }
+    }
   }
 
   @Nested

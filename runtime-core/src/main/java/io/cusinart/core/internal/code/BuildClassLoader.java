@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.code;
 
+import io.cusinart.api.ContextPropagator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -121,6 +122,9 @@ public sealed class BuildClassLoader extends URLClassLoader permits ShippedClass
       if (name.equals("reference.conf")) {
         found.add(RuntimeDefaults.url());
       }
+    } else if (name.endsWith(ContextPropagator.class.getName())) {
+      // The node's propagators exist already, and the build may not see their classes.
+      return super.findResources(name);
     } else if (isDefaultConfig(name) || name.startsWith("META-INF/services/io.cusinart.")) {
       found.addAll(Collections.list(node.getResources(name)));
     }

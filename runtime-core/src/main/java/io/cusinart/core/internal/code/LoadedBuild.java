@@ -1,6 +1,8 @@
 package io.cusinart.core.internal.code;
 
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.internal.context.BuildPropagators;
+import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.serialization.TaskCodecs;
 import java.util.List;
@@ -29,6 +31,7 @@ public final class LoadedBuild implements TaskScope.Build {
   private final TaskCodecs codecs;
   private final LongSupplier clock;
   private final WorkerValues values = new WorkerValues();
+  private final BuildPropagators propagators = new BuildPropagators();
 
   /** The running attempts, plus one until the build is retired. */
   private final AtomicInteger references = new AtomicInteger(1);
@@ -80,6 +83,11 @@ public final class LoadedBuild implements TaskScope.Build {
   @Override
   public TaskCodecs codecs() {
     return codecs;
+  }
+
+  @Override
+  public Propagators propagators(Propagators ofNode) {
+    return propagators.get(ofNode, loader);
   }
 
   WorkerValues values() {

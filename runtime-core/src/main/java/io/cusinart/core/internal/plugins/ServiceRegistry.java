@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that services provide on a node, by type. It exists before the node's {@link
@@ -32,7 +33,7 @@ public final class ServiceRegistry {
   /** The types that no plugin provides and the application's lookup has found before. */
   private final Set<Class<?>> lookedUp = ConcurrentHashMap.newKeySet();
 
-  private final Function<Class<?>, Optional<?>> lookup;
+  private final @Nullable Function<Class<?>, Optional<?>> lookup;
   private final CompletableFuture<PluginHost> host = new CompletableFuture<>();
   private final CompletableFuture<PluginHost> readyHost;
   private final StartProgress progress;
@@ -41,9 +42,10 @@ public final class ServiceRegistry {
    * Creates an empty registry.
    *
    * @param programReady completes when the program has started its own services on the node
-   * @param lookup finds the application's objects for tasks
+   * @param lookup finds the application's objects for tasks; null if it has none
    */
-  public ServiceRegistry(CompletionStage<?> programReady, Function<Class<?>, Optional<?>> lookup) {
+  public ServiceRegistry(
+      CompletionStage<?> programReady, @Nullable Function<Class<?>, Optional<?>> lookup) {
     this.lookup = lookup;
     this.readyHost = host.thenCombine(programReady.handle((_, _) -> true), (first, _) -> first);
     this.progress = new StartProgress(programReady, System::nanoTime);
@@ -84,13 +86,20 @@ public final class ServiceRegistry {
    * @throws TaskRefusedException if this node has no such object
    */
   public <T> T requireForTask(Class<T> type) {
-    Optional<T> own = lookedUp.contains(type) ? find(type) : findOrStart(type, readyHost);
-    return own.or(() -> lookUp(type))
-        .orElseThrow(() -> new TaskRefusedException(host.resultNow().missing(type)));
+    boolean noPlugin = lookedUp.contains(type) || findWhyMissing(type).isPresent();
+    Optional<T> own = noPlugin ? find(type) : findOrStart(type, readyHost);
+    return own.or(() -> lookUp(type)).orElseThrow(() -> new TaskRefusedException(missing(type)));
+  }
+
+  private String missing(Class<?> type) {
+    String message = host.resultNow().missing(type);
+    return lookup == null
+        ? message
+        : message + ", or define it in the application, for example as a unique or primary bean";
   }
 
   private <T> Optional<T> lookUp(Class<T> type) {
-    Optional<T> found = lookup.apply(type).map(type::cast);
+    Optional<T> found = lookup == null ? Optional.empty() : lookup.apply(type).map(type::cast);
     if (found.isPresent()) {
       lookedUp.add(type);
     }
