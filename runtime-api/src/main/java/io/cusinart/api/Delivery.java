@@ -40,8 +40,9 @@ public sealed interface Delivery {
   /**
    * At least once with up to three attempts, and with a single visible result per key. The worker
    * first looks the key up in the cluster's {@link ResultStore}, and runs the task only if there is
-   * no result. It stores the result before it replies. Failures are not stored. The body may still
-   * run several times, so its side effects must be idempotent.
+   * no result. It stores the result before it replies. Failures are not stored. With the built-in
+   * store, concurrent tasks with one key wait for the first one's result. The body may still run
+   * several times, as when a node fails, so its side effects must be idempotent.
    *
    * @param key 1 to 512 characters that identify the work in the whole cluster; in a job, the
    *     prefix of the {@linkplain JobOptions#withKeys keys of its inputs}

@@ -23,7 +23,8 @@ import java.util.function.Supplier;
 /**
  * Runs a computation unless its key has a stored result, and returns the one result that the store
  * has accepted. Since the worker stores the result, the submitter needs no access to the store, and
- * a result survives a submitter that dies before the reply arrives.
+ * a result survives a submitter that dies before the reply arrives. If the store has {@link
+ * ResultClaims}, concurrent tasks with one key wait for the first.
  *
  * @param <I> the input of the user's computation
  */
@@ -54,14 +55,39 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
   }
 
   @Override
-  @SuppressWarnings("NullAway") // The result is null only if the body's was.
   public Object execute(KeyedInput<I> keyed, TaskContext task) throws Exception {
     ResultStore store;
     KernelServices node;
     try {
       store = task.service(ResultStore.class);
       node = task.service(KernelServices.class);
-      Optional<byte[]> stored = withRetries(task, () -> store.find(keyed.key()));
+    } catch (RuntimeFailure failed) {
+      return StoreFailure.of(keyed.key(), false, failed);
+    }
+    Optional<KeyClaim> claim =
+        store instanceof ResultClaims claims
+            ? Optional.of(new KeyClaim(claims, node.membership(), task, keyed.key()))
+            : Optional.empty();
+    try {
+      return findOrCompute(keyed, task, store, node, claim);
+    } finally {
+      claim.ifPresent(KeyClaim::release);
+    }
+  }
+
+  @SuppressWarnings("NullAway") // The result is null only if the body's was.
+  private Object findOrCompute(
+      KeyedInput<I> keyed,
+      TaskContext task,
+      ResultStore store,
+      KernelServices node,
+      Optional<KeyClaim> claim)
+      throws Exception {
+    try {
+      Optional<byte[]> stored =
+          claim.isPresent()
+              ? claim.get().acquire()
+              : withRetries(task, () -> store.find(keyed.key()));
       if (stored.isPresent()) {
         return decode(node, keyed.key(), stored.get());
       }
@@ -79,6 +105,7 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
       byte[] own = node.objects().encode(result);
       Duration timeToLive = timeToLive(node.config());
       byte[] winner = withRetries(task, () -> store.putIfAbsent(keyed.key(), own, timeToLive));
+      claim.ifPresent(KeyClaim::onStored);
       return Arrays.equals(own, winner) ? result : decode(node, keyed.key(), winner);
     } catch (RuntimeFailure failed) {
       return StoreFailure.of(keyed.key(), true, failed);
@@ -99,8 +126,8 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     }
   }
 
-  /** Calls the store until it answers. Both of its methods are idempotent. */
-  private static <T> T withRetries(TaskContext task, Supplier<CompletionStage<T>> call) {
+  /** Calls the store until it answers. The call must be idempotent. */
+  static <T> T withRetries(TaskContext task, Supplier<CompletionStage<T>> call) {
     long endNanos = System.nanoTime() + STORE_TIMEOUT.toNanos();
     while (true) {
       try {

@@ -3,6 +3,8 @@ package io.cusinart.sharding.internal.results;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.core.internal.results.Claimant;
+import io.cusinart.core.internal.results.ResultClaims.KeyState;
 import io.cusinart.core.records.RecordFormat;
 import io.cusinart.sharding.ReplicatedStateMachine;
 import java.io.DataInputStream;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The results of one shard, in the format of {@code docs/protocols/results.md}. Deterministic: the
@@ -27,13 +30,22 @@ final class ResultTable implements ReplicatedStateMachine {
   /** The memory that an entry takes in addition to its key and its result. */
   static final int OVERHEAD_BYTES = 160;
 
-  /** The first byte of a reply that continues with the result. Any other reply is empty. */
+  /** The first byte of a reply that continues with the result. */
   private static final byte FOUND = 1;
+
+  /** The first byte of a reply that continues with the holder of a claim. */
+  private static final byte CLAIMED = 2;
 
   /** The version of the commands that has introduced {@link Delete}. */
   static final int DELETE_VERSION = 1;
 
-  private static final int SNAPSHOT_VERSION = 1;
+  /** The version of the commands that has introduced {@link ClaimTable.Claim}. */
+  static final int CLAIM_VERSION = 2;
+
+  /** The version of a snapshot without claims, which nodes that lack them can read. */
+  private static final int PLAIN_SNAPSHOT_VERSION = 1;
+
+  private static final int SNAPSHOT_VERSION = 2;
 
   /** Limits the work of one command, and with it the delay of the following ones. */
   private static final int MAX_REMOVED_AT_ONCE = 10_000;
@@ -44,9 +56,10 @@ final class ResultTable implements ReplicatedStateMachine {
   private static final RecordFormat<Put> PUT = new RecordFormat<>(Put.class);
   private static final RecordFormat<Delete> DELETE = new RecordFormat<>(Delete.class);
   private static final RecordFormat<Deleted> DELETED = new RecordFormat<>(Deleted.class);
+  private static final RecordFormat<Claimant> HOLDER = new RecordFormat<>(Claimant.class);
 
   /**
-   * Stores a result. Without a time to live it stores nothing, and only removes expired results.
+   * Stores a result. Without a time to live it stores nothing, and only removes what has expired.
    *
    * @param limitBytes the memory that the shard may use afterwards
    */
@@ -100,21 +113,45 @@ final class ResultTable implements ReplicatedStateMachine {
   private final TreeMap<String, Entry> byKey = new TreeMap<>();
   private final TreeSet<Entry> byExpiry =
       new TreeSet<>(Comparator.comparingLong(Entry::expiresMillis).thenComparing(Entry::key));
+  private final ClaimTable claims = new ClaimTable();
   private long sizeBytes;
 
   /** Returns the result in a reply; empty if the key has none, or the shard is full. */
   static Optional<byte[]> resultOf(byte[] reply) {
-    return reply.length == 0
+    return reply.length == 0 || reply[0] != FOUND
         ? Optional.empty()
         : Optional.of(Arrays.copyOfRange(reply, 1, reply.length));
+  }
+
+  /** Returns the state of a key in the reply to a claim. */
+  static KeyState stateOf(byte[] reply) {
+    return reply.length > 0 && reply[0] == CLAIMED
+        ? new KeyState(null, HOLDER.decode(Arrays.copyOfRange(reply, 1, reply.length)))
+        : new KeyState(resultOf(reply).orElse(null), null);
   }
 
   @Override
   public byte[] apply(byte[] command, long timeMillis) {
     Object fields = PUT.parse(command);
+    claims.removeExpired(timeMillis);
+    if (fields instanceof Map<?, ?> names && names.containsKey("claimKey")) {
+      return claim(ClaimTable.Claim.read(fields), timeMillis);
+    }
     return fields instanceof Map<?, ?> names && names.containsKey("deletePrefix")
         ? DELETED.encode(delete(DELETE.read(fields, null).deletePrefix(), timeMillis)).bytes()
         : put(PUT.read(fields, null), timeMillis);
+  }
+
+  private byte[] claim(ClaimTable.Claim claim, long timeMillis) {
+    byte[] found = find(claim.claimKey(), timeMillis);
+    if (found.length > 0) {
+      return found;
+    }
+    return claims
+        .apply(claim, timeMillis)
+        .map(holder -> HOLDER.encode(holder).bytes())
+        .map(holder -> ByteBuffer.allocate(1 + holder.length).put(CLAIMED).put(holder).array())
+        .orElse(found);
   }
 
   private Deleted delete(String prefix, long timeMillis) {
@@ -146,6 +183,7 @@ final class ResultTable implements ReplicatedStateMachine {
       return new byte[0];
     }
     add(entry);
+    claims.end(put.key());
     return entry.toReply();
   }
 
@@ -167,34 +205,50 @@ final class ResultTable implements ReplicatedStateMachine {
 
   @Override
   public byte[] query(byte[] query, long timeMillis) {
-    Entry entry = byKey.get(new String(query, UTF_8));
+    return find(new String(query, UTF_8), timeMillis);
+  }
+
+  @Override
+  public CompletionStage<byte[]> watch(byte[] query) {
+    return claims.watch(query);
+  }
+
+  private byte[] find(String key, long timeMillis) {
+    Entry entry = byKey.get(key);
     return entry == null || entry.expiresMillis() <= timeMillis ? new byte[0] : entry.toReply();
   }
 
   @Override
   public Optional<byte[]> dueCommand(long timeMillis) {
-    return hasExpired(timeMillis - EXPIRY_DELAY_MILLIS)
+    return hasExpired(timeMillis - EXPIRY_DELAY_MILLIS) || claims.hasExpired(timeMillis)
         ? Optional.of(new Put("", new byte[0], 0, 0).encode())
         : Optional.empty();
   }
 
   @Override
   public long sizeBytes() {
-    return sizeBytes;
+    return sizeBytes + (long) claims.size() * OVERHEAD_BYTES;
   }
 
   @Override
   public Snapshot snapshot() {
     List<Entry> entries = List.copyOf(byExpiry);
+    List<ClaimTable.Lease> leases = claims.leases();
     return target -> {
       var out = new DataOutputStream(target);
-      out.writeInt(SNAPSHOT_VERSION);
+      out.writeInt(leases.isEmpty() ? PLAIN_SNAPSHOT_VERSION : SNAPSHOT_VERSION);
       out.writeInt(entries.size());
       for (Entry each : entries) {
         out.writeUTF(each.key());
         out.writeLong(each.expiresMillis());
         out.writeInt(each.result().length);
         out.write(each.result());
+      }
+      if (!leases.isEmpty()) {
+        out.writeInt(leases.size());
+        for (ClaimTable.Lease each : leases) {
+          each.writeTo(out);
+        }
       }
       out.flush();
     };
@@ -204,13 +258,14 @@ final class ResultTable implements ReplicatedStateMachine {
   public void restore(InputStream snapshot) throws IOException {
     var in = new DataInputStream(snapshot);
     int version = in.readInt();
-    if (version != SNAPSHOT_VERSION) {
+    if (version < PLAIN_SNAPSHOT_VERSION || version > SNAPSHOT_VERSION) {
       throw new IOException(
           "the snapshot of results has version %d, but this node reads version %d; upgrade it"
               .formatted(version, SNAPSHOT_VERSION));
     }
     byKey.clear();
     byExpiry.clear();
+    claims.leases().forEach(each -> claims.end(each.key()));
     sizeBytes = 0;
     for (int count = in.readInt(); count > 0; count--) {
       String key = in.readUTF();
@@ -221,6 +276,9 @@ final class ResultTable implements ReplicatedStateMachine {
         throw new IOException("the snapshot ends within a result of %s bytes".formatted(length));
       }
       add(new Entry(key, result, expiresMillis));
+    }
+    for (int count = version == SNAPSHOT_VERSION ? in.readInt() : 0; count > 0; count--) {
+      claims.add(ClaimTable.Lease.readFrom(in));
     }
   }
 }

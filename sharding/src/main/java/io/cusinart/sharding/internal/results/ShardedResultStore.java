@@ -6,6 +6,8 @@ import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.results.Claimant;
+import io.cusinart.core.internal.results.ResultClaims;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
@@ -19,18 +21,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A result store on Raft shards. It survives a restart of all nodes if they have data directories.
- * Stages complete on virtual threads. Thread-safe.
+ * The stages of {@link ResultStore} complete on virtual threads. Thread-safe.
  */
-final class ShardedResultStore implements ResultStore {
+final class ShardedResultStore implements ResultStore, ResultClaims {
 
   static final int SHARDS = 8;
   private static final String SERVICE = "results";
   private static final int MAX_KEY_LENGTH = 512;
   private static final int HEAP_DIVISOR = 16;
   private static final int SNAPSHOT_BYTES = 4 << 20;
+  private static final Duration RELEASE_DELAY = Duration.ofSeconds(1);
 
   static final ShardSettings LAYOUT =
       ShardSettings.DEFAULT
@@ -41,6 +45,9 @@ final class ShardedResultStore implements ResultStore {
   private final NodeMemory memory;
   private final ReplicatedShards shards;
   private final Supplier<ResultSettings> settings;
+
+  /** True if the latest key had a result. The next one probably has too, as in a resumed job. */
+  private volatile boolean expectsResult;
 
   private ShardedResultStore(
       KernelServices node, ReplicatedShards shards, Supplier<ResultSettings> settings) {
@@ -55,7 +62,7 @@ final class ShardedResultStore implements ResultStore {
   static ShardedResultStore open(KernelServices node, Supplier<ResultSettings> settings) {
     return new ShardedResultStore(
         node,
-        RaftShards.openNamed(node, SERVICE, LAYOUT, ResultTable::new, ResultTable.DELETE_VERSION),
+        RaftShards.openNamed(node, SERVICE, LAYOUT, ResultTable::new, ResultTable.CLAIM_VERSION),
         settings);
   }
 
@@ -65,7 +72,7 @@ final class ShardedResultStore implements ResultStore {
     if (problem.isPresent()) {
       return CompletableFuture.failedStage(new RuntimeFailure.Invalid(problem.get()));
     }
-    int shard = shards.shardOf(key.getBytes(UTF_8));
+    int shard = shardOf(key);
     Optional<String> shortage = shards.findDiskShortage(shard);
     if (shortage.isPresent()) {
       var full = new RuntimeFailure.Invalid("the result store is full: " + shortage.get());
@@ -106,6 +113,78 @@ final class ShardedResultStore implements ResultStore {
               return ResultTable.resultOf(reply);
             },
             node.scheduler()::execute);
+  }
+
+  @Override
+  public CompletionStage<KeyState> claim(
+      String key, Claimant claimant, @Nullable Claimant replaced, Duration lease) {
+    Optional<String> problem = checkKey(key);
+    if (problem.isPresent()) {
+      return CompletableFuture.failedStage(new RuntimeFailure.Invalid(problem.get()));
+    }
+    var claim = new ClaimTable.Claim(key, claimant, replaced, millisOf(lease));
+    return shards
+        .supports(ResultTable.CLAIM_VERSION)
+        .thenCompose(supported -> {
+          if (!supported || shards.findDiskShortage(shardOf(key)).isPresent()) {
+            return read(key);
+          }
+          // A read is cheaper than a write, but a read before every claim would slow down new jobs.
+          return expectsResult ? readOrWrite(claim) : write(claim);
+        })
+        .thenApply(state -> {
+          expectsResult = state.result() != null;
+          return state;
+        });
+  }
+
+  private static long millisOf(Duration lease) {
+    Duration longest = ResultSettings.MAX_TIME_TO_LIVE;
+    return Math.max(1, (lease.compareTo(longest) < 0 ? lease : longest).toMillis());
+  }
+
+  private int shardOf(String key) {
+    return shards.shardOf(key.getBytes(UTF_8));
+  }
+
+  private CompletionStage<KeyState> read(String key) {
+    return find(key).thenApply(result -> new KeyState(result.orElse(null), null));
+  }
+
+  private CompletionStage<KeyState> readOrWrite(ClaimTable.Claim claim) {
+    return read(claim.claimKey())
+        .thenCompose(state ->
+            state.result() == null ? write(claim) : CompletableFuture.completedStage(state));
+  }
+
+  private CompletionStage<KeyState> write(ClaimTable.Claim claim) {
+    return shards
+        .execute(shardOf(claim.claimKey()), claim.encode())
+        .thenApply(ResultTable::stateOf);
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitEnd(String key, Claimant holder, Duration wait) {
+    return shards
+        .watch(shardOf(key), new ClaimTable.Claim(key, holder, null, 0).encode(), wait)
+        .thenApply(answer -> answer.length > 0);
+  }
+
+  @Override
+  public void release(String key, Claimant holder, Duration lease) {
+    if (shards.commonVersion() < ResultTable.CLAIM_VERSION || checkKey(key).isPresent()) {
+      return;
+    }
+    long startNanos = node.scheduler().nanoTime();
+    var _ =
+        write(new ClaimTable.Claim(key, holder, null, 0))
+            .whenComplete((_, failure) -> {
+              Duration left =
+                  lease.minus(RELEASE_DELAY).minusNanos(node.scheduler().nanoTime() - startNanos);
+              if (failure != null && left.isPositive()) {
+                var _ = node.scheduler().after(RELEASE_DELAY, () -> release(key, holder, left));
+              }
+            });
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.cusinart.api.ResultStore;
 import io.cusinart.api.Stages;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.Fuzz;
+import io.cusinart.core.internal.results.Claimant;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.ReleasedData;
 import java.io.ByteArrayInputStream;
@@ -66,12 +67,14 @@ final class ResultFormatsTest {
     byte[] command = new ResultTable.Put("key", new byte[] {1, 2}, 100, 1_000).encode();
     var table = new ResultTable();
     var _ = table.apply(command, 0);
+    byte[] claim = new ClaimTable.Claim("k", new Claimant(1, "t", 1, 0), null, 100).encode();
+    var _ = table.apply(claim, 0);
     var snapshot = new ByteArrayOutputStream();
     table.snapshot().writeTo(snapshot);
 
     Fuzz.of(
             "result commands",
-            Stream.of(command, new ResultTable.Delete("k").encode()),
+            Stream.of(command, claim, new ResultTable.Delete("k").encode()),
             IllegalArgumentException.class,
             input -> new ResultTable().apply(input, 0))
         .repeatably(3_000);

@@ -3,17 +3,23 @@ package io.cusinart.sharding.internal.results;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.internal.results.Claimant;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The state machine of one shard of results. */
 final class ResultTableTest {
 
   private static final long ENTRY_BYTES = ResultTable.OVERHEAD_BYTES + 3;
+
+  private static final Claimant FIRST = new Claimant(7, "t", 1, 0);
+  private static final Claimant SECOND = new Claimant(8, "u", 1, 0);
+  private static final Claimant THIRD = new Claimant(9, "v", 1, 0);
 
   private final ResultTable table = new ResultTable();
 
@@ -81,6 +87,87 @@ final class ResultTableTest {
     assertThat(find("a", 104)).contains("1");
     assertThat(find("b", 6)).isEmpty();
     assertThat(table.sizeBytes()).isEqualTo(ENTRY_BYTES);
+  }
+
+  private @Nullable Claimant claim(
+      Claimant claimant, @Nullable Claimant replaced, long timeMillis) {
+    var claim = new ClaimTable.Claim("a", claimant, replaced, 100);
+    return ResultTable.stateOf(table.apply(claim.encode(), timeMillis)).holder();
+  }
+
+  private static byte[] release(Claimant holder) {
+    return new ClaimTable.Claim("a", holder, null, 0).encode();
+  }
+
+  @Test
+  void claimIsHeldUntilItIsReplacedReleasedOrExpired() {
+    assertThat(claim(FIRST, null, 0)).isEqualTo(FIRST);
+    assertThat(claim(FIRST, null, 1)).isEqualTo(FIRST);
+    assertThat(claim(SECOND, null, 2)).isEqualTo(FIRST);
+    assertThat(claim(SECOND, FIRST, 3)).isEqualTo(SECOND);
+    assertThat(claim(THIRD, FIRST, 4)).isEqualTo(SECOND);
+
+    var _ = table.apply(release(FIRST), 5);
+    assertThat(claim(THIRD, null, 6)).isEqualTo(SECOND);
+    var _ = table.apply(release(SECOND), 7);
+    assertThat(claim(THIRD, null, 8)).isEqualTo(THIRD);
+
+    assertThat(claim(FIRST, null, 107)).isEqualTo(THIRD);
+    assertThat(claim(FIRST, null, 108)).isEqualTo(FIRST);
+  }
+
+  @Test
+  void watchIsAnsweredWhenItsClaimExpiresOrHasAResult() {
+    var _ = claim(FIRST, null, 0);
+    var ofFirst = table.watch(release(FIRST)).toCompletableFuture();
+    assertThat(table.dueCommand(99)).isEmpty();
+    assertThat(ofFirst).isNotDone();
+    var _ = table.apply(table.dueCommand(100).orElseThrow(), 100);
+    assertThat(ofFirst).isCompleted();
+
+    var _ = claim(SECOND, null, 100);
+    assertThat(table.watch(release(FIRST))).isCompleted();
+    var ofSecond = table.watch(release(SECOND));
+    assertThat(put("a", "1", 101)).contains("1");
+
+    assertThat(ofSecond).isCompleted();
+    assertThat(table.sizeBytes()).isEqualTo(ENTRY_BYTES);
+    assertThat(textOf(table.apply(new ClaimTable.Claim("a", THIRD, null, 1).encode(), 102)))
+        .contains("1");
+  }
+
+  @Test
+  void claimsBeyondTheLimitAreNotRecorded() {
+    for (int i = 0; i < ClaimTable.MAX_CLAIMS; i++) {
+      var _ = table.apply(new ClaimTable.Claim("key " + i, FIRST, null, 50).encode(), 0);
+    }
+
+    assertThat(claim(SECOND, null, 49)).isNull();
+    assertThat(claim(SECOND, null, 50)).isEqualTo(SECOND);
+  }
+
+  /** The bytes are those of version 2, which later versions must still read. */
+  @Test
+  void claimsKeepTheirFormat() throws IOException {
+    String command =
+        "bf68636c61696d4b6579616168636c61696d616e74bf646e6f646507647461736b617467617474656d707401"
+            + "65646570746800ff687265706c61636564f66b6c656173654d696c6c69731864ff";
+    String snapshot =
+        "000000020000000000000001"
+            + "000161"
+            + "0000000000000007000174"
+            + "0000000100000000"
+            + "0000000000000069";
+    assertThat(HexFormat.of().formatHex(new ClaimTable.Claim("a", FIRST, null, 100).encode()))
+        .isEqualTo(command);
+    var _ = table.apply(HexFormat.of().parseHex(command), 5);
+    var written = new ByteArrayOutputStream();
+    table.snapshot().writeTo(written);
+    assertThat(HexFormat.of().formatHex(written.toByteArray())).isEqualTo(snapshot);
+
+    assertThat(claim(SECOND, FIRST, 6)).isEqualTo(SECOND);
+    table.restore(new ByteArrayInputStream(written.toByteArray()));
+    assertThat(claim(THIRD, null, 104)).isEqualTo(FIRST);
   }
 
   private ResultTable.Deleted delete(String prefix, long timeMillis) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.results.Claimant;
+import io.cusinart.core.internal.results.ResultClaims;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.sharding.replication.RaftShards;
 import io.cusinart.testkit.services.SimulatedCluster;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +28,8 @@ final class ShardedResultStoreTest {
 
   private static final Duration DAY = Duration.ofDays(1);
   private static final ResultSettings SETTINGS = new ResultSettings(DAY, 1_000, 80_000);
+  private static final Claimant FIRST = new Claimant(1, "t", 1, 0);
+  private static final Claimant SECOND = new Claimant(2, "u", 1, 0);
 
   private static ResultStore open(KernelServices node) {
     return ShardedResultStore.open(node, () -> SETTINGS);
@@ -122,6 +127,50 @@ final class ShardedResultStoreTest {
             })
         .hasCauseInstanceOf(RuntimeFailure.Invalid.class)
         .hasMessageContaining("cusinart.results.max-memory");
+  }
+
+  private static @Nullable Claimant claim(
+      SimulatedCluster cluster, ResultStore store, Claimant claimant) {
+    return cluster.await(((ResultClaims) store).claim("a", claimant, null, DAY)).holder();
+  }
+
+  @Test
+  void keysAreClaimedOnlyAfterTheLastNodeWasUpgraded() {
+    var cluster = new SimulatedCluster(3, 1);
+    ResultStore store = open(cluster.node(1).services());
+    var _ = open(cluster.node(2).services());
+    var _ =
+        RaftShards.openNamed(
+            cluster.node(3).services(), "results", ShardedResultStore.LAYOUT, ResultTable::new, 1);
+    cluster.advance(Duration.ofSeconds(5));
+    assertThat(claim(cluster, store, FIRST)).isNull();
+
+    cluster.node(3).kill();
+    ResultStore upgraded = open(cluster.node(3).start());
+    cluster.advance(Duration.ofSeconds(15));
+
+    assertThat(claim(cluster, store, SECOND)).isEqualTo(SECOND);
+    assertThat(claim(cluster, upgraded, FIRST)).isEqualTo(SECOND);
+  }
+
+  @Test
+  void claimOutlastsItsLeaderAndItsReleaseOutlastsAPartition() {
+    var cluster = new SimulatedCluster(3, 1);
+    List<ResultStore> stores = openAll(cluster);
+    assertThat(claim(cluster, stores.getFirst(), FIRST)).isEqualTo(FIRST);
+    for (int i = 0; i < 3; i++) {
+      restart(cluster, stores, i);
+      cluster.advance(Duration.ofSeconds(10));
+    }
+    assertThat(claim(cluster, stores.getLast(), SECOND)).isEqualTo(FIRST);
+
+    cluster.isolate(cluster.node(1));
+    ((ResultClaims) stores.getFirst()).release("a", FIRST, DAY);
+    cluster.advance(Duration.ofSeconds(40));
+    cluster.joinAll();
+    cluster.advance(Duration.ofSeconds(20));
+
+    assertThat(claim(cluster, stores.getLast(), SECOND)).isEqualTo(SECOND);
   }
 
   @Test

@@ -1,0 +1,34 @@
+package io.cusinart.core.internal.results;
+
+import static java.util.Objects.requireNonNull;
+
+/**
+ * An attempt that holds or wants the claim of a key. Immutable; stored in the result store.
+ *
+ * @param node the incarnation of its worker
+ * @param task the id of its task, as text
+ * @param depth the number of tasks in which its task is nested
+ */
+public record Claimant(long node, String task, int attempt, int depth) {
+
+  /** Checks that there is a task. */
+  public Claimant {
+    requireNonNull(task, "task");
+  }
+
+  /**
+   * Tests if this attempt replaces the holder at once. A submitter starts a further attempt only if
+   * it has given up on the earlier one, or for a hedge that its program has asked for.
+   */
+  boolean supersedes(Claimant holder) {
+    return task.equals(holder.task) && attempt > holder.attempt;
+  }
+
+  /**
+   * Tests if the holder may need this attempt to end. Workers limit the waiting tasks of each
+   * depth, so a deeper waiter may keep the holder's nested tasks from starting, or be one of them.
+   */
+  boolean mayBlock(Claimant holder) {
+    return depth > holder.depth;
+  }
+}
