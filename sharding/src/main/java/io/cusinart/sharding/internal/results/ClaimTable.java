@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The claims of one shard, which are part of its {@link ResultTable}, and the watches for their
  * ends. Deterministic. Called by one thread at a time.
  */
+@SuppressWarnings("CollectionUndefinedEquality") // Watches are compared by identity.
 final class ClaimTable {
 
   /** Tasks beyond this number run without a claim. Replicas must agree on it. */
