@@ -32,6 +32,11 @@ public interface ActorAccess {
    */
   ActorSystem<?> actors();
 
+  /** Returns whether the current incarnation has an actor system. A thin client has none. */
+  default boolean hasActors() {
+    return true;
+  }
+
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */
   Registration onIncarnation(IncarnationListener listener);
 

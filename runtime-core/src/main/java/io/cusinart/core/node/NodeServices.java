@@ -313,6 +313,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
                 .formatted(JoinSettings.CLIENT_JOIN));
   }
 
+  @Override
+  public boolean hasActors() {
+    return current.get() instanceof MemberIncarnation;
+  }
+
   /** Returns the operations that self-healing needs. */
   public NodeControl control() {
     return new RunningNodeControl(rejoinState, current, shutdown);

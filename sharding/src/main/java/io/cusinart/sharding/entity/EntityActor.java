@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
 final class EntityActor<S extends Entity<S, C, R>, C, R> {
 
-  /** Maximum size of an encoded command or reply: half a frame between actor systems. */
-  static final int MAX_MESSAGE_BYTES = 128 * 1_024;
-
   /** The number of a request without a command, which only has its shard allocated. */
   static final long PROBE = 0;
 
@@ -102,7 +99,8 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   private Answer execute(Ask ask) {
     try {
       Next<S, R> next = definition.run(ask.id(), state, definition.decodeCommand(ask.command()));
-      byte[] reply = requireFits("reply", definition.objects().encode(next.reply()));
+      byte[] reply =
+          InMemoryCommand.requireFits("reply", definition.objects().encode(next.reply()));
       state =
           next.deletes() ? definition.initial() : Objects.requireNonNullElse(next.state(), state);
       return new Answer(ask.number(), reply, null);
@@ -123,14 +121,5 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
 
   private static String truncate(String text) {
     return text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH));
-  }
-
-  static byte[] requireFits(String what, byte[] encoded) {
-    if (encoded.length > MAX_MESSAGE_BYTES) {
-      throw new RuntimeFailure.Invalid(
-          "a %s of an in-memory entity has %d bytes, the limit is %d; send it in parts"
-              .formatted(what, encoded.length, MAX_MESSAGE_BYTES));
-    }
-    return encoded;
   }
 }

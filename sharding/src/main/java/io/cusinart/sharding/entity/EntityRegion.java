@@ -26,7 +26,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
  * The region of Pekko Cluster Sharding for one type of entities in one actor system; on a client,
  * its proxy. Thread-safe.
  */
-record EntityRegion(ActorSystem<?> system, ActorRef<Ask> region) {
+record EntityRegion(ActorSystem<?> system, ActorRef<Ask> region) implements EntityRoute {
 
   private static final int MAILBOX_CAPACITY = 1_024;
 
@@ -68,6 +68,20 @@ record EntityRegion(ActorSystem<?> system, ActorRef<Ask> region) {
             .withFallback(
                 ConfigFactory.parseResources(EntityRegion.class, "/cusinart-entities.conf"))
             .withFallback(system.settings().config().getConfig("pekko.cluster.sharding")));
+  }
+
+  @Override
+  public CompletionStage<Answer> send(InMemoryCommand command, int attempt, Duration timeout) {
+    return ask(
+        replyTo ->
+            new Ask(
+                command.shard(),
+                command.id(),
+                command.caller(),
+                command.number(),
+                command.command(),
+                replyTo),
+        timeout);
   }
 
   /** Sends one copy of a request. The stage fails if no answer comes in time. */

@@ -12,7 +12,6 @@ import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.entity.EntityActor.Answer;
-import io.cusinart.sharding.entity.EntityActor.Ask;
 import io.cusinart.sharding.replication.RaftShards;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -23,14 +22,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The way to the in-memory entities of one type, with a region in each incarnation of the node.
- * Thread-safe.
+ * The way to the in-memory entities of one type, with a region in each incarnation of the node. A
+ * thin client has no region, and workers forward its commands. Thread-safe.
  *
  * <p>Pekko drops messages during a hand-off, so a command is sent again until it has an answer.
  */
@@ -46,6 +43,7 @@ final class InMemoryEntities implements IncarnationListener {
   private final Optional<Duration> idle;
   private final RaftShards table;
   private final ActorAccess actors;
+  private final EntityRoute forwarded;
   private final Scheduler scheduler;
   private final Membership membership;
   private final long declaredNanos;
@@ -53,7 +51,7 @@ final class InMemoryEntities implements IncarnationListener {
   private final AtomicLong numbers = new AtomicLong();
 
   /** Empty while the node is no member. */
-  private volatile Optional<EntityRegion> region = Optional.empty();
+  private volatile Optional<EntityRoute> route = Optional.empty();
 
   /** Empty while the region is a standby; see {@link InMemoryTypes}. */
   private volatile Optional<EntityDefinition<?, ?, ?>> definition = Optional.empty();
@@ -63,13 +61,15 @@ final class InMemoryEntities implements IncarnationListener {
       Optional<Duration> idle,
       RaftShards table,
       KernelServices node,
-      Predicate<NodeId> canRun) {
+      Predicate<NodeId> canRun,
+      EntityRoute forwarded) {
     this.type = type;
     this.objects = node.objects();
     this.canRun = canRun;
     this.idle = idle;
     this.table = table;
     this.actors = ActorAccess.of(node);
+    this.forwarded = forwarded;
     this.scheduler = node.scheduler();
     this.membership = node.membership();
     this.declaredNanos = scheduler.nanoTime();
@@ -84,10 +84,14 @@ final class InMemoryEntities implements IncarnationListener {
 
   @Override
   public void began(NodeInfo self) {
+    if (!actors.hasActors()) {
+      route = Optional.of(forwarded);
+      return;
+    }
     var policy =
         new AllocationPolicy(
             shard -> table.firstOwnerOf(shard).filter(_ -> isTableComplete()), canRun);
-    region =
+    route =
         Optional.of(
             EntityRegion.start(
                 actors.actors(),
@@ -100,18 +104,23 @@ final class InMemoryEntities implements IncarnationListener {
     }
   }
 
+  /** Returns the region of the current incarnation; empty if there is none. */
+  Optional<EntityRoute> region() {
+    return route.filter(each -> !each.equals(forwarded));
+  }
+
   /**
    * Has all shards allocated as soon as there is a table, because the coordinator allocates none
    * while a node is unreachable.
    */
   private void allocateShards() {
-    region.ifPresent(current -> {
+    if (route.orElse(null) instanceof EntityRegion region) {
       if (isTableComplete()) {
-        IntStream.range(0, table.count()).forEach(current::allocate);
+        IntStream.range(0, table.count()).forEach(region::allocate);
       } else {
         var _ = scheduler.after(RETRY_INTERVAL, this::allocateShards);
       }
-    });
+    }
   }
 
   /**
@@ -133,7 +142,7 @@ final class InMemoryEntities implements IncarnationListener {
 
   @Override
   public void ended(NodeInfo self) {
-    region = Optional.empty();
+    route = Optional.empty();
   }
 
   /** Sends a command, repeatedly if need be, and returns its reply. */
@@ -167,17 +176,17 @@ final class InMemoryEntities implements IncarnationListener {
 
     private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final String key;
-    private final Function<ActorRef<Answer>, Ask> request;
+    private final InMemoryCommand request;
     private final boolean readOnly;
     private final long deadlineNanos;
-    private boolean sent;
+    private int copies;
 
     Call(String id, Object command, long deadlineNanos) {
       int shard = shardOf(id);
-      byte[] encoded = EntityActor.requireFits("command", objects.encode(command));
+      byte[] encoded = InMemoryCommand.requireFits("command", objects.encode(command));
       long number = numbers.incrementAndGet();
       this.key = EntityDefinition.keyOf(type, id);
-      this.request = replyTo -> new Ask(shard, id, caller, number, encoded, replyTo);
+      this.request = new InMemoryCommand(shard, id, caller, number, encoded);
       this.readOnly = command instanceof Query;
       this.deadlineNanos = deadlineNanos;
     }
@@ -188,9 +197,8 @@ final class InMemoryEntities implements IncarnationListener {
         answer.completeExceptionally(failure());
         return;
       }
-      region.ifPresent(current -> {
-        sent = true;
-        var _ = current.ask(request, remaining).thenAccept(answer::complete);
+      route.ifPresent(current -> {
+        var _ = current.send(request, copies++, remaining).thenAccept(answer::complete);
       });
       Registration timer =
           scheduler.after(Collections.min(List.of(remaining, RETRY_INTERVAL)), this::attempt);
@@ -198,7 +206,7 @@ final class InMemoryEntities implements IncarnationListener {
     }
 
     private RuntimeFailure failure() {
-      if (!sent) {
+      if (copies == 0) {
         return EntityClient.unavailable("this node is currently not a member of its cluster");
       }
       String text =

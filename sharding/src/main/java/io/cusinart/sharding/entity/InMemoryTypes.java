@@ -16,7 +16,6 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.replication.RaftShards;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +58,7 @@ final class InMemoryTypes
 
   private final KernelServices node;
   private final RaftShards table;
-  private final Map<String, InMemoryEntities> regions = new HashMap<>();
+  private final Map<String, InMemoryEntities> regions = new ConcurrentHashMap<>();
   private final List<Registration> registrations = new ArrayList<>();
   private final Map<String, Optional<Duration>> own = new ConcurrentHashMap<>();
   private final Map<String, Integer> ownCode = new ConcurrentHashMap<>();
@@ -70,11 +69,13 @@ final class InMemoryTypes
   private final Map<NodeId, Declared> announced = new ConcurrentHashMap<>();
   private final AtomicBoolean announcing = new AtomicBoolean();
   private final PeerClient<Declared, Declared> peers;
+  private final EntityForwarder forwarder;
   private boolean closed;
 
   InMemoryTypes(KernelServices node, RaftShards table) {
     this.node = node;
     this.table = table;
+    this.forwarder = new EntityForwarder(node, table, this::findRegion);
     this.peers = node.peers().register(PROTOCOL, this);
   }
 
@@ -97,14 +98,20 @@ final class InMemoryTypes
   }
 
   private InMemoryEntities regionOf(String type, Optional<Duration> idle) {
-    return regions.computeIfAbsent(
-        type,
-        _ -> {
-          var entities =
-              new InMemoryEntities(type, idle, table, node, worker -> canRun(worker, type));
-          registrations.add(ActorAccess.of(node).onIncarnation(entities));
-          return entities;
-        });
+    InMemoryEntities entities = regions.get(type);
+    if (entities == null) {
+      entities =
+          new InMemoryEntities(
+              type, idle, table, node, worker -> canRun(worker, type), forwarder.routeTo(type));
+      registrations.add(ActorAccess.of(node).onIncarnation(entities));
+      regions.put(type, entities);
+    }
+    return entities;
+  }
+
+  /** Takes no lock, because it is called on event loops. */
+  private Optional<EntityRoute> findRegion(String type) {
+    return Optional.ofNullable(regions.get(type)).flatMap(InMemoryEntities::region);
   }
 
   /** A worker that announces nothing has an earlier version, which has no standby regions. */
@@ -189,6 +196,7 @@ final class InMemoryTypes
   public synchronized void close() {
     closed = true;
     peers.close();
+    forwarder.close();
     registrations.forEach(Registration::close);
   }
 }

@@ -77,6 +77,26 @@ final class InMemoryEntitiesTest {
   }
 
   @Test
+  void thinClientReachesTheSameEntitiesThroughAWorker() {
+    try (Cusinart client = Cusinart.connect(cluster.nodes().getFirst().self().address());
+        Entities opened =
+            Entities.open(client.services(), ShardSettings.DEFAULT.withTimeout(TIMEOUT))) {
+      var registers = opened.inMemory("text régister", TextRegister.EMPTY);
+      assertThat(ActorAccess.of(client.services()).hasActors()).isFalse();
+
+      for (String id : List.of("thin-1", "thin-2", "thin-3", "日本 thin")) {
+        ask(0, id, new Append("w"));
+        var _ = registers.ask(id, new Append("1"));
+        assertThat(registers.ask(id, new Append("2")).join()).isEqualTo("w12");
+        assertThat(ask(1, id, new Read())).isEqualTo("w12");
+      }
+      assertThatThrownBy(() -> Stages.join(registers.ask("thin-1", new Throw())))
+          .isInstanceOf(RuntimeFailure.ComputationFailed.class)
+          .hasMessageContaining("made to throw");
+    }
+  }
+
+  @Test
   void failedCommandsLeaveTheEntityUnchanged() {
     String text = "x".repeat(100_000);
     ask(0, "failing", new Write(text));

@@ -104,12 +104,40 @@ final class ReplicaActors implements ReplicaHost {
     }
   }
 
-  /** Spawns the replicas, and ticks them together so that their heartbeats can be combined. */
+  /**
+   * Spawns the replicas, and ticks them together so that their heartbeats can be combined. Its
+   * static methods are here because verifying them loads Pekko, which a client must not do.
+   */
   private static final class Parent extends AbstractMatchingBehavior<Command> {
 
     Parent(ActorContext<Command> context) {
       super(context);
       scheduleTick();
+    }
+
+    static ActorSystem<Command> createSystem(ClassLoader loader) {
+      ClassLoader own = ReplicaActors.class.getClassLoader();
+      Config config =
+          ConfigFactory.parseResources(own, "cusinart-replicas.conf")
+              .withFallback(PekkoClassLoader.defaultReference(loader))
+              .resolve();
+      return ActorSystem.create(
+          Behaviors.<Command>setup(context -> new Parent(context)),
+          "cusinart-replicas",
+          BootstrapSetup.create(config).withClassloader(PekkoClassLoader.of(loader)));
+    }
+
+    static Consumer<ReplicaMessage> spawn(
+        ActorSystem<Command> actors, String name, Consumer<ReplicaMessage> replica) {
+      ActorRef<ReplicaMessage> actor =
+          AskPattern.<Command, ActorRef<ReplicaMessage>>ask(
+                  actors,
+                  replyTo -> new Spawn(name, replica, replyTo),
+                  SPAWN_TIMEOUT,
+                  actors.scheduler())
+              .toCompletableFuture()
+              .join();
+      return actor::tell;
     }
 
     private void scheduleTick() {
@@ -142,16 +170,7 @@ final class ReplicaActors implements ReplicaHost {
       throw new RuntimeFailure.Unavailable("the node has ended", Duration.ZERO);
     }
     if (system == null) {
-      ClassLoader own = ReplicaActors.class.getClassLoader();
-      Config config =
-          ConfigFactory.parseResources(own, "cusinart-replicas.conf")
-              .withFallback(PekkoClassLoader.defaultReference(loader))
-              .resolve();
-      system =
-          ActorSystem.create(
-              Behaviors.<Command>setup(context -> new Parent(context)),
-              "cusinart-replicas",
-              BootstrapSetup.create(config).withClassloader(PekkoClassLoader.of(loader)));
+      system = Parent.createSystem(loader);
       var _ = system.getWhenTerminated().thenRun(this::onTerminated);
     }
     return system;
@@ -168,17 +187,7 @@ final class ReplicaActors implements ReplicaHost {
 
   @Override
   public Consumer<ReplicaMessage> spawn(String name, Consumer<ReplicaMessage> replica) {
-    ActorSystem<Command> actors = system();
-    String unique = name + "-" + spawned.incrementAndGet();
-    ActorRef<ReplicaMessage> actor =
-        AskPattern.<Command, ActorRef<ReplicaMessage>>ask(
-                actors,
-                replyTo -> new Spawn(unique, replica, replyTo),
-                SPAWN_TIMEOUT,
-                actors.scheduler())
-            .toCompletableFuture()
-            .join();
-    return actor::tell;
+    return Parent.spawn(system(), name + "-" + spawned.incrementAndGet(), replica);
   }
 
   @Override
