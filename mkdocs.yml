@@ -46,6 +46,7 @@ nav:
       - docs/guide/several-machines.md
       - docs/guide/edit-and-run.md
       - docs/guide/library.md
+      - docs/guide/applications.md
       - docs/comparison.md
       - docs/glossary.md
   - Programs:

@@ -25,7 +25,9 @@ public sealed interface Delivery {
    * are left: it ends as {@link Outcome.Failed} with {@link RuntimeFailure.NodesDied}. Nodes that
    * leave the cluster in an orderly way do not count.
    *
-   * @param attempts maximum number of starts, 1 to 100, including hedges and retries after failures
+   * @param attempts maximum number of starts, 1 to 100, including hedges and retries after
+   *     failures; if it is above 1, a start on a worker that lacks a {@linkplain
+   *     TaskContext#service service} of the task is not counted
    */
   record AtLeastOnce(int attempts) implements Delivery {
 

@@ -25,6 +25,8 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     if (event.getThrowableProxy() != null) {
       line.put("stack_trace", ThrowableProxyUtil.asString(event.getThrowableProxy()));
     }
+    MdcConverter.entriesOf(event)
+        .forEach((key, value) -> line.putIfAbsent(key, line.textNode(value)));
     return (line + "\n").getBytes(StandardCharsets.UTF_8);
   }
 

@@ -3,12 +3,13 @@ package io.cusinart.cli.logging;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.cusinart.cli.terminal.Terminals;
 
@@ -30,7 +31,8 @@ public final class StandardLogging extends ContextAwareBase implements Configura
 
   private static final String APPENDER = "stderr";
 
-  private static final String PATTERN = "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{20} %msg%n";
+  private static final String PATTERN =
+      "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level %logger{20} %msg%entries%n";
 
   @Override
   public ExecutionStatus configure(LoggerContext logging) {
@@ -57,13 +59,19 @@ public final class StandardLogging extends ContextAwareBase implements Configura
       Logger root = logging.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
       root.setLevel(settings.level());
       root.detachAppender(APPENDER);
-      root.addAppender(stderr(logging, settings.json() ? new JsonLogEncoder() : textEncoder()));
+      root.addAppender(
+          stderr(logging, settings.json() ? new JsonLogEncoder() : textEncoder(logging)));
     }
   }
 
-  private static Encoder<ILoggingEvent> textEncoder() {
-    var encoder = new PatternLayoutEncoder();
-    encoder.setPattern(PATTERN);
+  private static Encoder<ILoggingEvent> textEncoder(LoggerContext logging) {
+    var layout = new PatternLayout();
+    layout.setContext(logging);
+    layout.getInstanceConverterMap().put("entries", MdcConverter::new);
+    layout.setPattern(PATTERN);
+    layout.start();
+    var encoder = new LayoutWrappingEncoder<ILoggingEvent>();
+    encoder.setLayout(layout);
     encoder.setCharset(Terminals.readable(System.err.charset()));
     return encoder;
   }

@@ -8,19 +8,49 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.cusinart.api.ContextPropagator;
+import io.cusinart.core.internal.context.MdcPropagator;
 import io.cusinart.core.settings.ClusterToml;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Map;
 import java.util.ServiceLoader;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
 final class StandardLoggingTest {
 
   private final LoggerContext logging = new LoggerContext();
+
+  @BeforeEach
+  void addMdc() {
+    logging.setMDCAdapter(new LogbackMDCAdapter());
+  }
+
+  @Test
+  void nodesRestoreTheMdcOfTasks() {
+    assertThat(ServiceLoader.load(ContextPropagator.class))
+        .hasAtLeastOneElementOfType(MdcPropagator.class);
+  }
+
+  @Test
+  void bothFormatsShowTheMdcExceptTheEntriesOfPekko() {
+    new StandardLogging().configure(logging);
+    var root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
+    var appender = (ConsoleAppender<ILoggingEvent>) root.getAppender("stderr");
+    var event = new LoggingEvent("", root, Level.WARN, "gone", null, null);
+    event.setMDCPropertyMap(Map.of("traceId", "a\nb", "message", "other", "pekkoSource", "c"));
+
+    assertThat(new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8).strip())
+        .endsWith("gone message=other traceId=a b");
+    assertThat(new String(new JsonLogEncoder().encode(event), StandardCharsets.UTF_8))
+        .endsWith("\"message\":\"gone\",\"traceId\":\"a\\nb\"}\n");
+  }
 
   @Test
   void defaultLoggingIsRegisteredWithLogback() {
