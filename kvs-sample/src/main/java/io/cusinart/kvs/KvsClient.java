@@ -1,7 +1,7 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.Cusinart;
+import io.cusinart.core.node.RunningNode;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.store.Bytes;
@@ -57,7 +57,7 @@ public final class KvsClient implements AutoCloseable {
   }
 
   /**
-   * Connects to a store. Blocks for about two seconds; a program needs only one client.
+   * Connects to a store. Blocks until a server has answered; a program needs only one client.
    *
    * @param servers {@code HOST:PORT} of the node port of some servers, such as {@code
    *     127.0.0.1:16379}; the others are found
@@ -74,7 +74,8 @@ public final class KvsClient implements AutoCloseable {
       throw new IllegalArgumentException(
           "a client needs the node port of a server, such as 127.0.0.1:16379");
     }
-    Cusinart node = Cusinart.start(settings.asClient());
+    RunningNode node = RunningNode.connectAs(settings);
+    node.finishStart(node.services()::startPlugins);
     try {
       return open(node.services(), node::close);
     } catch (RuntimeException failure) {

@@ -120,9 +120,8 @@ final class DemoRun {
     NodeSettings client =
         (tls ? defaults.withTls(certificates(directory).toString()) : defaults)
             .withName(DRIVER)
-            .asClient()
             .withSeeds(supervisor.nodes().stream().map(NodeStatus::nodeEndpoint).toList());
-    try (Cusinart driver = Cusinart.start(client)) {
+    try (Cusinart driver = Cusinart.connect(client)) {
       driver.nodes().onChange(this::onNodes);
       List<Range> ranges = plan.ranges();
       view.event(

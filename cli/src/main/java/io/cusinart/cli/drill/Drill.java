@@ -8,7 +8,6 @@ import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.SupervisorClient;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.membership.NodeDirectory;
-import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
@@ -89,7 +88,7 @@ public final class Drill {
     Path runsFile = directory.toAbsolutePath().resolve("drill.runs");
     try (var up = new SupervisorClient(directory);
         var client =
-            Cusinart.start(
+            Cusinart.connect(
                 clientSettings(fault.equals(PARTITION) ? up.behindRelays(settings) : settings))) {
       Files.write(runsFile, new byte[0]);
       try {
@@ -109,14 +108,10 @@ public final class Drill {
   private NodeSettings clientSettings(NodeSettings settings) {
     List<String> seeds = nodes.stream().map(NodeStatus::nodeEndpoint).toList();
     KernelSettings kernel = settings.kernel();
-    try (var first = OperatorClient.of(seeds.getFirst(), settings)) {
-      return settings
-          .withName("drill")
-          .asClient()
-          .withCluster(first.introduction().cluster())
-          .withSeeds(seeds)
-          .withKernel(kernel.withScheduling(kernel.scheduling().withStrategy("round-robin")));
-    }
+    return settings
+        .withName("drill")
+        .withSeeds(seeds)
+        .withKernel(kernel.withScheduling(kernel.scheduling().withStrategy("round-robin")));
   }
 
   private DrillReport measure(SupervisorClient up, Cusinart client, DrillLoad load)

@@ -68,7 +68,10 @@ final class RejoinState {
   private final CompletableFuture<Void> portsBound = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile NodeSettings settings;
+
+  /** Called through lambdas, because a method reference would load Pekko even while it is empty. */
   private volatile Optional<MemberStarter> member = Optional.empty();
+
   private volatile Optional<String> outsideReason = Optional.of(STARTING);
   private volatile long incarnation;
 
@@ -244,13 +247,13 @@ final class RejoinState {
 
   /** Closes the starter of members, which a thin incarnation does not need. */
   void dropMember() {
-    member.ifPresent(MemberStarter::close);
+    member.ifPresent(each -> each.close());
     member = Optional.empty();
   }
 
   /** Tests if the node has accepted an invitation and has not joined that cluster yet. */
   boolean isInvited() {
-    return member.filter(MemberStarter::isInvited).isPresent();
+    return member.filter(each -> each.isInvited()).isPresent();
   }
 
   /** Returns the future that completes when the first actor system has bound its port. */
@@ -308,7 +311,7 @@ final class RejoinState {
    * Idempotent.
    */
   void close() {
-    member.ifPresent(MemberStarter::close);
+    member.ifPresent(each -> each.close());
     programs().close();
     diagnostics.close();
     leases.ifPresent(LeaseService::close);
@@ -339,12 +342,12 @@ final class RejoinState {
     incarnation = components.self().incarnation();
     outsideReason = Optional.empty();
     diagnostics.onJoined();
-    member.ifPresent(MemberStarter::onJoined);
+    member.ifPresent(each -> each.onJoined());
   }
 
   /** Records that the node is no longer a member and is about to rejoin. */
   void onRemoved() {
-    member.ifPresent(MemberStarter::onRemoved);
+    member.ifPresent(each -> each.onRemoved());
     setOutsideReason("the other nodes removed it, and it is rejoining");
     detachIncarnation();
   }
@@ -378,7 +381,7 @@ final class RejoinState {
    * @throws RuntimeFailure.Unavailable if the node has no valid certificate at present
    */
   void prepareNextStart() {
-    member.ifPresent(MemberStarter::releasePort);
+    member.ifPresent(each -> each.releasePort());
     Optional<Instant> expired = identity().map(TlsIdentity::expires).filter(Instant.now()::isAfter);
     if (expired.isPresent()) {
       String why =
