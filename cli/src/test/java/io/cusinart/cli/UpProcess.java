@@ -84,11 +84,10 @@ final class UpProcess implements AutoCloseable {
   }
 
   Cusinart startClient() {
-    return Cusinart.start(
+    return Cusinart.connect(
         ClusterToml.parse("client", "scheduling.strategy = 'round-robin'")
             .alone()
             .withName("client")
-            .asClient()
             .withSeeds(nodes().stream().map(NodeStatus::nodeEndpoint).toList()));
   }
 

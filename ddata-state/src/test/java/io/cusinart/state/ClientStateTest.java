@@ -57,8 +57,7 @@ final class ClientStateTest {
     workers = new ArrayList<>(cluster.nodes().stream().map(ReplicatedState::start).toList());
     List<String> seeds = List.of(cluster.nodes().getFirst().self().address());
     clientNode =
-        Cusinart.start(
-            NodeSettings.defaults().withName("client").withPort(0).withSeeds(seeds).asClient());
+        Cusinart.connect(NodeSettings.defaults().withName("client").withPort(0).withSeeds(seeds));
     client = ReplicatedState.start(clientNode);
     workers.forEach(each -> Stages.join(each.learned()));
   }

@@ -78,7 +78,7 @@ final class FilesCluster implements AutoCloseable {
   }
 
   Cusinart startClient() {
-    return Cusinart.start(settingsOf("client").asClient());
+    return Cusinart.connect(settingsOf("client"));
   }
 
   void stop(String name) {

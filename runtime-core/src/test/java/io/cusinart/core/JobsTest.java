@@ -79,7 +79,7 @@ final class JobsTest {
   static void startCluster() {
     cluster = Cusinart.local(2);
     List<String> seeds = List.of(cluster.nodes().getFirst().self().address());
-    client = Cusinart.start(NodeSettings.defaults().withName("client").withSeeds(seeds).asClient());
+    client = Cusinart.connect(NodeSettings.defaults().withName("client").withSeeds(seeds));
   }
 
   @AfterAll

@@ -266,7 +266,7 @@ final class NodeLifecycleTest {
   /** Hangs if the engine does not abandon its tasks when it stops. */
   @Test
   void tasksOfATerminatedSubmitterEndUnknownAndNewOnesAreRejected() throws Exception {
-    Cusinart client = Cusinart.start(settingsToJoinAs("gone").asClient());
+    Cusinart client = Cusinart.connect(settingsToJoinAs("gone"));
     TaskHandle<Integer> running =
         client.engine().submit(new Endless(), 1, Options.DEFAULT.withTimeout(Duration.ofHours(1)));
     assertThat(STARTED.await(20, TimeUnit.SECONDS)).isTrue();
@@ -282,7 +282,7 @@ final class NodeLifecycleTest {
 
   @Test
   void closedEngineRejectsTasksAndMayBeClosedTwice() throws Exception {
-    try (Cusinart client = Cusinart.start(settingsToJoinAs("closing").asClient())) {
+    try (Cusinart client = Cusinart.connect(settingsToJoinAs("closing"))) {
       client.engine().close();
       client.engine().close();
 

@@ -61,11 +61,8 @@ final class OperatorTasksTest {
   static void start() {
     worker = Cusinart.start(NodeSettings.defaults().withName("worker"));
     client =
-        Cusinart.start(
-            NodeSettings.defaults()
-                .withName("client")
-                .withSeeds(List.of(worker.self().address()))
-                .asClient());
+        Cusinart.connect(
+            NodeSettings.defaults().withName("client").withSeeds(List.of(worker.self().address())));
     workerClient = OperatorClient.of(worker.self().address(), NodeSettings.defaults());
     clientClient = OperatorClient.of(client.self().address(), NodeSettings.defaults());
   }
@@ -91,7 +88,7 @@ final class OperatorTasksTest {
     await("its progress").until(() -> !clientClient.tasks().out().getFirst().progress().isEmpty());
 
     Tasks submitted = clientClient.tasks();
-    assertThat(submitted.node()).isEqualTo("client");
+    assertThat(submitted.node()).isEqualTo(client.self().id().value());
     assertThat(submitted.outTotal()).isEqualTo(1);
     assertThat(submitted.hereTotal()).isZero();
     PendingTaskSummary out = submitted.out().getFirst();
@@ -127,7 +124,7 @@ final class OperatorTasksTest {
     started.await();
 
     Explained live = workerClient.why(handle.id());
-    assertThat(live.submitter()).isEqualTo("client");
+    assertThat(live.submitter()).isEqualTo(client.self().id().value());
     assertThat(live.state()).isEqualTo("running");
     assertThat(live.text()).contains("attempt 1 -> worker", "attempt 1 on worker: open");
 
@@ -150,7 +147,8 @@ final class OperatorTasksTest {
     TaskId never = new TaskId(client.self().incarnation(), 1L << 40);
 
     assertThat(workerClient.why(never).state()).isEmpty();
-    assertThat(workerClient.why(never).text()).contains("its submitter client has no record of it");
+    assertThat(workerClient.why(never).text())
+        .contains("its submitter %s has no record of it".formatted(client.self().id()));
     assertThat(workerClient.why(new TaskId(77, 1)).text()).contains("[4d] is no longer a member");
   }
 }

@@ -9,7 +9,7 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.api.TaskContext;
-import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.node.NodeHooks;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
@@ -70,9 +70,10 @@ public final class ProgramLifecycleTest {
   static void startCluster() {
     worker = Cusinart.start(NodeSettings.defaults(), TestBuild.withCode("shipping = on"));
     client =
-        Cusinart.start(
-            ClientSettings.complete(NodeSettings.defaults().withSeeds(List.of(address()))),
-            TestBuild.withCode("system-properties = [java.version, unset]"));
+        Cusinart.connect(
+            NodeSettings.defaults().withSeeds(List.of(address())),
+            TestBuild.withCode("system-properties = [java.version, unset]"),
+            NodeHooks.NONE);
   }
 
   @AfterAll

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.Outcome;
-import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -80,10 +79,7 @@ public final class ShippedExitTest {
   @BeforeAll
   static void startCluster(@TempDir Path directory) throws IOException {
     worker = Cusinart.start(NodeSettings.defaults(), TestBuild.withCode("shipping = on"));
-    client =
-        Cusinart.start(
-            ClientSettings.complete(
-                NodeSettings.defaults().withSeeds(List.of(worker.self().address()))));
+    client = Cusinart.connect(worker.self().address());
     body = TestBuild.compile(directory, 0, BODY).useOn(client);
   }
 

@@ -46,8 +46,7 @@ final class NodeEndsIT {
 
   private static Cusinart client(Workers workers) {
     Cusinart client =
-        Cusinart.start(
-            NodeSettings.defaults().withName("client").withSeeds(workers.addresses()).asClient());
+        Cusinart.connect(NodeSettings.defaults().withName("client").withSeeds(workers.addresses()));
     awaitAllUp(client, workers);
     return client;
   }

@@ -68,8 +68,7 @@ final class PoisonIT {
     int count = halts ? 5 : 3;
     workers = Workers.start(count, trace, _ -> List.of("-Xmx300m"));
     client =
-        Cusinart.start(
-            NodeSettings.defaults().withName("client").withSeeds(workers.addresses()).asClient());
+        Cusinart.connect(NodeSettings.defaults().withName("client").withSeeds(workers.addresses()));
     await("all workers are up", () -> client.nodes().available().size() == count);
     client.engine().map(new Work(), load).subscribe(load);
     awaitMore();

@@ -106,9 +106,8 @@ final class RollingUpgradeIT {
   }
 
   private Cusinart client(String name, ShopBuild build, Workers workers) throws Exception {
-    NodeSettings settings =
-        NodeSettings.defaults().withName(name).withSeeds(workers.addresses()).asClient();
-    return build.with(() -> Cusinart.start(settings));
+    NodeSettings settings = NodeSettings.defaults().withName(name).withSeeds(workers.addresses());
+    return build.with(() -> Cusinart.connect(settings));
   }
 
   private static void awaitAllUp(Workers workers, Cusinart... clients) {

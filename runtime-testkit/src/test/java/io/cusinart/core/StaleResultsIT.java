@@ -65,11 +65,8 @@ final class StaleResultsIT {
   void resultOfARemovedIncarnationNeverBecomesAnOutcome() {
     try (Workers workers = Workers.start(3, trace);
         Cusinart client =
-            Cusinart.start(
-                NodeSettings.defaults()
-                    .withName("client")
-                    .withSeeds(workers.addresses())
-                    .asClient())) {
+            Cusinart.connect(
+                NodeSettings.defaults().withName("client").withSeeds(workers.addresses()))) {
       int stale = 0;
       for (int pause = 0; pause < PAUSES; pause++) {
         stale += pause(workers, client, workers.names().get(pause % 3));

@@ -147,9 +147,7 @@ final class DashboardTest {
             settings(authority, directory, "worker"), Extensions.NONE.withPlugins(plugins))) {
       String task =
           failEarlyAndExit(
-              settings(authority, directory, "program")
-                  .asClient()
-                  .withSeeds(List.of(node.self().address())));
+              settings(authority, directory, "program").withSeeds(List.of(node.self().address())));
       InetSocketAddress address =
           Objects.requireNonNull(node.serviceAddresses().get(DashboardPlugin.NAME));
       var submitter = new Browser(tls(authority, directory, "OU=submit"), address);
@@ -177,7 +175,7 @@ final class DashboardTest {
 
   /** Returns the id of a failed task, which is followed by more tasks than a submitter keeps. */
   private static String failEarlyAndExit(NodeSettings settings) {
-    try (var client = Cusinart.start(settings)) {
+    try (var client = Cusinart.connect(settings)) {
       var failed = client.engine().submit(new Check(), -1, Options.DEFAULT);
       assertThatThrownBy(failed::join).hasMessageContaining("overdrawn");
       for (int input : Collections.nCopies(1_100, 1)) {

@@ -23,7 +23,7 @@ public final class ClientMain {
     ParentWatch.exitWithParent();
     List<String> seeds = Arrays.asList(args).subList(2, args.length);
     Cusinart client =
-        Cusinart.start(NodeSettings.defaults().withName("submitter").withSeeds(seeds).asClient());
+        Cusinart.connect(NodeSettings.defaults().withName("submitter").withSeeds(seeds));
     Duration length = Duration.ofSeconds(Long.parseLong(args[1]));
     for (int id = 1; id <= Integer.parseInt(args[0]); id++) {
       var _ =

@@ -73,8 +73,7 @@ final class EntitiesIT {
     List<String> seeds =
         cluster.engine().nodes().stream().filter(NodeInfo::worker).map(NodeInfo::address).toList();
     client =
-        Cusinart.start(
-            NodeSettings.defaults().withName("caller").withPort(0).withSeeds(seeds).asClient());
+        Cusinart.connect(NodeSettings.defaults().withName("caller").withPort(0).withSeeds(seeds));
     Entities entities =
         Entities.open(
             client.services(), ShardSettings.DEFAULT.withTimeout(ClusterExtension.PATIENCE));
