@@ -76,6 +76,10 @@ final class DriverHost {
     recovered.forEach(program -> programs.put(program.status().name(), program));
   }
 
+  UploadStore uploads() {
+    return uploads;
+  }
+
   /** Precedes any deletion of uploads, by which the inputs of the oldest records are recognized. */
   private void removeRecoveredInputs() {
     synchronized (recovered) {

@@ -3,6 +3,7 @@ package io.cusinart.cli.driver;
 import com.typesafe.config.Config;
 import io.cusinart.api.Stages;
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.code.HashedFiles;
 import io.cusinart.core.internal.code.ServiceReserve;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.services.Handover;
@@ -58,6 +59,7 @@ public final class DriverPlugin implements NodePlugin {
             worker,
             new DriverDisk(ServiceReserve.from(node.config())),
             node.scheduler()::currentTimeMillis);
+    var _ = node.provide(HashedFiles.class, host.uploads());
     var reporter = new ProgramReporter(node, host::list, registry);
     host.onChange(program -> {
       node.recordEvent(

@@ -82,7 +82,9 @@ public final class BuildLoader {
     if (present.isPresent()) {
       return present.get();
     }
-    List<Path> paths = store.acquire(files, source);
+    // A program whose main runs on this worker has uploaded its jars already.
+    Optional<HashedFiles> uploads = worker.kernel().findService(HashedFiles.class);
+    List<Path> paths = store.acquire(files, uploads.map(source::preferring).orElse(source));
     awaitRetired();
     var created = new AtomicBoolean();
     LoadedBuild build;

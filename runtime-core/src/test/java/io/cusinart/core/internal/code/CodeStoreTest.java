@@ -119,6 +119,41 @@ final class CodeStoreTest {
   }
 
   @Test
+  void anIntactUploadIsNotFetched(@TempDir Path uploads, @TempDir Path directory)
+      throws IOException {
+    List<CodeFile> files = List.of(file("intact", 100), file("damaged", 100), file("other", 100));
+    Files.write(uploads.resolve(files.get(0).hash()), requireNonNull(contents.get("intact")));
+    Files.write(uploads.resolve(files.get(1).hash()), new byte[100]);
+    CodeStore.Source client = this::read;
+
+    List<Path> paths =
+        open(directory, 1_000)
+            .acquire(files, client.preferring(new HashedFiles(uploads, "", () -> 0)));
+
+    assertThat(fetched).containsExactly("damaged", "other");
+    assertThat(paths.getFirst()).hasBinaryContent(contents.get("intact"));
+  }
+
+  @Test
+  void aTransferContinuesAfterAnotherOneHasCompletedItsFile(@TempDir Path directory) {
+    var store = open(directory, 1_000);
+    List<CodeFile> files = List.of(file("a", 35));
+
+    List<Path> paths =
+        store.acquire(
+            files,
+            (file, offset) -> {
+              if (offset == 20) {
+                var _ = store.acquire(files, this::read);
+              }
+              return read(file, offset);
+            });
+
+    assertThat(paths.getFirst()).hasBinaryContent(contents.get("a"));
+    assertThat(directory.toFile().list()).hasSize(1);
+  }
+
+  @Test
   void aHashCannotNameAnotherFile() {
     assertThatThrownBy(() -> new CodeFile("a", "../node.id", 1))
         .isInstanceOf(IllegalArgumentException.class);
