@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
       CodeCommand.class,
       DashboardBenchCommand.class,
       PeersCommand.class,
+      ClientsBenchCommand.class,
       GranularityBenchCommand.class,
       JobsBenchCommand.class,
       DataflowBenchCommand.class,

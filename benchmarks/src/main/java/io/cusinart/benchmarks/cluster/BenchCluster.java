@@ -119,6 +119,11 @@ public final class BenchCluster implements AutoCloseable {
     return client;
   }
 
+  /** Connects a further client, with the same certificate. The caller closes it. Blocks. */
+  public Cusinart connect() {
+    return Cusinart.connect(ClusterConfig.settings(config).withName(CLIENT).withSeeds(addresses()));
+  }
+
   /** Returns the process ids of this JVM and of all live workers. */
   public List<Long> pids() {
     return Stream.concat(
