@@ -20,6 +20,7 @@ import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.execution.TaskExecutor;
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.fallback.ChannelsOnly;
 import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.internal.mailbox.ThreadPoolDispatcher;
@@ -150,8 +151,8 @@ final class ThinChannelTest {
                 views,
                 new RetryBudget(System.nanoTime()),
                 TaskStateMachine::new));
-    engine =
-        new ClusterExecutionEngine(tasks, scheduler, clientNodes, new Submitters(codec), KERNEL);
+    var submitters = new Submitters(codec, Propagators.of(List.of()), List.of());
+    engine = new ClusterExecutionEngine(tasks, scheduler, clientNodes, submitters, KERNEL);
     submitter =
         SubmitterActor.start(
             dispatcher,

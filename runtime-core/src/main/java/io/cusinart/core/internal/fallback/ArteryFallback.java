@@ -43,17 +43,17 @@ public final class ArteryFallback implements ExecutorFallback {
   private volatile @Nullable Listener listener;
 
   /** Creates the fallback, with its actor as a child of {@code parent}. */
+  @SuppressWarnings("serial") // The functions of a behavior are never serialized.
   public ArteryFallback(
       ActorContext<?> parent, NodeManager nodes, ActorRef<DeathWitness.Command> witness) {
     this.nodes = nodes;
     this.witness = witness;
     this.receptionist = parent.getSystem().receptionist();
     this.resolver = ActorRefResolver.get(parent.getSystem());
+    Behavior<Object> behavior = Behaviors.receive(this::onMessage, (_, signal) -> onSignal(signal));
     this.actor =
         parent.spawn(
-            Behaviors.supervise(Behaviors.<Object>receive(this::onMessage, this::onSignal))
-                .onFailure(SupervisorStrategy.resume()),
-            "submitter");
+            Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()), "submitter");
   }
 
   @Override
@@ -133,7 +133,7 @@ public final class ArteryFallback implements ExecutorFallback {
     target.onListed(listed);
   }
 
-  private Behavior<Object> onSignal(ActorContext<Object> context, Signal signal) {
+  private Behavior<Object> onSignal(Signal signal) {
     Listener target = listener;
     if (signal instanceof PostStop && target != null) {
       target.onStopped();
