@@ -1,10 +1,8 @@
 package io.cusinart.core.probes;
 
-import io.cusinart.core.services.Metrics;
-import io.cusinart.core.services.Registration;
+import io.cusinart.core.internal.monitoring.MicrometerMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -16,36 +14,30 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.DoubleSupplier;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of a node in a Micrometer registry. This is the only class that refers to Micrometer,
- * which is an optional dependency. Thread-safe.
+ * The metrics of a node and its JVM in Prometheus's format. It needs Micrometer, which is an
+ * optional dependency. Thread-safe.
  */
-final class PrometheusMetrics implements Metrics {
+final class PrometheusMetrics extends MicrometerMetrics {
 
   /** Number of meters beyond which new ones record nothing. */
   private static final int MAX_METERS = 20_000;
 
-  private record SeriesId(String name, Tags labels) {}
-
-  private final PrometheusMeterRegistry registry =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-
-  /** Guarded by this. */
-  private final Map<SeriesId, Registration> gauges = new HashMap<>();
+  private final PrometheusMeterRegistry registry;
 
   /** Null until the first scrape. Guarded by this. */
   private @Nullable JvmGcMetrics garbageCollections;
 
   PrometheusMetrics() {
+    this(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+  }
+
+  private PrometheusMetrics(PrometheusMeterRegistry registry) {
+    super(registry);
+    this.registry = registry;
     registry.config().meterFilter(MeterFilter.maximumAllowableMetrics(MAX_METERS));
     // These two violate Prometheus's naming rules; bindProcessorMetrics replaces them.
     registry
@@ -53,59 +45,6 @@ final class PrometheusMetrics implements Metrics {
         .meterFilter(
             MeterFilter.deny(
                 id -> Set.of("process.cpu.time", "system.cpu.count").contains(id.getName())));
-  }
-
-  @Override
-  public Counter counter(String name, String help, String... labels) {
-    var counter =
-        io.micrometer.core.instrument.Counter.builder(name)
-            .description(help)
-            .tags(labels)
-            .register(registry);
-    return amount -> counter.increment((double) amount);
-  }
-
-  @Override
-  public Timer timer(String name, String help, String... labels) {
-    var timer =
-        io.micrometer.core.instrument.Timer.builder(name)
-            .description(help)
-            .tags(labels)
-            .serviceLevelObjectives(bucketBounds())
-            .register(registry);
-    return nanos -> timer.record(nanos, TimeUnit.NANOSECONDS);
-  }
-
-  /** Returns two bounds for each power of ten, from 100 µs to 300 s. */
-  private static Duration[] bucketBounds() {
-    return LongStream.iterate(100, micros -> micros <= 100_000_000, micros -> 10 * micros)
-        .flatMap(micros -> LongStream.of(micros, 3 * micros))
-        .mapToObj(micros -> Duration.of(micros, ChronoUnit.MICROS))
-        .toArray(Duration[]::new);
-  }
-
-  @Override
-  public synchronized Registration gauge(
-      String name, String help, DoubleSupplier value, String... labels) {
-    var id = new SeriesId(name, Tags.of(labels));
-    gauges.getOrDefault(id, () -> {}).close();
-    Gauge gauge =
-        Gauge.builder(name, value::getAsDouble).description(help).tags(labels).register(registry);
-    var registration =
-        new Registration() {
-          @Override
-          public void close() {
-            removeGauge(id, this, gauge);
-          }
-        };
-    gauges.put(id, registration);
-    return registration;
-  }
-
-  private synchronized void removeGauge(SeriesId id, Registration registration, Gauge gauge) {
-    if (gauges.remove(id, registration)) {
-      registry.remove(gauge);
-    }
   }
 
   /** Returns all metrics in Prometheus's text format 0.0.4. Calls the supplier of every gauge. */
