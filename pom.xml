@@ -31,6 +31,7 @@
     <module>commit-log</module>
     <module>file-store</module>
     <module>dashboard</module>
+    <module>spring-boot-starter</module>
     <module>samples</module>
     <module>cli</module>
     <module>dist</module>

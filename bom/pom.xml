@@ -103,6 +103,11 @@
         <artifactId>dashboard</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.cusinart</groupId>
+        <artifactId>cusinart-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- Whole families, because their modules work together in one version only. -->
       <dependency>
         <groupId>org.apache.pekko</groupId>

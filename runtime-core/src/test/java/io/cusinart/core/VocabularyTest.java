@@ -39,6 +39,7 @@ final class VocabularyTest {
   private static final Set<String> PACKAGES_OF_ONE_API_TYPE =
       Set.of(
           "io.cusinart.core.configuration",
+          "io.cusinart.spring",
           "io.cusinart.testkit.certificates",
           "io.cusinart.testkit.poison",
           "io.cusinart.testkit.report",

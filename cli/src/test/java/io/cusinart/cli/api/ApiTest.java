@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.kvs.store.KeyScan;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,8 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Fails the build on an incompatible change of the API that the directory {@code api} declares. */
 final class ApiTest {
@@ -31,6 +37,29 @@ final class ApiTest {
   private static final Pattern PROTOCOLS =
       Pattern.compile(".*\\.(Operation|OperatorReply)(\\$.*)?");
 
+  /** The API of the starter. The command does not depend on that module, which needs Spring. */
+  private static final Path STARTER =
+      Path.of("../spring-boot-starter/src/main/java/io/cusinart/spring");
+
+  private static URLClassLoader withStarter;
+
+  @BeforeAll
+  static void compileStarter(@TempDir Path classes) throws IOException {
+    var arguments = new ArrayList<>(List.of("-proc:none", "-d", classes.toString()));
+    try (Stream<Path> files = Files.list(STARTER)) {
+      files.filter(Files::isRegularFile).map(Path::toString).forEach(arguments::add);
+    }
+    var compiler = ToolProvider.findFirst("javac").orElseThrow();
+    assertThat(compiler.run(System.out, System.err, arguments.toArray(String[]::new))).isZero();
+    withStarter =
+        new URLClassLoader(new URL[] {classes.toUri().toURL()}, ApiTest.class.getClassLoader());
+  }
+
+  @AfterAll
+  static void closeLoader() throws IOException {
+    withStarter.close();
+  }
+
   /** Returns the top-level types of the API, which are listed by their source files. */
   private static List<Class<?>> declared() throws IOException {
     return Files.readAllLines(DIRECTORY.resolve("types.txt")).stream()
@@ -40,7 +69,7 @@ final class ApiTest {
 
   private static Class<?> load(String name) {
     try {
-      return Class.forName(name, false, ApiTest.class.getClassLoader());
+      return Class.forName(name, false, withStarter);
     } catch (ClassNotFoundException missing) {
       throw new AssertionError(name + " was removed or has changed its package", missing);
     }
@@ -124,7 +153,6 @@ final class ApiTest {
         }
       }
     }
-    undeclared.removeIf(name -> name.contains(".internal."));
     declared().forEach(type -> undeclared.remove(type.getName()));
     Files.readAllLines(DIRECTORY.resolve("released-public-types.txt")).forEach(undeclared::remove);
 
@@ -143,6 +171,7 @@ final class ApiTest {
           .map(file -> sources.relativize(file).toString())
           .filter(file -> file.endsWith(".java") && !file.endsWith("-info.java"))
           .map(file -> file.replace(".java", "").replace('/', '.'))
+          .filter(name -> !name.contains(".internal."))
           .filter(name -> Modifier.isPublic(load(name).getModifiers()))
           .toList();
     }

@@ -1,0 +1,94 @@
+package io.cusinart.spring.internal;
+
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.spring.CusinartCustomizer;
+import java.util.List;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** The beans of the starter. */
+@AutoConfiguration
+@Conditional(CusinartAutoConfiguration.Enabled.class)
+final class CusinartAutoConfiguration {
+
+  private static final String HEALTH_INDICATOR = "cusinartHealthIndicator";
+  private static final String BOOT_4_HEALTH =
+      "org.springframework.boot.health.contributor.HealthIndicator";
+  private static final String HEALTH_ENABLED =
+      "${management.health.cusinart.enabled:${management.health.defaults.enabled:true}}";
+
+  /** Unlike Boot's conditions on properties, it accepts on and off, and rejects other words. */
+  static final class Enabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return context.getEnvironment().getProperty("cusinart.spring.enabled", Boolean.class, true);
+    }
+  }
+
+  @Bean
+  NodeLifecycle cusinartLifecycle(ApplicationContext context, BeanFactory beans) {
+    // The other beans are looked up at the start, because they may depend on the engine.
+    return new NodeLifecycle(
+        () ->
+            new NodeLauncher(
+                context.getEnvironment(),
+                AutoConfigurationPackages.has(beans)
+                    ? AutoConfigurationPackages.get(beans)
+                    : List.of(),
+                beans.getBeanProvider(CusinartCustomizer.class).orderedStream().toList(),
+                ApplicationHooks.of(beans)),
+        context);
+  }
+
+  @Bean(destroyMethod = "")
+  ExecutionEngine cusinartEngine(NodeLifecycle lifecycle) {
+    return EngineProxy.of(lifecycle::engine);
+  }
+
+  /** The health indicator for Spring Boot 4. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = BOOT_4_HEALTH)
+  @ConditionalOnExpression(HEALTH_ENABLED)
+  static final class Boot4Health {
+    @Bean(HEALTH_INDICATOR)
+    @ConditionalOnMissingBean(name = HEALTH_INDICATOR)
+    HealthIndicator indicator(NodeLifecycle lifecycle) {
+      return () -> {
+        NodeHealthReport report = lifecycle.health();
+        return Health.status(report.status()).withDetails(report.details()).build();
+      };
+    }
+  }
+
+  /** The health indicator for Spring Boot 3. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+  @ConditionalOnMissingClass(BOOT_4_HEALTH)
+  @ConditionalOnExpression(HEALTH_ENABLED)
+  static final class Boot3Health {
+    @Bean(HEALTH_INDICATOR)
+    @ConditionalOnMissingBean(name = HEALTH_INDICATOR)
+    org.springframework.boot.actuate.health.HealthIndicator indicator(NodeLifecycle lifecycle) {
+      return () -> {
+        NodeHealthReport report = lifecycle.health();
+        return org.springframework.boot.actuate.health.Health.status(report.status())
+            .withDetails(report.details())
+            .build();
+      };
+    }
+  }
+}
