@@ -10,7 +10,7 @@
     <relativePath/>
   </parent>
   <groupId>com.example</groupId>
-  <artifactId>spring-app</artifactId>
+  <artifactId>shop</artifactId>
   <version>1.0</version>
 
   <properties>
@@ -32,27 +32,48 @@
   <dependencies>
     <dependency>
       <groupId>io.cusinart</groupId>
-      <artifactId>runtime-core</artifactId>
+      <artifactId>cusinart-spring-boot-starter</artifactId>
     </dependency>
-    <!-- Only for /metrics. -->
+    <!-- Only for effectivelyOnce, which stores results in the cluster. -->
+    <dependency>
+      <groupId>io.cusinart</groupId>
+      <artifactId>sharding</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-web</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-data-jpa</artifactId>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing-bridge-otel</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-exporter-otlp</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- Remove this one for Spring Boot 3.5. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-micrometer-tracing-opentelemetry</artifactId>
       <scope>runtime</scope>
     </dependency>
   </dependencies>
 
   <build>
-    <finalName>app</finalName>
+    <finalName>shop</finalName>
     <plugins>
       <plugin>
         <groupId>org.springframework.boot</groupId>

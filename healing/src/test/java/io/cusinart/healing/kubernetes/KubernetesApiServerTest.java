@@ -63,6 +63,20 @@ final class KubernetesApiServerTest {
     }
   }
 
+  @Test
+  void manifestOfTheSpringBootExampleIsValidAndMeetsTheRestrictedPodSecurityStandard()
+      throws Exception {
+    Files.copy(Path.of("../examples/spring-boot/kubernetes.yaml"), directory.resolve("shop.yaml"));
+    try (var tools = new KubernetesTools(directory, "etcd", "kube-apiserver", "kubectl")) {
+      startServer(tools);
+      tools.kubectl("create namespace cusinart");
+      tools.kubectl("label namespace cusinart pod-security.kubernetes.io/warn=restricted");
+
+      assertThat(tools.kubectl("apply --validate=strict --warnings-as-errors -f shop.yaml"))
+          .contains("service/shop-nodes created", "deployment.apps/shop created");
+    }
+  }
+
   /** Follows {@code docs/deployment.md}, and writes the files that a pod's service account has. */
   private void install(KubernetesTools tools) throws Exception {
     tools.kubectl("create namespace cusinart");

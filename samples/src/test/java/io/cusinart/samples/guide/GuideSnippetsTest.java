@@ -32,6 +32,7 @@ class GuideSnippetsTest {
           "dataflow/src/test/java/io/cusinart/dataflow/guide",
           "file-store/src/test/java/io/cusinart/files",
           "examples",
+          "examples/spring-boot/src/main/java/shop",
           "kvs-sample/src/test/java/io/cusinart/kvs/guide",
           "commit-log/src/test/java/io/cusinart/log/guide",
           "sharding/src/test/java/io/cusinart/sharding/guide");
