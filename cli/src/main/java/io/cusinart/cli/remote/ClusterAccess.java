@@ -5,6 +5,7 @@ import io.cusinart.cli.options.TlsOption;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.internal.ssh.NodeRoute;
 import io.cusinart.core.internal.ssh.SshClient;
 import io.cusinart.core.internal.ssh.SshTunnel;
@@ -42,9 +43,9 @@ public final class ClusterAccess implements AutoCloseable {
     this.profile = profile;
   }
 
-  /** Creates the access to workers that are reached directly. */
+  /** Creates the access to workers that are reached directly, at all addresses of each name. */
   public static ClusterAccess of(List<String> addresses, NodeSettings settings) {
-    return new ClusterAccess(addresses, settings, Optional.empty());
+    return new ClusterAccess(SeedResolver.expand(addresses), settings, Optional.empty());
   }
 
   /** Creates the access to the workers of a profile. */
