@@ -52,7 +52,7 @@ public final class NodeIdentity {
     if (!identity.self().may(Role.NODE)) {
       throw new RuntimeFailure.Invalid(
           "the certificate is of %s, but a node takes the role node, even one that only submits; `cusinart ca issue %s --role node` makes one"
-              .formatted(identity.self().described(), settings.name()));
+              .formatted(identity.self().described(), identity.self().name()));
     }
     try {
       identity.requireHost(settings.host());
