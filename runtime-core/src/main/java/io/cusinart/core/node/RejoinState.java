@@ -386,7 +386,7 @@ final class RejoinState {
     if (expired.isPresent()) {
       String why =
           "its certificate expired at %s; replace it: `cusinart ca issue %s --force`"
-              .formatted(expired.get(), settings.name());
+              .formatted(expired.get(), identity().orElseThrow().self().name());
       setOutsideReason(why);
       throw new RuntimeFailure.Unavailable(why, Duration.ofSeconds(1));
     }

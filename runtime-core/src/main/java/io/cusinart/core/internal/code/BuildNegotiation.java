@@ -107,8 +107,10 @@ record BuildNegotiation(
       String who = sender.map(PeerIdentity::described).orElse(client.toString());
       worker.audit().refused(who, "shipping code", "it takes the role deploy");
       throw new RuntimeFailure.Invalid(
-          "its certificate lacks the role deploy; issue one with `cusinart ca issue %s --role node --role deploy`"
-              .formatted(client));
+          "its certificate lacks the role deploy; issue one with `cusinart ca issue %s --role node --role deploy%s`"
+              .formatted(
+                  sender.map(each -> each.name().value()).orElse(client.toString()),
+                  sender.filter(PeerIdentity::isOfReplicas).isPresent() ? " --replicas" : ""));
     }
     // Begins before the client can name this worker to the others.
     Runnable endDownload = relay.beginDownload(stamp);
