@@ -50,7 +50,7 @@ final class PekkoInternalsTest {
       GossipPacer InternalClusterAction.SendGossipTo
       HeartbeatMonitor ClusterHeartbeatSender
       HeartbeatMonitor ClusterHeartbeatSender.HeartbeatRsp
-      Incarnation ExtendedActorSystem.finalTerminate()
+      MemberIncarnation ExtendedActorSystem.finalTerminate()
       MemberObserver ClusterEvent.ReachabilityChanged
       MemberObserver Reachability
       MemberObserver Reachability.Record
