@@ -116,9 +116,12 @@ final class ThinIncarnation implements Incarnation {
       started.whenListed().toCompletableFuture().get();
     } catch (ExecutionException failed) {
       ended.join();
-      throw failed.getCause() instanceof RuntimeException known
-          ? known
-          : new IllegalStateException("the lease has failed", failed.getCause());
+      if (failed.getCause() instanceof RuntimeException known) {
+        // The trace of the lease's thread would not show the program's call.
+        var _ = known.fillInStackTrace();
+        throw known;
+      }
+      throw new IllegalStateException("the lease has failed", failed.getCause());
     } catch (InterruptedException _) {
       terminate();
       ended.join();
