@@ -104,13 +104,17 @@ public final class Cusinart implements AutoCloseable {
 
   /**
    * Starts a client, which submits tasks but runs none. Workers that allow it fetch the program's
-   * code. Blocks for about a second.
+   * code. Blocks until the workers list the client, unless {@code cusinart.node.wait-for-cluster}
+   * is off.
+   *
+   * <p>The client is thin: it only opens connections, and needs to reach only one worker. It joins
+   * as a member instead if a worker does not support that, if it has a fixed port or no task
+   * channels, or if {@code cusinart.client.join} is on.
    *
    * <p>The client learns the cluster's name from a seed. Its own name is the configured one with a
-   * random suffix; with TLS, it is the name in its certificate.
+   * random suffix. With TLS, it is the name in its certificate, with a suffix if that is in use.
    *
-   * @throws RuntimeFailure.Unavailable if no cluster is found or none of the first three seeds
-   *     answers
+   * @throws RuntimeFailure.Unavailable if no cluster is found or no seed answers
    */
   public static Cusinart connect(NodeSettings settings) {
     return connect(settings, Extensions.NONE, NodeHooks.NONE);
