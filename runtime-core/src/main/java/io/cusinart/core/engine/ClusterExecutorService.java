@@ -197,7 +197,11 @@ final class ClusterExecutorService extends AbstractExecutorService {
     var outcome = new CompletableFuture<Outcome<Optional<Object>>>();
     var sent =
         new JobTask<Optional<Object>>(
-            owner, task, task.computation(), (_, ended) -> ended.forEach(outcome::complete));
+            owner,
+            task,
+            task.computation(),
+            Set.of(),
+            (_, ended) -> ended.forEach(outcome::complete));
     future.attachTask(outcome, sent.submit(), this::removeFuture);
   }
 

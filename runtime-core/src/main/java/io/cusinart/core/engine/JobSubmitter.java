@@ -1,13 +1,18 @@
 package io.cusinart.core.engine;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.submission.PendingTask.Start;
+import io.cusinart.core.submission.PendingTask.Terms;
 import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.submission.TaskGroup;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +41,11 @@ final class JobSubmitter {
     this.group = new TaskGroup(kind);
     this.parent = parent;
     this.rejoinNanos = Math.min(options.timeout().toNanos(), MAX_REJOIN_TIME.toNanos());
+  }
+
+  /** Returns the terms of one of the job's tasks. */
+  Terms termsOf(Set<NodeId> holders, @Nullable InputGate inputs) {
+    return new Terms(group, NestedTasks.depthBelow(parent), holders, inputs, Start.NORMAL);
   }
 
   /** Returns the codec for the job's values. */

@@ -8,6 +8,7 @@ import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.PendingTask;
+import io.cusinart.core.submission.PendingTask.Terms;
 import io.cusinart.core.task.ResubmissionPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A task or batch of a job. It submits inputs again as {@link ResubmissionPolicy} decides, and
@@ -38,34 +38,35 @@ final class JobTask<O> {
   private final Payload inlineComputation;
   private final Sink<O> sink;
   private final int resubmissions;
-  private final @Nullable InputGate inputs;
+  private final Terms terms;
   private final ClusterExecutionEngine engine;
   private final PendingTask entry;
   private final long submittedMillis = System.currentTimeMillis();
   private final CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
-  private volatile Set<NodeId> holders = Set.of();
 
   /**
    * Creates a task without submitting it.
    *
    * @param inlineComputation the whole computation, of which {@code task} may have only a handle
+   * @param holders the nodes that have the task's data
    */
-  JobTask(JobSubmitter job, EncodedTask task, Payload inlineComputation, Sink<O> sink) {
-    this(job, task, inlineComputation, sink, job.engine().openInputs(task));
-  }
-
-  private JobTask(
+  JobTask(
       JobSubmitter job,
       EncodedTask task,
       Payload inlineComputation,
-      Sink<O> sink,
-      @Nullable InputGate inputs) {
+      Set<NodeId> holders,
+      Sink<O> sink) {
+    this(job, task, inlineComputation, sink, job.termsOf(holders, job.engine().openInputs(task)));
+  }
+
+  private JobTask(
+      JobSubmitter job, EncodedTask task, Payload inlineComputation, Sink<O> sink, Terms terms) {
     this(
         job,
         task,
         inlineComputation,
-        inputs == null ? sink : closingAtEnd(inputs, task, sink),
-        inputs,
+        terms.inputs() == null ? sink : closingAtEnd(terms.inputs(), task, sink),
+        terms,
         0);
   }
 
@@ -74,16 +75,16 @@ final class JobTask<O> {
       EncodedTask task,
       Payload inlineComputation,
       Sink<O> sink,
-      @Nullable InputGate inputs,
+      Terms terms,
       int resubmissions) {
     this.job = job;
     this.task = task;
     this.inlineComputation = inlineComputation;
     this.sink = sink;
-    this.inputs = inputs;
+    this.terms = terms;
     this.resubmissions = resubmissions;
     this.engine = job.engine();
-    this.entry = engine.createJobTask(job, this, task, this::onOutcomes);
+    this.entry = engine.createJobTask(job, this, task, terms, this::onOutcomes);
   }
 
   /**
@@ -101,18 +102,8 @@ final class JobTask<O> {
 
   /** Submits the task, and returns the action that cancels it. */
   Runnable submit() {
-    if (inputs != null) {
-      entry.dependOn(inputs);
-    }
     engine.submitJobTask(job, this, entry);
     return this::cancel;
-  }
-
-  /** Submits a task that prefers the nodes that have its data. */
-  Runnable submit(Set<NodeId> nodes) {
-    holders = nodes;
-    entry.prefer(nodes);
-    return submit();
   }
 
   private void cancel() {
@@ -183,9 +174,9 @@ final class JobTask<O> {
             task.select(new int[] {index}).withComputation(computation),
             inlineComputation,
             (_, outcomes) -> deliver(outcomes.stream().map(last -> merge(first, last)).toList()),
-            inputs,
+            terms,
             resubmissions + (first instanceof Outcome.Rejected ? 0 : 1));
-    var _ = cancelled.thenRun(next.submit(holders));
+    var _ = cancelled.thenRun(next.submit());
   }
 
   /** Combines the outcomes of two submissions, without claiming that the input never started. */

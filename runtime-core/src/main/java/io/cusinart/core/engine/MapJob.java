@@ -144,8 +144,8 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
           }
           sink.accept(shaped);
         };
-    return new JobTask<>(submitter, task.withOrigin(origin), work.encoded(), convert)
-        .submit(holders);
+    return new JobTask<>(submitter, task.withOrigin(origin), work.encoded(), holders, convert)
+        .submit();
   }
 
   /** Replaces the first outcome by a failure if the heap has no room for further results. */

@@ -8,6 +8,7 @@ import io.cusinart.core.submission.PendingTask;
 import io.cusinart.core.submission.PendingTasks;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Submits tasks on behalf of task bodies. Such tasks are one level deeper than their parent and are
@@ -27,6 +28,11 @@ final class NestedTasks {
   /** Tests if the parent may submit another task even if the engine is at its limit. */
   static boolean mayExceedLimit(CallingBody parent) {
     return parent.tasksOut() < CallingBody.ALWAYS_OUT;
+  }
+
+  /** Returns the depth of the tasks of a parent, or of a program for null. */
+  static int depthBelow(@Nullable CallingBody parent) {
+    return parent == null ? 0 : parent.depth() + 1;
   }
 
   /** Checks that a task is not nested too deeply to submit another one. */
@@ -64,7 +70,6 @@ final class NestedTasks {
    */
   void addChild(CallingBody parent, Object child, PendingTask entry) {
     requireDepth(parent);
-    entry.nestBelow(parent.depth());
     // The child is cancelled on another thread, because the thread that cancels the parent may hold
     // the lock of this task.
     parent.addTask(

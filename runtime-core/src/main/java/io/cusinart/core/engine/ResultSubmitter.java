@@ -22,6 +22,8 @@ import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.PendingTask;
+import io.cusinart.core.submission.PendingTask.Start;
+import io.cusinart.core.submission.PendingTask.Terms;
 import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.submission.TaskGroup;
 import io.cusinart.core.task.ResubmissionPolicy;
@@ -103,17 +105,21 @@ final class ResultSubmitter {
     OwnedResults results = engine.services().results();
     var producer =
         new TaskProducer(
-            task.withoutCaptures(),
-            holders,
-            parent == null ? 0 : parent.depth() + 1,
-            task.isDependent());
+            task.withoutCaptures(), holders, NestedTasks.depthBelow(parent), task.isDependent());
     var firstRun = new ClusterTaskHandle<Long>(engine.pendingTasks);
     Consumer<Outcome<Long>> sink =
         ClusterExecutionEngine.removingFromParent(parent, firstRun, firstRun::complete);
+    if (parent != null) {
+      NestedTasks.requireDepth(parent);
+    }
+    TaskId id = engine.pendingTasks.nextId(task);
+    InputGate inputs = results.add(id, producer, task.captures());
     PendingTask entry =
         producer.createRun(
             engine,
+            id,
             producer.task,
+            producer.termsOf(group, inputs, holders, Start.NORMAL),
             true,
             outcome -> {
               if (outcome instanceof Outcome.Completed<ResultSummary> completed) {
@@ -122,12 +128,7 @@ final class ResultSubmitter {
               sink.accept(sizeOf(outcome));
             });
     firstRun.attach(entry);
-    entry.joinGroup(group);
-    if (parent != null) {
-      NestedTasks.requireDepth(parent);
-    }
-    InputGate inputs = results.add(entry.id(), producer, task.captures());
-    producer.prepare(engine, entry.id(), entry, inputs, holders);
+    producer.recordRun(engine, id, entry);
     if (parent != null) {
       engine.nested.addChild(parent, firstRun, entry);
     }
@@ -202,13 +203,17 @@ final class ResultSubmitter {
                   member -> {
                     ClusterExecutionEngine latest = common.engine();
                     Origin origin = Objects.requireNonNullElse(task.origin(), Origin.NONE);
+                    Terms terms =
+                        termsOf(
+                            common.group,
+                            inputs,
+                            near.isEmpty() ? holders : near,
+                            Start.AWAITING_WORKERS);
+                    EncodedTask run = task.withOrigin(origin.asRecomputation());
                     PendingTask entry =
                         createRun(
-                            latest, task.withOrigin(origin.asRecomputation()), member, _ -> {});
-                    entry.joinGroup(common.group);
-                    entry.nestBelow(depth - 1);
-                    entry.awaitWorkers();
-                    prepare(latest, result, entry, inputs, near.isEmpty() ? holders : near);
+                            latest, latest.pendingTasks.nextId(run), run, terms, member, _ -> {});
+                    recordRun(latest, result, entry);
                     latest.submitUnlessClosing(entry);
                   },
                   Thread::startVirtualThread);
@@ -221,14 +226,18 @@ final class ResultSubmitter {
      */
     PendingTask createRun(
         ClusterExecutionEngine target,
+        TaskId id,
         EncodedTask run,
+        Terms terms,
         boolean mayRejoin,
         Consumer<Outcome<ResultSummary>> sink) {
       PendingTasks tasks = target.pendingTasks;
       long submittedMillis = System.currentTimeMillis();
       var decoder = new OutcomeDecoder(target.submitters.codecsOf(null).values(), run.origin());
       return tasks.createTask(
+          id,
           run,
+          terms,
           (ended, result, receipt) ->
               tasks
                   .completions()
@@ -271,16 +280,11 @@ final class ResultSubmitter {
           tasks.pausedSince(submittedMillis));
     }
 
-    void prepare(
-        ClusterExecutionEngine target,
-        TaskId result,
-        PendingTask entry,
-        InputGate inputs,
-        Set<NodeId> preferred) {
-      entry.prefer(preferred);
-      if (dependent) {
-        entry.dependOn(inputs);
-      }
+    Terms termsOf(TaskGroup group, InputGate inputs, Set<NodeId> preferred, Start start) {
+      return new Terms(group, depth, preferred, dependent ? inputs : null, start);
+    }
+
+    void recordRun(ClusterExecutionEngine target, TaskId result, PendingTask entry) {
       PendingTasks tasks = target.pendingTasks;
       target
           .services()

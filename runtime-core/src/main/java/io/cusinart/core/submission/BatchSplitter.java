@@ -39,6 +39,7 @@ final class BatchSplitter {
             PendingTask.of(
                 Request.Elements.idOf(entry.id, indexes[from]),
                 entry.task.select(Arrays.copyOfRange(indexes, from, to)),
+                entry.termsOfParts(),
                 stateMachines.apply(entry.task.options()),
                 new TaskBatch(new PendingElements(to - from), batch.sink()),
                 System.nanoTime()));

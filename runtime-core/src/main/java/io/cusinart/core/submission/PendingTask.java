@@ -47,6 +47,46 @@ public final class PendingTask {
     void ended(TaskOutcome outcome, Payload result, Receipt receipt);
   }
 
+  /**
+   * The terms on which a task is submitted. Immutable.
+   *
+   * @param group the job that the task belongs to, if any
+   * @param depth 0 for a task of a program, else one more than the depth of its parent
+   * @param holders the nodes that have the task's data, which it prefers
+   * @param inputs the shared results that the task waits for, if any; the caller closes the gate
+   *     when the task has ended
+   */
+  public record Terms(
+      @Nullable TaskGroup group,
+      int depth,
+      Set<NodeId> holders,
+      @Nullable InputGate inputs,
+      Start start) {
+
+    /** The terms of a program's single task without located data. */
+    public static final Terms PLAIN = new Terms(null, 0, Set.of(), null, Start.NORMAL);
+  }
+
+  /** The way in which a task gets its first worker. */
+  public enum Start {
+    /** The task waits for a worker with capacity, and is rejected if there is no worker. */
+    NORMAL,
+    /** The task is sent even to a worker without capacity. */
+    IMMEDIATE,
+    /** The task waits for a worker even if there is none. */
+    AWAITING_WORKERS,
+    /** The task is a part of a batch that a worker has returned. */
+    RECALLED
+  }
+
+  /** Gives the outcome of a batch to the elements that have none of their own. */
+  private record BatchEnd(TaskId id, TaskBatch batch) implements Sink {
+    @Override
+    public void ended(TaskOutcome outcome, Payload result, Receipt receipt) {
+      batch.end(outcome, new TaskBatch.Receipts(id, receipt.attempts(), receipt.elapsed()));
+    }
+  }
+
   /** The share of one attempt in the outstanding work of its node. */
   record Charge(
       int attempt,
@@ -73,17 +113,17 @@ public final class PendingTask {
   final TaskDeadline deadline;
   final TaskTimers timers = new TaskTimers();
 
-  /** The job that the task belongs to, if any. Set before submission. */
-  @Nullable TaskGroup group;
+  /** The job that the task belongs to, if any. */
+  final @Nullable TaskGroup group;
 
-  /** The nodes that have the data of the input; empty if it has none. Set before submission. */
-  Set<NodeId> holders = Set.of();
+  /** The nodes that have the data of the input; empty if it has none. */
+  Set<NodeId> holders;
 
-  /** The shared results that the task depends on, if any. Set before submission. */
-  @Nullable TaskDependencies inputs;
+  /** The shared results that the task depends on, if any. */
+  final @Nullable TaskDependencies inputs;
 
-  /** True if the task is sent even to a worker without capacity. Set before submission. */
-  boolean immediate;
+  /** True if the task is sent even to a worker without capacity. */
+  final boolean immediate;
 
   /** The place in the {@link DispatchQueue} while the task is held. */
   HeldTasks.@Nullable Ticket<PendingTask> ticket;
@@ -106,35 +146,40 @@ public final class PendingTask {
 
   private long endedNanos;
   private long postponedMoveFrom;
-  private int depth;
+  private final int depth;
 
-  PendingTask(TaskId id, EncodedTask task, TaskStateMachine machine, Sink sink, long nowNanos) {
-    this(id, task, machine, sink, null, nowNanos);
-  }
-
-  /** Creates a batch. Elements without an outcome of their own get that of the batch. */
+  /** Creates a batch. */
   static PendingTask of(
-      TaskId id, EncodedTask task, TaskStateMachine machine, TaskBatch batch, long nowNanos) {
-    Sink rest =
-        (outcome, _, receipt) ->
-            batch.end(outcome, new TaskBatch.Receipts(id, receipt.attempts(), receipt.elapsed()));
-    return new PendingTask(id, task, machine, rest, batch, nowNanos);
-  }
-
-  private PendingTask(
       TaskId id,
       EncodedTask task,
+      Terms terms,
+      TaskStateMachine machine,
+      TaskBatch batch,
+      long nowNanos) {
+    return new PendingTask(id, task, terms, machine, new BatchEnd(id, batch), nowNanos);
+  }
+
+  PendingTask(
+      TaskId id,
+      EncodedTask task,
+      Terms terms,
       TaskStateMachine machine,
       Sink sink,
-      @Nullable TaskBatch batch,
       long nowNanos) {
     this.id = id;
     this.task = task;
     this.machine = machine;
     this.sink = sink;
-    this.batch = batch;
+    this.batch = sink instanceof BatchEnd end ? end.batch() : null;
     this.submittedNanos = nowNanos;
     this.deadline = new TaskDeadline(task.options().timeout(), nowNanos);
+    this.group = terms.group();
+    this.depth = terms.depth();
+    this.holders = terms.holders();
+    this.inputs = terms.inputs() == null ? null : new TaskDependencies(terms.inputs(), holders);
+    this.immediate = terms.start() == Start.IMMEDIATE;
+    this.wasHeld = terms.start() == Start.AWAITING_WORKERS;
+    this.recalled = terms.start() == Start.RECALLED;
   }
 
   /** Returns the id of the task, or of the first element of a batch. */
@@ -142,45 +187,14 @@ public final class PendingTask {
     return id;
   }
 
-  /**
-   * Marks this as a nested task, submitted by a task at this depth. Must be called before
-   * submission.
-   */
-  public void nestBelow(int parentDepth) {
-    depth = parentDepth + 1;
-  }
-
-  /** Makes this a task of a job. Must be called before submission. */
-  public void joinGroup(TaskGroup newGroup) {
-    group = newGroup;
-  }
-
-  /** Lets the task prefer the nodes that have its data. Must be called before submission. */
-  public void prefer(Set<NodeId> nodes) {
-    holders = nodes;
-  }
-
-  /**
-   * Makes the task wait for shared results. Must be called after {@link #prefer} and before
-   * submission. The caller closes the gate when the task has ended.
-   */
-  public void dependOn(InputGate gate) {
-    inputs = new TaskDependencies(gate, holders);
-  }
-
-  /** Lets the task wait for a worker even if there is none. Must be called before submission. */
-  public void awaitWorkers() {
+  /** Lets the task wait for a worker even if there is none. */
+  void awaitWorkers() {
     wasHeld = true;
   }
 
   /** Returns the size of the task's requests. */
   int requestBytes() {
     return task.encodedBytes() + (inputs == null ? 0 : inputs.requestBytes());
-  }
-
-  /** Exempts the task from late binding. Must be called before submission. */
-  public void bindImmediately() {
-    immediate = true;
   }
 
   boolean wasNeverSent() {
@@ -237,17 +251,13 @@ public final class PendingTask {
     recallRequestedFor = attempt;
   }
 
+  /** Returns the terms of the batches that are split off this one. */
+  Terms termsOfParts() {
+    return new Terms(group, depth, holders, inputs == null ? null : inputs.gate, Start.RECALLED);
+  }
+
   /** Adds batches that were split off this one, and are cancelled with it. */
   void addParts(List<PendingTask> more) {
-    for (PendingTask part : more) {
-      part.group = group;
-      part.depth = depth;
-      part.holders = holders;
-      part.recalled = true;
-      if (inputs != null) {
-        part.dependOn(inputs.gate);
-      }
-    }
     parts = Stream.concat(parts.stream(), more.stream()).toList();
   }
 
@@ -444,18 +454,7 @@ public final class PendingTask {
         (nowNanos - submittedNanos) / 1_000_000,
         attempts.size(),
         task.outcomes(),
-        progressText());
-  }
-
-  /** Describes the latest progress; empty if the attempt that reported it was lost. */
-  private String progressText() {
-    Progress last = progress == null ? null : progress.latest();
-    if (last == null
-        || machine.outstanding().stream().noneMatch(each -> each.number() == last.attempt())) {
-      return "";
-    }
-    return String.format(Locale.ROOT, "%d %% %s", Math.round(last.fraction() * 100), last.note())
-        .strip();
+        progress == null ? "" : progress.describe(machine.outstanding()));
   }
 
   /** Returns a trace for operators. */

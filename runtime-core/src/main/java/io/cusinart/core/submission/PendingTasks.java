@@ -257,28 +257,36 @@ public final class PendingTasks {
     }
   }
 
-  /** Creates a task, without submitting it. */
+  /** Creates a program's single task, without submitting it. */
   public PendingTask createTask(EncodedTask task, PendingTask.Sink sink) {
+    return createTask(nextId(task), task, PendingTask.Terms.PLAIN, sink);
+  }
+
+  /** Creates a task with an id from {@link #nextId}, without submitting it. */
+  public PendingTask createTask(
+      TaskId id, EncodedTask task, PendingTask.Terms terms, PendingTask.Sink sink) {
     return new PendingTask(
-        nextId(task),
+        id,
         task,
+        terms,
         dependencies.stateMachines().apply(task.options()),
         metrics.observe(sink),
         System.nanoTime());
   }
 
   /** Creates a batch, without submitting it. */
-  public PendingTask createBatch(EncodedTask task, TaskBatch batch) {
+  public PendingTask createBatch(EncodedTask task, PendingTask.Terms terms, TaskBatch batch) {
     return PendingTask.of(
         nextId(task),
         task,
+        terms,
         dependencies.stateMachines().apply(task.options()),
         metrics.observe(batch),
         System.nanoTime());
   }
 
   /** Returns the next id. The elements of a batch have consecutive ids. */
-  private TaskId nextId(EncodedTask task) {
+  public TaskId nextId(EncodedTask task) {
     return new TaskId(dependencies.incarnation(), sequence.getAndAdd(task.outcomes()) + 1);
   }
 

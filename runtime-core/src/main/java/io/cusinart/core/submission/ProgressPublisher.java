@@ -1,8 +1,10 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.Progress;
+import io.cusinart.core.task.Attempt;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +19,16 @@ final class ProgressPublisher implements Flow.Publisher<Progress> {
   private @Nullable Progress latest;
   private boolean closed;
 
-  /** Returns the latest report, or null if there is none. */
-  @Nullable Progress latest() {
-    return latest;
+  /** Describes the latest progress; empty unless one of these attempts has reported it. */
+  String describe(List<Attempt> outstanding) {
+    Progress report = latest;
+    if (report == null
+        || outstanding.stream().noneMatch(each -> each.number() == report.attempt())) {
+      return "";
+    }
+    return String.format(
+            Locale.ROOT, "%d %% %s", Math.round(report.fraction() * 100), report.note())
+        .strip();
   }
 
   /** Passes a report to all subscribers, but not to one that is too slow. */

@@ -158,6 +158,7 @@ final class BatchSimulationTest {
                       ? Options.DEFAULT.withHedging()
                       : Options.DEFAULT.withDelivery(delivery),
                   count),
+              PendingTask.Terms.PLAIN,
               new TaskBatch(open, sink));
       pendingTasks.submit(entry);
       for (int i = 0; i < EVENTS; i++) {

@@ -80,11 +80,14 @@ final class LateBindingTest {
   }
 
   private PendingTask submit(ComputationCost cost, Options options) {
+    return submit(cost, options, Set.of());
+  }
+
+  private PendingTask submit(ComputationCost cost, Options options, Set<NodeId> holders) {
+    var task = EncodedTask.single("x", Payload.EMPTY, Payload.EMPTY, cost, options);
+    var terms = new PendingTask.Terms(group, 0, holders, null, PendingTask.Start.NORMAL);
     PendingTask entry =
-        tasks.createTask(
-            EncodedTask.single("x", Payload.EMPTY, Payload.EMPTY, cost, options),
-            (outcome, _, _) -> outcomes.add(outcome));
-    entry.group = group;
+        tasks.createTask(tasks.nextId(task), task, terms, (outcome, _, _) -> outcomes.add(outcome));
     tasks.submitOrReject(entry);
     return entry;
   }
@@ -328,13 +331,7 @@ final class LateBindingTest {
 
   private void submitLocated(String holder) {
     var cost = ComputationCost.UNKNOWN.withInputBytes(1_000);
-    PendingTask entry =
-        tasks.createTask(
-            EncodedTask.single("x", Payload.EMPTY, Payload.EMPTY, cost, Options.DEFAULT),
-            (outcome, _, _) -> outcomes.add(outcome));
-    entry.prefer(Set.of(new NodeId(holder)));
-    entry.group = group;
-    tasks.submitOrReject(entry);
+    var _ = submit(cost, Options.DEFAULT, Set.of(new NodeId(holder)));
   }
 
   @Test

@@ -288,7 +288,12 @@ final class PendingTasksPolicyTest {
     long longAgo = System.nanoTime() - Duration.ofSeconds(11).toNanos();
     submissions.submitOrReject(
         new PendingTask(
-            new TaskId(9, 1), task, new TaskStateMachine(task.options()), this::ended, longAgo));
+            new TaskId(9, 1),
+            task,
+            PendingTask.Terms.PLAIN,
+            new TaskStateMachine(task.options()),
+            this::ended,
+            longAgo));
 
     assertThat(outcomes)
         .singleElement()
@@ -352,7 +357,9 @@ final class PendingTasksPolicyTest {
     var inputs = new Payload(new byte[] {1, 7, 1, 8, 1, 9});
     var batch =
         new EncodedTask("x", Payload.EMPTY, inputs, ComputationCost.UNKNOWN, Options.DEFAULT, 3);
-    submissions.submit(submissions.createBatch(batch, new TaskBatch(new PendingElements(3), log)));
+    submissions.submit(
+        submissions.createBatch(
+            batch, PendingTask.Terms.PLAIN, new TaskBatch(new PendingElements(3), log)));
     var flaws = List.of(new Reply.Flaw("T", "one", "", 1, 1), new Reply.Flaw("T", "two", "", 1, 2));
     submissions.elementsEnded(
         sentAs(0),
