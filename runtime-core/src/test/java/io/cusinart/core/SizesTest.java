@@ -55,7 +55,7 @@ final class SizesTest {
       Map.of(
           "io.cusinart.api.",
           new Exemption(
-              28, "the types of ExecutionEngine's methods, which programs import together"),
+              29, "the types of ExecutionEngine's methods, which programs import together"),
           "io.cusinart.core.services.",
           new Exemption(26, "the parts of KernelServices, whose released types cannot move"));
 

@@ -41,9 +41,6 @@ final class ExecutorsAdapters {
     }
   }
 
-  private static final Function<Optional<Object>, @Nullable Object> AS_RETURNED =
-      result -> result.orElse(null);
-
   private ExecutorsAdapters() {}
 
   /**
@@ -53,7 +50,7 @@ final class ExecutorsAdapters {
    */
   static Unwrapped unwrap(Callable<?> callable) {
     if (callable.getClass().getNestHost() != Executors.class) {
-      return new Unwrapped(callable, AS_RETURNED);
+      return new Unwrapped(callable, result -> result.orElse(null));
     }
     Optional<Runnable> runnable = fieldOf(callable, Runnable.class);
     if (runnable.isPresent()) {
@@ -72,7 +69,8 @@ final class ExecutorsAdapters {
     return Arrays.stream(adapter.getClass().getDeclaredFields())
         .filter(each -> each.getType() == declaredType && !Modifier.isStatic(each.getModifiers()))
         .findFirst()
-        .map(field -> declaredType.cast(read(field, adapter)));
+        .flatMap(field -> Optional.ofNullable(read(field, adapter)))
+        .map(declaredType::cast);
   }
 
   /** Calls {@code Unsafe} by reflection, because the compiler's warning cannot be suppressed. */
