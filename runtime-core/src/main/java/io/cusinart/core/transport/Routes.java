@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -191,6 +192,8 @@ final class Routes {
 
   /** Finds out whether a process listens at the node's port, as far as a relay can tell. */
   CompletableFuture<StreamManager.Reachability> probe(PeerId node, HostPort advertised) {
+    // The search's own timeout does not fire if the event loops end in the meantime.
+    long lastResort = 2 * parts.pipelines().times().negotiateTimeout().toMillis();
     return search(node, advertised)
         .handle((found, failed) -> {
           if (failed != null) {
@@ -200,7 +203,8 @@ final class Routes {
           }
           found.socket().close();
           return StreamManager.Reachability.ACCEPTS;
-        });
+        })
+        .completeOnTimeout(StreamManager.Reachability.SILENT, lastResort, TimeUnit.MILLISECONDS);
   }
 
   /** Opens the connection that a worker has asked for, and accepts its streams on it. */

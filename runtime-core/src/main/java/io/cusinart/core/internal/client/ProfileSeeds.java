@@ -7,6 +7,7 @@ import io.cusinart.core.internal.ssh.SshTunnel;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -212,7 +213,7 @@ public final class ProfileSeeds implements AutoCloseable {
             failed.node().name(),
             next.node().name());
         return next;
-      } catch (RuntimeFailure noHost) {
+      } catch (RuntimeFailure | UncheckedIOException noHost) {
         if (delay.equals(RETRY_DELAY) && !Thread.currentThread().isInterrupted()) {
           LOG.warn("The SSH tunnel has failed, and is tried again: {}", noHost.getMessage());
         }
