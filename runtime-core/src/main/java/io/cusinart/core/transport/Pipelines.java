@@ -65,15 +65,15 @@ final class Pipelines {
    * @param asServer whether the other end starts the handshake
    */
   CompletableFuture<RawSocket> secure(RawSocket socket, boolean asServer) {
+    var ready = new CompletableFuture<RawSocket>();
     return socket
         .attach(channel -> {
           bootstraps.addTls(channel, asServer, times().negotiateTimeout());
           var inner = new RawSocket(channel);
-          var ready = new CompletableFuture<RawSocket>();
           ChannelBootstraps.whenReady(channel, failed -> complete(ready, inner, failed));
-          return ready;
+          return inner;
         })
-        .thenCompose(ready -> ready);
+        .thenCompose(_ -> ready);
   }
 
   private static void complete(

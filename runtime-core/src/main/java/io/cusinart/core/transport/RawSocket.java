@@ -4,6 +4,7 @@ import io.cusinart.core.services.ProtocolFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -45,32 +46,33 @@ final class RawSocket {
 
   /** Requests a handover and returns the answer. Fails with a {@link NegotiationFailure}. */
   CompletableFuture<Handover.Outcome> request(int magic, long argument) {
-    return onEventLoop(
+    var requested = new CompletableFuture<Handover.Outcome>();
+    return runOnEventLoop(
             () -> {
-              var requested = new CompletableFuture<Handover.Outcome>();
               answer = requested;
               ByteBuf frame = FrameEncoder.begin(channel.alloc(), FrameKind.OPEN, 1 + Long.BYTES);
               var _ = channel.write(Unpooled.copyInt(FrameDecoder.PREFACE));
-              var _ =
-                  channel.writeAndFlush(
-                      FrameEncoder.end(frame.writeByte(magic).writeLong(argument)));
-              return requested;
+              var _ = send(frame.writeByte(magic).writeLong(argument));
             })
-        .thenCompose(Function.identity());
+        .thenCompose(_ -> requested);
   }
 
-  /** Answers the peer's request. Closes the socket if the outcome is a failure. */
+  /**
+   * Answers the peer's request, and closes the socket if the outcome is a failure. Completes when
+   * later writes can no longer overtake the answer.
+   */
   CompletableFuture<?> answer(Handover.Outcome outcome) {
-    return onEventLoop(() -> {
+    return runOnEventLoop(() -> {
       ByteBuf frame = FrameEncoder.begin(channel.alloc(), FrameKind.ACCEPT, 1);
-      return channel
-          .writeAndFlush(FrameEncoder.end(frame.writeByte(outcome.number)))
-          .addListener(_ -> {
-            if (!outcome.isConnected()) {
-              close();
-            }
-          });
+      ChannelFuture sent = send(frame.writeByte(outcome.number));
+      if (!outcome.isConnected()) {
+        sent.addListener(_ -> close());
+      }
     });
+  }
+
+  private ChannelFuture send(ByteBuf frame) {
+    return channel.writeAndFlush(FrameEncoder.end(frame));
   }
 
   /**
@@ -91,6 +93,13 @@ final class RawSocket {
 
   void close() {
     ChannelBootstraps.closeSocket(channel);
+  }
+
+  private CompletableFuture<?> runOnEventLoop(Runnable action) {
+    return onEventLoop(() -> {
+      action.run();
+      return channel;
+    });
   }
 
   /** Never runs the action at once, so that actions keep their order and none runs in a decoder. */

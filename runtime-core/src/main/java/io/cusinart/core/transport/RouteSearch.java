@@ -48,7 +48,7 @@ final class RouteSearch {
   /**
    * Creates a search.
    *
-   * @param onFound called for each address that works, even if another one was faster
+   * @param onFound called for the result, and for a direct route that was slower
    */
   RouteSearch(
       Routes.Parts parts, PeerId wanted, Collection<HostPort> entries, Consumer<Found> onFound) {
@@ -126,7 +126,9 @@ final class RouteSearch {
   private void onAnswer(HostPort entry, RawSocket socket, Handover.Outcome outcome) {
     if (outcome.isConnected()) {
       var found = new Found(socket, entry, outcome == Handover.Outcome.RELAYED);
-      onFound.accept(found);
+      if (!result.isDone() || !found.relayed()) {
+        onFound.accept(found);
+      }
       if (!result.complete(found)) {
         socket.close();
       }

@@ -16,6 +16,7 @@ import io.cusinart.core.transport.SilentChannel;
 import io.cusinart.core.transport.StreamManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -201,7 +202,7 @@ final class PeerNodes implements AutoCloseable {
   private int closedPort() {
     try {
       if (!unused.isBound()) {
-        unused.bind(new InetSocketAddress("127.0.0.1", 0));
+        unused.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
       }
       return unused.getLocalPort();
     } catch (IOException failed) {

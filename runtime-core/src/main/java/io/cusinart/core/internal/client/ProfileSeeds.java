@@ -184,9 +184,10 @@ public final class ProfileSeeds implements AutoCloseable {
 
   /** One check without an answer is no failure: this JVM may have been paused during it. */
   private static void awaitFailure(Entry entry) throws InterruptedException {
-    boolean works = true;
-    while (works && !entry.tunnel().awaitFailure(CHECK_INTERVAL)) {
-      works = isMember(entry) || isMember(entry);
+    for (int missed = 0; missed < 2; missed = isMember(entry) ? 0 : missed + 1) {
+      if (entry.tunnel().awaitFailure(missed == 0 ? CHECK_INTERVAL : Duration.ZERO)) {
+        return;
+      }
     }
   }
 
