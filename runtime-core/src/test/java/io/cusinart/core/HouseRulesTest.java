@@ -53,10 +53,16 @@ final class HouseRulesTest {
           "MemberIncarnation.awaitMember",
           "MemberIncarnation.startFirst",
           "MemberIncarnation.terminateFailedStart",
-          "RunningNode.await",
           "ThinIncarnation.awaitListed",
-          "ClientStarter.pauseAfter",
+          "RunningNode.await",
+          "OwnAddress.find",
+          "ProfileSeeds.findDirect",
+          "ProfileSeeds.close",
+          "SshTunnel.closeAndAwaitEnd",
+          // On the thread that replaces a failed tunnel.
+          "ProfileSeeds.reopenAfter",
           // On a separate thread, for as long as a network partition lasts.
+          "ClientStarter.pauseAfter",
           "RejoinLoop.awaitNext",
           "RejoinLoop.stop",
           "NodeWatchdog.run",
