@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that carries no {@link Connection}, because a {@link Handover} is being agreed on. It
- * keeps the bytes that arrive until other handlers {@linkplain #attach take its place}.
+ * A socket that carries no {@link Connection}, because a {@link SocketHandover} is being agreed on.
+ * It keeps the bytes that arrive until other handlers {@linkplain #attach take its place}.
  * Thread-safe; never blocks.
  */
 final class RawSocket {
@@ -31,7 +31,7 @@ final class RawSocket {
   private final Watcher watcher = new Watcher();
 
   // The following fields are used only on the event loop.
-  private @Nullable CompletableFuture<Handover.Outcome> answer;
+  private @Nullable CompletableFuture<SocketHandover.Outcome> answer;
   private String whyClosed = "the connection was closed";
 
   /** Adds its handlers to the end of the channel's pipeline. Called on the event loop. */
@@ -45,8 +45,8 @@ final class RawSocket {
   }
 
   /** Requests a handover and returns the answer. Fails with a {@link NegotiationFailure}. */
-  CompletableFuture<Handover.Outcome> request(int magic, long argument) {
-    var requested = new CompletableFuture<Handover.Outcome>();
+  CompletableFuture<SocketHandover.Outcome> request(int magic, long argument) {
+    var requested = new CompletableFuture<SocketHandover.Outcome>();
     return runOnEventLoop(
             () -> {
               answer = requested;
@@ -61,7 +61,7 @@ final class RawSocket {
    * Answers the peer's request, and closes the socket if the outcome is a failure. Completes when
    * later writes can no longer overtake the answer.
    */
-  CompletableFuture<?> answer(Handover.Outcome outcome) {
+  CompletableFuture<?> answer(SocketHandover.Outcome outcome) {
     return runOnEventLoop(() -> {
       ByteBuf frame = FrameEncoder.begin(channel.alloc(), FrameKind.ACCEPT, 1);
       ChannelFuture sent = send(frame.writeByte(outcome.number));
@@ -119,7 +119,7 @@ final class RawSocket {
   }
 
   private void fail(NegotiationFailure.Kind kind, String why) {
-    CompletableFuture<Handover.Outcome> requested = answer;
+    CompletableFuture<SocketHandover.Outcome> requested = answer;
     answer = null;
     if (requested != null) {
       requested.completeExceptionally(new NegotiationFailure(kind, why));
@@ -135,7 +135,7 @@ final class RawSocket {
         in.skipBytes(in.readableBytes());
         throw new ProtocolFailure("it sends data without waiting for an answer");
       }
-      CompletableFuture<Handover.Outcome> requested = answer;
+      CompletableFuture<SocketHandover.Outcome> requested = answer;
       if (requested == null || in.readableBytes() < FrameEncoder.HEADER_BYTES) {
         return;
       }
@@ -151,11 +151,11 @@ final class RawSocket {
     }
 
     private void onFrame(
-        FrameKind kind, ByteBuf body, CompletableFuture<Handover.Outcome> requested) {
+        FrameKind kind, ByteBuf body, CompletableFuture<SocketHandover.Outcome> requested) {
       switch (kind) {
         case PING -> {}
         case ACCEPT -> {
-          Handover.Outcome outcome = Handover.Outcome.read(body);
+          SocketHandover.Outcome outcome = SocketHandover.Outcome.read(body);
           answer = null;
           requested.complete(outcome);
         }

@@ -25,7 +25,7 @@ final class RelayService implements StreamHandler {
 
   static final int MAGIC = 'Y';
 
-  private final Routes.Parts parts;
+  private final ClientRoutes.Parts parts;
   private final Membership membership;
   private final LongPredicate isThin;
   private final IntSupplier maxRelayed;
@@ -34,7 +34,10 @@ final class RelayService implements StreamHandler {
   private final Map<RawSocket, Long> relayed = new ConcurrentHashMap<>();
 
   RelayService(
-      Routes.Parts parts, Membership membership, LongPredicate isThin, IntSupplier maxRelayed) {
+      ClientRoutes.Parts parts,
+      Membership membership,
+      LongPredicate isThin,
+      IntSupplier maxRelayed) {
     this.parts = parts;
     this.membership = membership;
     this.isThin = isThin;
@@ -43,11 +46,11 @@ final class RelayService implements StreamHandler {
 
   @Override
   public StreamListener accept(TransportStream stream, ByteBuf opening) {
-    long wanted = Handover.argumentOf(opening);
+    long wanted = SocketHandover.argumentOf(opening);
     MembershipView view = membership.now();
     if (wanted == view.self().incarnation()) {
-      return new Handover(socket -> {
-        var _ = socket.answer(Handover.Outcome.DIRECT);
+      return new SocketHandover(socket -> {
+        var _ = socket.answer(SocketHandover.Outcome.DIRECT);
         var _ = parts.pipelines().startConnection(socket, null);
       });
     }
@@ -65,7 +68,7 @@ final class RelayService implements StreamHandler {
               "it relays %d connections, the limit (cusinart.transport.max-accepted)",
               maxRelayed.getAsInt()));
     }
-    return new Handover(socket -> relay(socket, target));
+    return new SocketHandover(socket -> relay(socket, target));
   }
 
   private static Optional<NodeInfo> find(MembershipView view, long incarnation) {
@@ -88,18 +91,20 @@ final class RelayService implements StreamHandler {
     return parts
         .reverse()
         .request(PeerId.of(target), times.negotiateTimeout())
-        .thenCompose(socket -> socket.answer(Handover.Outcome.RELAYED).thenApply(_ -> socket));
+        .thenCompose(
+            socket -> socket.answer(SocketHandover.Outcome.RELAYED).thenApply(_ -> socket));
   }
 
   private void join(RawSocket caller, @Nullable RawSocket callee, @Nullable Throwable failed) {
     if (callee == null) {
       boolean refused = failed != null && Connector.isRefusal(failed);
-      var _ = caller.answer(refused ? Handover.Outcome.REFUSED : Handover.Outcome.SILENT);
+      var _ =
+          caller.answer(refused ? SocketHandover.Outcome.REFUSED : SocketHandover.Outcome.SILENT);
     } else {
       // The callee's bytes are copied only after the answer, which they must not overtake.
       var _ =
           caller
-              .answer(Handover.Outcome.RELAYED)
+              .answer(SocketHandover.Outcome.RELAYED)
               .whenComplete(
                   (_, _) -> Splice.join(caller, callee, parts.pipelines().times().silence()));
     }

@@ -98,7 +98,7 @@ final class ReverseConnections implements StreamHandler {
 
   @Override
   public StreamListener accept(TransportStream stream, ByteBuf opening) {
-    Request request = requests.get(Handover.argumentOf(opening));
+    Request request = requests.get(SocketHandover.argumentOf(opening));
     if (request == null) {
       throw new StreamRejectedException("the token is unknown, was used, or has expired");
     }
@@ -111,7 +111,7 @@ final class ReverseConnections implements StreamHandler {
           why);
       throw new StreamRejectedException(why);
     }
-    return new Handover(socket -> {
+    return new SocketHandover(socket -> {
       if (!request.socket().complete(socket)) {
         socket.close();
       }

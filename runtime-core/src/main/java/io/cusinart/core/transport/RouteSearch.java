@@ -35,7 +35,7 @@ final class RouteSearch {
    */
   record Found(RawSocket socket, HostPort entry, boolean relayed) {}
 
-  private final Routes.Parts parts;
+  private final ClientRoutes.Parts parts;
   private final PeerId wanted;
   private final Consumer<Found> onFound;
   private final CompletableFuture<Found> result = new CompletableFuture<>();
@@ -51,7 +51,10 @@ final class RouteSearch {
    * @param onFound called for the result, and for a direct route that was slower
    */
   RouteSearch(
-      Routes.Parts parts, PeerId wanted, Collection<HostPort> entries, Consumer<Found> onFound) {
+      ClientRoutes.Parts parts,
+      PeerId wanted,
+      Collection<HostPort> entries,
+      Consumer<Found> onFound) {
     this.parts = parts;
     this.wanted = wanted;
     this.untried = new ArrayDeque<>(entries);
@@ -123,9 +126,9 @@ final class RouteSearch {
     });
   }
 
-  private void onAnswer(HostPort entry, RawSocket socket, Handover.Outcome outcome) {
+  private void onAnswer(HostPort entry, RawSocket socket, SocketHandover.Outcome outcome) {
     if (outcome.isConnected()) {
-      var found = new Found(socket, entry, outcome == Handover.Outcome.RELAYED);
+      var found = new Found(socket, entry, outcome == SocketHandover.Outcome.RELAYED);
       if (!result.isDone() || !found.relayed()) {
         onFound.accept(found);
       }
@@ -134,7 +137,7 @@ final class RouteSearch {
       }
       return;
     }
-    if (outcome == Handover.Outcome.REFUSED) {
+    if (outcome == SocketHandover.Outcome.REFUSED) {
       result.completeExceptionally(
           new NegotiationFailure(
               NegotiationFailure.Kind.CONNECTION_REFUSED,

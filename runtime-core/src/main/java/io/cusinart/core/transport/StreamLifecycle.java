@@ -108,7 +108,7 @@ final class StreamLifecycle {
     try {
       owner.authorize(magic, connection);
       StreamListener accepted = handler.accept(offered, body);
-      if (accepted instanceof Handover(Consumer<RawSocket> next)) {
+      if (accepted instanceof SocketHandover(Consumer<RawSocket> next)) {
         connection.handOver(next);
       } else {
         listener = accepted;

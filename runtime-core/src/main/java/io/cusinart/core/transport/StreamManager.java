@@ -61,8 +61,8 @@ public final class StreamManager implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Connector connector;
   private final ConnectionPools pools;
-  private final Routes.Parts parts;
-  private final Routes routes;
+  private final ClientRoutes.Parts parts;
+  private final ClientRoutes routes;
   private volatile Optional<String> advertisedHost = Optional.empty();
 
   private StreamManager(
@@ -86,8 +86,9 @@ public final class StreamManager implements AutoCloseable {
             new DefaultThreadFactory("cusinart-transport", true),
             NioIoHandler.newFactory());
     this.connector = new Connector(group, closed::get, pipelines::initialize);
-    this.parts = new Routes.Parts(connector, pipelines, new ReverseConnections(connector, audit));
-    this.routes = new Routes(parts);
+    this.parts =
+        new ClientRoutes.Parts(connector, pipelines, new ReverseConnections(connector, audit));
+    this.routes = new ClientRoutes(parts);
     this.pools =
         new ConnectionPools(
             () -> settings().pool().connectionsPerPeer(),

@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * enough: reverse connections, and those that a worker may have to relay. Thread-safe; never
  * blocks.
  */
-final class Routes {
+final class ClientRoutes {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Routes.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ClientRoutes.class);
 
   /** The time after which a node that is reached through a relay is tried directly again. */
   private static final Duration RELAY_TIME = Duration.ofMinutes(1);
@@ -54,7 +54,7 @@ final class Routes {
 
   private volatile @Nullable HostPort lastRelay;
 
-  Routes(Parts parts) {
+  ClientRoutes(Parts parts) {
     this.parts = parts;
   }
 
@@ -97,7 +97,7 @@ final class Routes {
       PeerId node, HostPort advertised, ConnectionPool pool) {
     CompletableFuture<RawSocket> socket =
         parts.reverse().reaches(node.incarnation())
-            ? requestReverse(node).thenApply(Routes::acceptDirect)
+            ? requestReverse(node).thenApply(ClientRoutes::acceptDirect)
             : dial(node, advertised);
     var connected = new CompletableFuture<Connection>();
     var _ =
@@ -118,7 +118,7 @@ final class Routes {
   }
 
   private static RawSocket acceptDirect(RawSocket socket) {
-    var _ = socket.answer(Handover.Outcome.DIRECT);
+    var _ = socket.answer(SocketHandover.Outcome.DIRECT);
     return socket;
   }
 
@@ -146,7 +146,7 @@ final class Routes {
   private SequencedSet<HostPort> entriesTo(PeerId node, HostPort advertised) {
     var entries = new LinkedHashSet<HostPort>();
     Optional.ofNullable(choices.get(node.incarnation()))
-        .filter(Routes::isRecent)
+        .filter(ClientRoutes::isRecent)
         .ifPresent(choice -> entries.add(choice.entry()));
     if (!isThin.test(node.incarnation())) {
       entries.add(advertised);
@@ -226,7 +226,8 @@ final class Routes {
     CompletableFuture<Connection> started =
         socket
             .request(ReverseConnections.MAGIC, token)
-            .thenCompose(outcome -> secureIf(outcome == Handover.Outcome.RELAYED, socket, true))
+            .thenCompose(
+                outcome -> secureIf(outcome == SocketHandover.Outcome.RELAYED, socket, true))
             .thenCompose(ready -> parts.pipelines().startConnection(ready, null));
     Duration timeout = parts.pipelines().times().negotiateTimeout();
     parts.connector().unlessComplete(timeout, started, socket::close);

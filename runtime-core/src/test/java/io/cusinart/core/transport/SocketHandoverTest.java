@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the bytes of handovers, the copying of a relay, and the tokens of reverse connections. */
-final class HandoverTest {
+final class SocketHandoverTest {
 
   private static final PeerId CLIENT = new PeerId(new NodeId("laptop"), 5);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -60,17 +60,17 @@ final class HandoverTest {
   @Test
   void bytesInTheProtocolDocumentAreThoseOfTheCode() throws IOException {
     var answer = new RawSocket(here).request(RelayService.MAGIC, 5);
-    var _ = new RawSocket(there).answer(Handover.Outcome.RELAYED);
+    var _ = new RawSocket(there).answer(SocketHandover.Outcome.RELAYED);
     byte[] request = takeWritten(here);
     byte[] accept = takeWritten(there);
     receive(here, accept);
 
-    assertThat(answer).isCompletedWithValue(Handover.Outcome.RELAYED);
+    assertThat(answer).isCompletedWithValue(SocketHandover.Outcome.RELAYED);
     assertThat(Files.readString(Path.of("../docs/protocols/relay.md")))
         .contains("preface, OPEN      " + ByteBufUtil.hexDump(request))
         .contains("ACCEPT             " + ByteBufUtil.hexDump(accept))
         .contains(
-            Stream.of(Handover.Outcome.values())
+            Stream.of(SocketHandover.Outcome.values())
                 .map(each -> "| " + each.number + " `" + each + "` |")
                 .toList());
   }
@@ -155,7 +155,7 @@ final class HandoverTest {
     CompletableFuture<RawSocket> requested = reverse.request(CLIENT, TIMEOUT);
     var socket = new RawSocket(there);
 
-    ((Handover) present(tokens.getFirst())).owner().accept(socket);
+    ((SocketHandover) present(tokens.getFirst())).owner().accept(socket);
 
     assertThat(requested).isCompletedWithValue(socket);
     assertThatThrownBy(() -> present(tokens.getFirst())).hasMessageContaining("was used");

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  *
  * @param owner receives the socket on its event loop
  */
-record Handover(Consumer<RawSocket> owner) implements StreamListener {
+record SocketHandover(Consumer<RawSocket> owner) implements StreamListener {
 
   /** The answer to a request for a handover. The numbers are part of the protocol. */
   enum Outcome {
