@@ -159,7 +159,21 @@ final class NetworkNamespaces implements AutoCloseable {
             .formatted(from));
   }
 
-  /** Returns how many packets this namespace has dropped since {@link #deafen}. Blocks. */
+  /** Answers each TCP packet to a namespace with a reset, until {@link #heal}. Blocks. */
+  void reset(String name) {
+    loadRules(
+        name,
+        """
+        table inet resets {
+          chain in {
+            type filter hook input priority 0; policy accept;
+            iifname != "lo" tcp flags & rst == 0 counter reject with tcp reset;
+          }
+        }
+        """);
+  }
+
+  /** Returns how many packets {@link #deafen} or {@link #reset} has dropped. Blocks. */
   int lost(String name) {
     var packets = Pattern.compile("packets (\\d+)").matcher(inside(name, "nft", "list", "ruleset"));
     return packets.find() ? Integer.parseInt(packets.group(1)) : 0;

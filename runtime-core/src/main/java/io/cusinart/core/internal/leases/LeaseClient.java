@@ -325,6 +325,12 @@ public final class LeaseClient {
       if (message instanceof Granted granted && !isOf(granted.worker().node().id())) {
         step(() -> holder.onClosed(stream, false, "its certificate is not that of a worker"));
       } else {
+        if (message instanceof Granted granted) {
+          // The workers' setting counts, which may differ from the client's own.
+          parts
+              .streams()
+              .announcePauses(lengthOfLease(Duration.ofMillis(granted.removeAfterMillis())));
+        }
         step(() -> holder.onMessage(stream, message));
       }
     }
