@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cusinart.testkit.certificates.NodeCertificates;
 import io.cusinart.testkit.nodes.LedgerClientMain;
 import io.cusinart.testkit.nodes.LedgerTask;
-import io.cusinart.testkit.certificates.NodeCertificates;
 import io.cusinart.testkit.nodes.WorkerMain;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -57,7 +57,7 @@ final class LeaseFaultsIT {
   static final FaultTrace TRACE = new FaultTrace(Boolean.getBoolean("cusinart.test.trace"));
 
   @TempDir private static Path certificates;
-private static @Nullable NetworkNamespaces namespaces;
+  private static @Nullable NetworkNamespaces namespaces;
   private static @Nullable Workers workers;
 
   @TempDir private Path ledger;
@@ -74,8 +74,8 @@ private static @Nullable NetworkNamespaces namespaces;
     NetworkNamespaces made = NetworkNamespaces.create(List.of("w1", "w2", "w3", CLIENT));
     namespaces = made;
     var authority = new NodeCertificates(certificates);
-Stream.of("w1", "w2", "w3", CLIENT).forEach(name -> authority.issue(name, made.host(name)));
-String smallQueue = "-Dcusinart.transport.max-queued-bytes=1MiB";
+    Stream.of("w1", "w2", "w3", CLIENT).forEach(name -> authority.issue(name, made.host(name)));
+    String smallQueue = "-Dcusinart.transport.max-queued-bytes=1MiB";
     workers =
         Workers.startAt(
             3,
@@ -83,14 +83,15 @@ String smallQueue = "-Dcusinart.transport.max-queued-bytes=1MiB";
             name ->
                 new Workers.Site(
                     made.host(name),
-                    command -> made.settle(name, command.plusJvmArgs(tls()).plusJvmArgs(smallQueue))));
+                    command ->
+                        made.settle(name, command.plusJvmArgs(tls()).plusJvmArgs(smallQueue))));
   }
 
   private static List<String> tls() {
-return List.of("-Dcusinart.tls.enabled=on", "-Dcusinart.tls.directory=" + certificates);
-}
+    return List.of("-Dcusinart.tls.enabled=on", "-Dcusinart.tls.directory=" + certificates);
+  }
 
-@AfterAll
+  @AfterAll
   static void stopWorkers() {
     if (workers != null) {
       workers.close();
@@ -123,7 +124,9 @@ return List.of("-Dcusinart.tls.enabled=on", "-Dcusinart.tls.directory=" + certif
         JavaCommand.of(LedgerClientMain.class)
             .quickJvm()
             .plusJvmArgs("-Xmx256m", "-Dcusinart.node.host=" + namespaces().host(CLIENT))
-            .plusJvmArgs("-Dcusinart.node.name=" + CLIENT).plusJvmArgs(tls()).plusJvmArgs(jvmArgs)
+            .plusJvmArgs("-Dcusinart.node.name=" + CLIENT)
+            .plusJvmArgs(tls())
+            .plusJvmArgs(jvmArgs)
             .withName("client")
             .withArgs(
                 workers().addresses().getFirst(),

@@ -315,7 +315,7 @@ public final class LeaseClient {
       boolean old = kind.equals(Optional.of(NegotiationFailure.Kind.STREAM_REFUSED));
       String reason =
           kind.equals(Optional.of(NegotiationFailure.Kind.CONNECTION_REFUSED))
-              ? "connection refused"
+              ? SeedRounds.NOT_LISTENING
               : String.valueOf(cause.getMessage());
       run(() -> holder.onClosed(stream, old, reason));
     }

@@ -152,6 +152,11 @@ final class LeaseTable {
   void onMessage(long client, LeaseLink link, LeaseMessage message) {
     Lease lease = leases.get(client);
     if (message instanceof Goodbye) {
+      if (lease != null) {
+        // Like a member that leaves, so that its departure is not reported as a removal.
+        nodes.trust(client, Suspicion.LEASE);
+        nodes.markDraining(client);
+      }
       end(client);
       link.close();
     } else if (lease != null && lease.uses(link)) {

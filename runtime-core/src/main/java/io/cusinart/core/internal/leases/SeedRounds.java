@@ -14,6 +14,9 @@ import java.util.stream.Stream;
  * over when each has answered or failed. Not thread-safe.
  */
 final class SeedRounds {
+  /** The reason of a failure at an address where no process listens. */
+  static final String NOT_LISTENING = "connection refused";
+
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int MAX_NAMED_SEEDS = 3;
 
@@ -112,6 +115,9 @@ final class SeedRounds {
     int more = failures.size() + open.size() - MAX_NAMED_SEEDS;
     return "no node answers at "
         + (seeds.isEmpty() ? "the seeds" : seeds)
-        + (more > 0 ? " or at %s other seeds".formatted(more) : "");
+        + (more > 0 ? " or at %s other seeds".formatted(more) : "")
+        + (open.isEmpty() && failures.stream().map(Failure::reason).allMatch(NOT_LISTENING::equals)
+            ? "; check that the node runs, and its address, which `cusinart up` and `cusinart node` print"
+            : "; check the address, the firewall, and that the certificate is of that cluster");
   }
 }

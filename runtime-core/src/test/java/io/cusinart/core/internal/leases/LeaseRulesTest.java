@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeState;
 import io.cusinart.core.TestSeed;
+import io.cusinart.core.events.MembershipDiff;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.internal.leases.LeaseMessage.View;
 import io.cusinart.core.membership.Suspicion;
@@ -128,6 +129,23 @@ class LeaseRulesTest {
     cluster.runFor(310);
 
     assertHolds(client);
+  }
+
+  @Test
+  void clientThatSaysGoodbyeIsReportedAsHavingLeft() {
+    LeaseSimulation.Client client = connect(false);
+    var diff = new MembershipDiff();
+    var kinds = new ArrayList<String>();
+    var _ =
+        second.nodes.onChange(
+            nodes -> diff.update(nodes, _ -> "").forEach(each -> kinds.add(each.kind())));
+
+    client.holder.leave();
+    cluster.runFor(0.1);
+
+    assertThat(kinds).endsWith("draining", "left");
+    assertThat(client.holder.hasLeft()).isTrue();
+    assertThat(cluster.listing(client)).isEmpty();
   }
 
   @Test

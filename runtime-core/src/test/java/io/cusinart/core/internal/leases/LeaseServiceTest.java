@@ -225,7 +225,7 @@ class LeaseServiceTest {
     gone.close();
     assertThat(connect("f", Optional.empty(), nobody).failure())
         .isInstanceOf(RuntimeFailure.Unavailable.class)
-        .hasMessageContaining("no node answers at " + nobody);
+        .hasMessageContaining("no node answers at " + nobody + " (connection refused); check that");
   }
 
   @Test
