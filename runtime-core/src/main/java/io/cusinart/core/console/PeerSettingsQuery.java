@@ -2,17 +2,14 @@ package io.cusinart.core.console;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.operator.NoReplyException;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorRequest;
-import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.transport.NegotiationFailure;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -47,19 +44,11 @@ public final class PeerSettingsQuery implements PeerSettingsClient {
   }
 
   private CompletableFuture<Reply> ask(NodeInfo node, OperatorRequest request) {
-    try {
-      return client
-          .ask(
-              NodeClient.resolve(HostPort.of(node.address())),
-              Optional.of(node.id()),
-              request,
-              REPLY_TIMEOUT)
-          .handle((reply, failed) ->
-              failed == null ? replyOf(node.id(), reply) : failed(node, request, failed))
-          .toCompletableFuture();
-    } catch (RuntimeFailure.Invalid unknown) {
-      return CompletableFuture.completedFuture(failed(node, request, unknown));
-    }
+    return client
+        .askListed(node, request, REPLY_TIMEOUT)
+        .handle((reply, failed) ->
+            failed == null ? replyOf(node.id(), reply) : failed(node, request, failed))
+        .toCompletableFuture();
   }
 
   private static Reply replyOf(NodeId node, OperatorReply reply) {

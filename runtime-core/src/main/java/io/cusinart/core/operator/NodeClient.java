@@ -1,9 +1,11 @@
 package io.cusinart.core.operator;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.Role;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.transport.ChannelListener;
@@ -58,16 +60,41 @@ public final class NodeClient {
       Optional<NodeId> expected,
       OperatorRequest request,
       Duration timeout) {
-    return streams
-        .negotiate(node, expected, OperatorCodec.MAGIC, NO_GREETING, this::channel)
-        .thenCompose(channel ->
-            channel
-                .request(OperatorMessage.of(request), timeout)
-                .exceptionally(failed -> {
-                  throw describe(NegotiationFailure.causeOf(failed));
-                })
-                .thenApply(NodeClient::replyOf)
-                .whenComplete((_, _) -> channel.close()));
+    return exchange(
+        streams.negotiate(node, expected, OperatorCodec.MAGIC, NO_GREETING, this::channel),
+        request,
+        timeout);
+  }
+
+  /**
+   * Sends a request like {@link #ask} to a node that this one lists. That may be a thin client,
+   * which is not reached at its address and whose certificate need not have the role of a node.
+   */
+  public CompletionStage<OperatorReply> askListed(
+      NodeInfo node, OperatorRequest request, Duration timeout) {
+    return exchange(
+        streams.negotiateWith(
+            PeerId.of(node),
+            HostPort.of(node.address()),
+            OperatorCodec.MAGIC,
+            NO_GREETING,
+            node.worker() ? this::channel : this::uncheckedChannel),
+        request,
+        timeout);
+  }
+
+  private static CompletionStage<OperatorReply> exchange(
+      CompletionStage<CommunicationChannel<OperatorMessage, OperatorMessage>> opened,
+      OperatorRequest request,
+      Duration timeout) {
+    return opened.thenCompose(channel ->
+        channel
+            .request(OperatorMessage.of(request), timeout)
+            .exceptionally(failed -> {
+              throw describe(NegotiationFailure.causeOf(failed));
+            })
+            .thenApply(NodeClient::replyOf)
+            .whenComplete((_, _) -> channel.close()));
   }
 
   /** Returns whether a connection to the node at this address is open. */
@@ -109,6 +136,11 @@ public final class NodeClient {
           "the certificate at this address belongs to %s, which is not a node"
               .formatted(notNode.get().described()));
     }
+    return uncheckedChannel(stream);
+  }
+
+  private CommunicationChannel<OperatorMessage, OperatorMessage> uncheckedChannel(
+      TransportStream stream) {
     return new CommunicationChannel<>(
         stream, OperatorCodec.OF_CLIENT, streams.settings().channel(), REPLIES_ONLY);
   }

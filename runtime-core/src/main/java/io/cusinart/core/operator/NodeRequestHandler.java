@@ -9,7 +9,6 @@ import io.cusinart.core.operator.OperatorReply.Explained;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
-import io.cusinart.core.settings.HostPort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -139,11 +138,7 @@ public final class NodeRequestHandler implements OperatorService.RequestHandler 
   private CompletionStage<OperatorReply> forward(TaskId task, NodeInfo submitter) {
     return context
         .client()
-        .ask(
-            NodeClient.resolve(HostPort.of(submitter.address())),
-            Optional.of(submitter.id()),
-            new OperatorRequest.Why(task, true),
-            SUBMITTER_TIMEOUT)
+        .askListed(submitter, new OperatorRequest.Why(task, true), SUBMITTER_TIMEOUT)
         .exceptionally(_ ->
             Explained.unknown(
                 task,

@@ -21,8 +21,8 @@ final class LeaseChannel implements LeaseLink {
   private static final int MAX_WAITING_FRAMES = 10_000;
 
   /** The parts that all lease streams of a node share. */
-  record Surroundings(StreamManager streams, LeaseThread thread, LeaseCodec codec) {
-    Surroundings(StreamManager streams) {
+  record LeaseTransport(StreamManager streams, LeaseThread thread, LeaseCodec codec) {
+    LeaseTransport(StreamManager streams) {
       this(streams, new LeaseThread(), new LeaseCodec());
     }
   }
@@ -34,17 +34,17 @@ final class LeaseChannel implements LeaseLink {
     void onClosed(LeaseChannel channel, CloseReason reason);
   }
 
-  private final Surroundings surroundings;
+  private final LeaseTransport transport;
   private final CommunicationChannel<RecordCodec.Encoded, LeaseMessage> channel;
   private final AtomicInteger waitingFrames = new AtomicInteger();
 
-  LeaseChannel(TransportStream stream, Surroundings surroundings, Receiver receiver) {
-    this.surroundings = surroundings;
+  LeaseChannel(TransportStream stream, LeaseTransport transport, Receiver receiver) {
+    this.transport = transport;
     this.channel =
         new CommunicationChannel<>(
             stream,
             LeaseCodec.FORMAT,
-            surroundings.streams().settings().channel(),
+            transport.streams().settings().channel(),
             new Forwarder(receiver));
   }
 
@@ -55,13 +55,13 @@ final class LeaseChannel implements LeaseLink {
 
   @Override
   public boolean send(LeaseMessage message) {
-    return channel.send(surroundings.codec().encode(message));
+    return channel.send(transport.codec().encode(message));
   }
 
   @Override
   public void sendLast(LeaseMessage message) {
     send(message);
-    surroundings.thread().after(LINGER, this::close);
+    transport.thread().after(LINGER, this::close);
   }
 
   @Override
@@ -81,7 +81,7 @@ final class LeaseChannel implements LeaseLink {
       if (waitingFrames.incrementAndGet() > MAX_WAITING_FRAMES) {
         throw new ProtocolFailure("a lease stream carries more messages than can be handled");
       }
-      surroundings
+      transport
           .thread()
           .execute(() -> {
             waitingFrames.decrementAndGet();
@@ -91,7 +91,7 @@ final class LeaseChannel implements LeaseLink {
 
     @Override
     public void onClosed(CloseReason reason) {
-      surroundings.thread().execute(() -> receiver.onClosed(LeaseChannel.this, reason));
+      transport.thread().execute(() -> receiver.onClosed(LeaseChannel.this, reason));
     }
   }
 }

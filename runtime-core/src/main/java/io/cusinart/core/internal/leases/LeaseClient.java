@@ -78,7 +78,7 @@ public final class LeaseClient {
 
   private final Candidate candidate;
   private final Parts parts;
-  private final LeaseChannel.Surroundings surroundings;
+  private final LeaseChannel.LeaseTransport transport;
   private final LeaseThread thread;
   private final LeaseHolder holder;
   private final CompletableFuture<Void> listed = new CompletableFuture<>();
@@ -99,8 +99,8 @@ public final class LeaseClient {
     this.candidate = candidate;
     this.parts = parts;
     this.cluster = candidate.cluster().orElse("");
-    this.surroundings = new LeaseChannel.Surroundings(parts.streams());
-    this.thread = surroundings.thread();
+    this.transport = new LeaseChannel.LeaseTransport(parts.streams());
+    this.thread = transport.thread();
     this.holder =
         new LeaseHolder(candidate, isDebugged(), parts.nodes(), System::nanoTime, new Effects());
   }
@@ -299,7 +299,7 @@ public final class LeaseClient {
 
     StreamListener listenTo(TransportStream opened) {
       identity = opened.peerIdentity();
-      var channel = new LeaseChannel(opened, surroundings, this);
+      var channel = new LeaseChannel(opened, transport, this);
       unclosed.add(channel);
       thread.execute(() -> stream.onOpened(channel));
       if (finished) {

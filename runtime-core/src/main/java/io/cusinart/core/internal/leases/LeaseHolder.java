@@ -82,7 +82,7 @@ final class LeaseHolder {
   private final RunningClock clock;
   private final ClientView view;
   private final Following following;
-  private final SeedRounds seeds = new SeedRounds();
+  private final SeedRounds seeds;
   private final Set<ClientStream> farewells = new HashSet<>();
   private Phase phase = Phase.STARTING;
   private String cluster;
@@ -108,6 +108,7 @@ final class LeaseHolder {
     this.clock = new RunningClock(nanoTime, TICK);
     this.view = new ClientView(candidate.self().incarnation(), nodes, clock);
     this.following = new Following(nodes);
+    this.seeds = new SeedRounds(clock);
     this.cluster = candidate.cluster().orElse("");
     this.renewedAtNanos = clock.nanoTime();
   }

@@ -49,7 +49,7 @@ public final class LeaseService implements AutoCloseable {
           RecordCodec.of(LeaseInquiries.Answer.class),
           new PeerProtocol.Limits(CALL_TIMEOUT, MAX_PENDING_CALLS, MAX_BYTES, MAX_BYTES));
 
-  private final LeaseChannel.Surroundings surroundings;
+  private final LeaseChannel.LeaseTransport transport;
   private final LeaseThread thread;
   private final NodeManager nodes;
   private final boolean shipping;
@@ -72,8 +72,8 @@ public final class LeaseService implements AutoCloseable {
       NodeManager nodes,
       Supplier<Duration> removeAfter,
       boolean shipping) {
-    this.surroundings = new LeaseChannel.Surroundings(streams);
-    this.thread = surroundings.thread();
+    this.transport = new LeaseChannel.LeaseTransport(streams);
+    this.thread = transport.thread();
     this.nodes = nodes;
     this.shipping = shipping;
     var terms = new LeaseTable.Terms(cluster, removeAfter, () -> streams.settings().maxAccepted());
@@ -175,7 +175,7 @@ public final class LeaseService implements AutoCloseable {
   private StreamListener accept(TransportStream stream, ByteBuf opening) {
     byte[] greeting = ByteBufUtil.getBytes(opening);
     var accepted = new AcceptedLease(stream);
-    var channel = new LeaseChannel(stream, surroundings, accepted);
+    var channel = new LeaseChannel(stream, transport, accepted);
     thread.execute(() -> accepted.admit(channel, greeting));
     return channel.listener();
   }
@@ -208,7 +208,7 @@ public final class LeaseService implements AutoCloseable {
       }
       client = Optional.of(request.client().incarnation());
       unregister =
-          surroundings
+          transport
                   .streams()
                   .reachInReverse(
                       PeerId.of(request.client()),
@@ -231,7 +231,7 @@ public final class LeaseService implements AutoCloseable {
           peer.mayBeClient(shipping)
               ? "the certificate of %s is not valid for the name %s".formatted(peer.name(), name)
               : "a client needs a certificate with the role node, or deploy on workers with code shipping";
-      surroundings
+      transport
           .streams()
           .audit()
           .refused(peer.described() + " at " + stream.peer(), "a lease", why);

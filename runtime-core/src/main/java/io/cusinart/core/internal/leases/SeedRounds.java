@@ -20,11 +20,24 @@ final class SeedRounds {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int MAX_NAMED_SEEDS = 3;
 
+  /** Longer than the attempts to connect take, so a seed that fails later has accepted one. */
+  private static final Duration SLOW_FAILURE = Duration.ofSeconds(4);
+
+  private static final int MAX_SLOW_ROUNDS = 4;
+
   private record Failure(String seed, Optional<Refused.Cause> cause, boolean old, String reason) {}
 
   private final List<ClientStream> open = new ArrayList<>();
   private final List<Failure> failures = new ArrayList<>();
+  private final RunningClock clock;
+  private long begunNanos;
   private boolean resolving;
+  private int rounds;
+  private boolean slow;
+
+  SeedRounds(RunningClock clock) {
+    this.clock = clock;
+  }
 
   /** Begins a round, whose seeds must then be resolved. Returns false if one is in progress. */
   boolean begin() {
@@ -32,12 +45,15 @@ final class SeedRounds {
       return false;
     }
     resolving = true;
+    rounds++;
+    slow = false;
     failures.clear();
     return true;
   }
 
   void onResolved(List<ClientStream> attempts) {
     resolving = false;
+    begunNanos = clock.nanoTime();
     open.addAll(attempts);
   }
 
@@ -73,12 +89,21 @@ final class SeedRounds {
   private void add(ClientStream stream, Failure failure) {
     if (open.remove(stream)) {
       failures.add(failure);
+      slow |= clock.nanoTime() - begunNanos >= SLOW_FAILURE.toNanos();
     }
   }
 
-  /** Returns whether a seed of the last round has asked the client to try again. */
+  /**
+   * Returns whether a seed of the last round has asked the client to try again, or seems to be
+   * overloaded, as when hundreds of clients connect at once.
+   */
   boolean isWorthRepeating() {
-    return failures.stream().noneMatch(Failure::old) && find(Refused.Cause.NOT_READY).isPresent();
+    boolean overloaded =
+        slow
+            && rounds < MAX_SLOW_ROUNDS
+            && failures.stream().allMatch(each -> each.cause().isEmpty());
+    return failures.stream().noneMatch(Failure::old)
+        && (overloaded || find(Refused.Cause.NOT_READY).isPresent());
   }
 
   /** Returns the most telling reason why the last round has not brought a lease. */

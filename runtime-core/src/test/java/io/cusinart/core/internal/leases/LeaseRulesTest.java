@@ -3,6 +3,7 @@ package io.cusinart.core.internal.leases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.events.MembershipDiff;
 import io.cusinart.core.facts.Fact;
@@ -146,6 +147,20 @@ class LeaseRulesTest {
     assertThat(kinds).endsWith("draining", "left");
     assertThat(client.holder.hasLeft()).isTrue();
     assertThat(cluster.listing(client)).isEmpty();
+  }
+
+  @Test
+  void seedThatIsSlowIsAskedAgainButOneThatRefusesIsNot() {
+    first.host.pause(Duration.ofSeconds(18));
+    second.host.kill();
+    LeaseSimulation.Client patient = cluster.startClient("c", false, "w0:1");
+    LeaseSimulation.Client refused = cluster.startClient("d", false, "w1:1");
+
+    cluster.runFor(0.1);
+    assertThat(refused.startFailure).containsInstanceOf(RuntimeFailure.Unavailable.class);
+    cluster.runFor(20);
+
+    assertThat(patient.listed).isTrue();
   }
 
   @Test
