@@ -72,13 +72,7 @@ final class SubmissionPath {
    * @param onFatalError receives an error after which the incarnation can no longer work
    */
   static SubmissionPath startThin(
-      NodeDependencies dependencies,
-      NodeManager nodes,
-      StreamManager streams,
-      NodeDiagnostics diagnostics,
-      NodeInfo self,
-      Consumer<Fact> publishFact,
-      Consumer<Error> onFatalError) {
+      RejoinState state, NodeInfo self, Consumer<Fact> publishFact, Consumer<Error> onFatalError) {
     var dispatcher = new ThreadPoolDispatcher("cusinart-submitter", onFatalError);
     var environment =
         new Environment(
@@ -88,7 +82,14 @@ final class SubmissionPath {
             _ -> true,
             Optional.empty(),
             publishFact);
-    var path = new SubmissionPath(dependencies, nodes, streams, diagnostics, self, environment);
+    var path =
+        new SubmissionPath(
+            state.dependencies(),
+            state.nodes(),
+            state.streams(),
+            state.diagnostics(),
+            self,
+            environment);
     path.cleanups.add(dispatcher::close);
     return path;
   }

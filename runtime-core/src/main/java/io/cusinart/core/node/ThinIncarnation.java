@@ -54,15 +54,7 @@ final class ThinIncarnation implements Incarnation {
   private ThinIncarnation(RejoinState state) {
     this.state = state;
     this.self = state.describeSelf(randomIncarnation(), NodeState.UP);
-    this.path =
-        SubmissionPath.startThin(
-            state.dependencies(),
-            state.nodes(),
-            state.streams(),
-            state.diagnostics(),
-            self,
-            this::publish,
-            this::onFatalError);
+    this.path = SubmissionPath.startThin(state, self, this::publish, this::onFatalError);
   }
 
   /** Zero stands for no incarnation. */
