@@ -3,7 +3,7 @@ package io.cusinart.benchmarks.clients;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.tools.ToolProvider;
@@ -79,7 +79,7 @@ record HelloProgram(Path source, Path classes) {
     };
     if (ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments) != 0) {
       throw new MeasurementFailure(
-          "%s does not compile: %s".formatted(source, errors.toString(Charset.defaultCharset())));
+          "%s does not compile: %s".formatted(source, errors.toString(StandardCharsets.UTF_8)));
     }
     return new HelloProgram(source, classes);
   }

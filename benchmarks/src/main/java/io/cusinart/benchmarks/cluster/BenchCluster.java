@@ -6,6 +6,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
@@ -119,9 +120,9 @@ public final class BenchCluster implements AutoCloseable {
     return client;
   }
 
-  /** Connects a further client, with the same certificate. The caller closes it. Blocks. */
-  public Cusinart connect() {
-    return Cusinart.connect(ClusterConfig.settings(config).withName(CLIENT).withSeeds(addresses()));
+  /** Returns the settings of further clients, which use the same certificate. */
+  public NodeSettings clientSettings() {
+    return ClusterConfig.settings(config).withName(CLIENT).withSeeds(addresses());
   }
 
   /** Returns the process ids of this JVM and of all live workers. */

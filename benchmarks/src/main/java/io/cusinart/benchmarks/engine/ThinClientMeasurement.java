@@ -13,6 +13,7 @@ import io.cusinart.benchmarks.measure.Column;
 import io.cusinart.benchmarks.peers.BenchmarkedSystem;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.membership.ClusterMembership;
+import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,10 +43,12 @@ public final class ThinClientMeasurement {
   private final BenchCluster cluster;
   private final ClientsReport report;
   private final ClusterMembership membership;
+  private final NodeSettings settings;
 
   private ThinClientMeasurement(BenchCluster cluster, ClientsReport report) {
     this.cluster = cluster;
     this.report = report;
+    this.settings = cluster.clientSettings();
     this.membership = (ClusterMembership) cluster.client().services().membership();
   }
 
@@ -61,7 +64,7 @@ public final class ThinClientMeasurement {
   }
 
   private Cusinart connectThin() {
-    Cusinart client = cluster.connect();
+    Cusinart client = Cusinart.connect(settings);
     if (!((ClusterMembership) client.services().membership()).isThin(client.self().incarnation())) {
       client.close();
       throw new MeasurementFailure("a client has joined as a member; is cusinart.client.join on?");
