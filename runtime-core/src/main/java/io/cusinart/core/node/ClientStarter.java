@@ -123,7 +123,6 @@ final class ClientStarter implements IncarnationStarter {
       return Optional.empty();
     }
     NodeSettings settings = state.settings();
-    state.dropMember();
     relay.close();
     relay = state.streams().relayThrough(relaysOf(settings.seeds()));
     state
@@ -177,6 +176,8 @@ final class ClientStarter implements IncarnationStarter {
       state.detachIncarnation();
       throw failed;
     }
+    // Not earlier, because it knows the members through which a member could rejoin.
+    state.dropMember();
     state.adoptNames(started.cluster(), settings.name());
     joined = true;
     return started;
