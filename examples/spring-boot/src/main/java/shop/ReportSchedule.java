@@ -21,7 +21,8 @@ class ReportSchedule {
   // tag::schedule
   @Scheduled(cron = "*/10 * * * * *")
   void writeReport() {
-    long period = Instant.now().getEpochSecond() / 10;
+    // A timer may fire slightly early.
+    long period = Instant.now().plusSeconds(1).getEpochSecond() / 10;
     DistributedComputation<Long, String> report =
         (number, task) -> task.service(Invoices.class).report(number);
     Options once = Options.DEFAULT.withDelivery(Delivery.effectivelyOnce("report/" + period));
