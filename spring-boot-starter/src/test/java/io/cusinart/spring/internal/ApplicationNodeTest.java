@@ -34,7 +34,10 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.MDC;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -85,7 +88,8 @@ final class ApplicationNodeTest {
   }
 
   @SpringBootConfiguration(proxyBeanMethods = false)
-  @EnableAutoConfiguration
+  @AutoConfigurationPackage
+  @ImportAutoConfiguration(CusinartAutoConfiguration.class)
   static final class Application {
 
     @Bean
@@ -142,6 +146,13 @@ final class ApplicationNodeTest {
     return engine
         .submit((Integer n, TaskContext task) -> n * task.service(Prices.class).factor(), article)
         .join();
+  }
+
+  /** The application imports only the starter, because the class path has parts of two Boots. */
+  @Test
+  void bootFindsTheAutoConfiguration() {
+    assertThat(ImportCandidates.load(AutoConfiguration.class, null))
+        .contains(CusinartAutoConfiguration.class.getName());
   }
 
   @Test

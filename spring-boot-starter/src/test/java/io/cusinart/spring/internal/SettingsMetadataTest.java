@@ -1,5 +1,6 @@
 package io.cusinart.spring.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -55,9 +56,10 @@ final class SettingsMetadataTest {
     assertThat(properties).containsKeys("cusinart.spring.enabled", "cusinart.results.max-result");
     assertThat(properties.keySet()).containsAll(OTHER_DEFAULTS.keySet());
     assertThat(json.readTree(generated).get("properties")).hasSize(properties.size());
-    assertThat(Files.readAllLines(FILE))
-        .as("%s; -Dsettings.write=true updates it", FILE)
-        .containsExactlyElementsOf(generated.lines().toList());
+    assertThat(FILE)
+        .as("-Dsettings.write=true updates the file")
+        .usingCharset(UTF_8)
+        .hasContent(generated);
   }
 
   private void add(Path module, Map<String, ObjectNode> properties) {
