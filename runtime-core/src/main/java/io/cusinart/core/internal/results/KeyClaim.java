@@ -31,7 +31,6 @@ final class KeyClaim {
   private final Membership membership;
   private final TaskContext task;
   private final String key;
-  private final @Nullable CallingBody body = BodyThreads.caller();
   private final Claimant self;
 
   /** The latest request, unless it is known that this attempt has no claim. */
@@ -42,6 +41,7 @@ final class KeyClaim {
     this.membership = membership;
     this.task = task;
     this.key = key;
+    CallingBody body = BodyThreads.caller();
     this.self =
         new Claimant(
             membership.now().self().incarnation(),
@@ -63,7 +63,11 @@ final class KeyClaim {
       if (holder == null) {
         return Optional.ofNullable(state.result());
       }
-      Next next = self.supersedes(holder) ? Next.REPLACE_HOLDER : awaitWithoutSlot(holder);
+      // The holder may need the slot for its nested tasks.
+      Next next =
+          self.supersedes(holder)
+              ? Next.REPLACE_HOLDER
+              : KeyedComputation.withoutSlot(() -> await(holder));
       if (next == Next.RUN_WITHOUT_CLAIM) {
         return Optional.empty();
       }
@@ -87,19 +91,6 @@ final class KeyClaim {
 
   private Duration lease() {
     return remaining().plus(LEASE_MARGIN);
-  }
-
-  /** Lets other tasks run during the wait, among them the nested tasks of the holder. */
-  private Next awaitWithoutSlot(Claimant holder) {
-    if (body == null) {
-      return await(holder);
-    }
-    body.releaseSlot();
-    try {
-      return await(holder);
-    } finally {
-      body.reclaimSlot();
-    }
   }
 
   private Next await(Claimant holder) {

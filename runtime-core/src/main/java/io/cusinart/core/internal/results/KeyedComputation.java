@@ -7,6 +7,8 @@ import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.TaskContext;
+import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.ReusedResult;
 import io.cusinart.core.internal.exit.ExitTrap;
 import io.cusinart.core.serialization.DelegatingComputation;
@@ -104,7 +106,11 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     try {
       byte[] own = node.objects().encode(result);
       Duration timeToLive = timeToLive(node.config());
-      byte[] winner = withRetries(task, () -> store.putIfAbsent(keyed.key(), own, timeToLive));
+      // Other tasks claim their keys meanwhile, so that a job does not wait for two writes per
+      // input.
+      byte[] winner =
+          withoutSlot(
+              () -> withRetries(task, () -> store.putIfAbsent(keyed.key(), own, timeToLive)));
       claim.ifPresent(KeyClaim::onStored);
       return Arrays.equals(own, winner) ? result : decode(node, keyed.key(), winner);
     } catch (RuntimeFailure failed) {
@@ -123,6 +129,20 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
       throw new RuntimeFailure.Invalid(
           "its stored result cannot be read (%s); if the result's class has changed, use another key than [%s], or run `cusinart results delete`"
               .formatted(unreadable.getMessage(), key));
+    }
+  }
+
+  /** Lets the worker run other tasks during a wait of the calling task. */
+  static <T> T withoutSlot(Supplier<T> wait) {
+    CallingBody caller = BodyThreads.caller();
+    if (caller == null) {
+      return wait.get();
+    }
+    caller.releaseSlot();
+    try {
+      return wait.get();
+    } finally {
+      caller.reclaimSlot();
     }
   }
 
