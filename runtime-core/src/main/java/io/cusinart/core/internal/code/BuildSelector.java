@@ -33,6 +33,9 @@ public final class BuildSelector {
 
   private static final int MAX_ATTEMPTS = 3;
 
+  /** A low limit for shipped builds must not keep a worker from reading its own class folders. */
+  private static final long MIN_OWN_FOLDER_LIMIT = 64L << 20;
+
   /**
    * The collaborators of a selector.
    *
@@ -60,7 +63,9 @@ public final class BuildSelector {
   /** Starts the selector of a worker with this class path. */
   public BuildSelector(Parts parts, ClassPath classPath) {
     this.parts = parts;
-    this.own = new LocalBuild(classPath, parts.settings().maxBuildBytes(), false);
+    this.own =
+        new LocalBuild(
+            classPath, Math.max(parts.settings().maxBuildBytes(), MIN_OWN_FOLDER_LIMIT), false);
     this.relay = new BuildRelay(parts.loader());
     this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onRequest);
     parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isRetired));
