@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NodeState;
+import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.api.Target;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.NodeHooks;
@@ -74,7 +76,8 @@ final class BackgroundJoinTest {
     assertThat(node.self().state()).isEqualTo(NodeState.DOWN);
     assertThat(runTask(node)).isInstanceOf(Outcome.Rejected.class);
     assertThatThrownBy(() -> node.engine().mapAll(new NodeName(), List.of(1, 2)))
-        .isInstanceOf(RuntimeFailure.class);
+        .isInstanceOf(RuntimeFailure.class)
+        .hasMessageContaining("not connected to its cluster");
     assertThat(blockingChecks(node)).isNotEmpty();
   }
 
@@ -118,8 +121,8 @@ final class BackgroundJoinTest {
       try (Cusinart seed = startSeed("seed", port)) {
         awaitReady(early, "seed");
         awaitReady(seed, "early");
-        assertThat(Stages.join(seed.engine().broadcast(new NodeName(), 0).get(early.self().id())))
-            .isEqualTo("early");
+        Options there = Options.DEFAULT.withTarget(Target.node("early"));
+        assertThat(seed.engine().submit(new NodeName(), 0, there).join()).isEqualTo("early");
       }
     }
   }
