@@ -47,6 +47,7 @@ nav:
       - docs/guide/edit-and-run.md
       - docs/guide/library.md
       - docs/guide/applications.md
+      - docs/guide/spring-boot.md
       - docs/comparison.md
       - docs/glossary.md
   - Programs:
