@@ -99,9 +99,12 @@ final class SettingsTest {
     return REFERENCE.entrySet().stream().map(Map.Entry::getKey).sorted();
   }
 
-  /** Omits the keys that the host of plugins, code shipping and the block store read. */
+  /** Omits the keys that are read from the configuration by the parts that use them. */
   static Stream<String> keysOfRecords() {
-    return keys().filter(key -> !key.matches("cusinart\\.(node\\.services|(code|shared)\\..*)"));
+    return keys()
+        .filter(key ->
+            !key.matches(
+                "cusinart\\.(node\\.(services|wait-for-cluster)|serialization\\.exceptions|(client|code|shared)\\..*)"));
   }
 
   static Stream<String> keysOfSharedResults() {
