@@ -36,7 +36,8 @@ metadata:
   name: shop
 spec:
   replicas: 3
-  # A new replica serves before an old one stops.
+  # A new replica serves, and has time to copy stored results, before an old one stops.
+  minReadySeconds: 10
   strategy:
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
   selector:
