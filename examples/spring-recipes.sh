@@ -121,7 +121,11 @@ recipe_spring_client() {
   copy_example spring-boot
   sed -i 's/task.service(Invoices.class)/new Invoices()/' src/main/java/shop/*.java
   maven package
-  start_shop -jar target/shop.jar --cusinart.node.worker=false
+  # The first start chooses the ports, which later starts keep.
+  start_server "nodes are up" "$root/cusinart" up --nodes 2 --no-dashboard
+  stop_server
+  start_shop -jar target/shop.jar --cusinart.node.worker=false \
+    "--cusinart.node.seeds=$(awk '/^node-1 is up/ { print $5 }' server.log)"
   for _ in 1 2; do
     expect_page /actuator/health '"cusinart":\{"status":"DOWN".* 503' 120
     start_server "nodes are up" "$root/cusinart" up --nodes 2 --no-dashboard

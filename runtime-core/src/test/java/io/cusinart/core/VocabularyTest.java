@@ -35,6 +35,9 @@ final class VocabularyTest {
   /** Samples have a package each, as small as it may be. */
   private static final String SAMPLES = "io.cusinart.samples.";
 
+  /** The package of the smallest example project. */
+  private static final String EXAMPLE = "app";
+
   /** Packages whose only type is API: programs import it from there. */
   private static final Set<String> PACKAGES_OF_ONE_API_TYPE =
       Set.of(
@@ -129,7 +132,7 @@ final class VocabularyTest {
         .filter(each -> each.getValue() == 1)
         .map(each -> each.getKey())
         .filter(name -> !PACKAGES_OF_ONE_API_TYPE.contains(name))
-        .filter(name -> !name.startsWith(SAMPLES))
+        .filter(name -> !name.startsWith(SAMPLES) && !name.equals(EXAMPLE))
         .toList();
   }
 
