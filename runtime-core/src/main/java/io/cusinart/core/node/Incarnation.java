@@ -62,6 +62,9 @@ interface Incarnation {
   /** Leaves the cluster without waiting for tasks. Does not block. */
   void terminate();
 
+  /** Makes a later {@link #terminate} end without waiting for the last replies of other nodes. */
+  default void skipLastReplies() {}
+
   /** Ends the incarnation within seconds, even if its threads have failed. Does not block. */
   void abort();
 

@@ -41,10 +41,14 @@ final class MemberIncarnation implements Incarnation {
    */
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(3);
 
+  /** Replaces {@link #TERMINATION_TIMEOUT} if the whole cluster is closed. */
+  private static final Duration SHORT_TERMINATION_TIMEOUT = Duration.ofMillis(100);
+
   private static final Duration FAILED_START_TIMEOUT = Duration.ofSeconds(15);
 
   private final ActorSystem<NodeGuardian.Command> system;
   private final Components components;
+  private final CompletionStage<Void> stopped;
   private final CompletionStage<Void> ended;
   private volatile boolean draining;
   private volatile boolean terminating;
@@ -52,7 +56,9 @@ final class MemberIncarnation implements Incarnation {
   private MemberIncarnation(
       ActorSystem<NodeGuardian.Command> system,
       Components components,
+      CompletionStage<Void> stopped,
       CompletionStage<Void> ended) {
+    this.stopped = stopped;
     this.system = system;
     this.components = components;
     this.ended = ended;
@@ -81,7 +87,7 @@ final class MemberIncarnation implements Incarnation {
               timeouts,
               () -> Cluster.get(system).state().members().size() > 1);
       requireFreeName(Cluster.get(system), components.self());
-      return new MemberIncarnation(system, components, ended);
+      return new MemberIncarnation(system, components, progress.stopped(), ended);
     } catch (RuntimeException | Error failed) {
       terminateFailedStart(system, ended);
       throw failed;
@@ -320,6 +326,15 @@ final class MemberIncarnation implements Incarnation {
   }
 
   /** Terminates the actor system without waiting for tasks. Does not block. */
+  @Override
+  public void skipLastReplies() {
+    CompletableFuture<Void> end = ended.toCompletableFuture();
+    var _ =
+        stopped.thenApply(_ ->
+            end.completeOnTimeout(
+                null, SHORT_TERMINATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
   @Override
   public void terminate() {
     terminating = true;

@@ -87,7 +87,6 @@ final class MemberStarter implements IncarnationStarter {
                       settings.withHost(address.settings().host()),
                       dependencies.identity(),
                       streams.advertised().getPort())));
-      config = NodeConfig.forMode(config, dependencies.registries().plugins().mode());
       ActorSystem<NodeGuardian.Command> system =
           ActorSystem.create(
               NodeGuardian.create(

@@ -3,13 +3,11 @@ package io.cusinart.core.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.artery.ArteryTls;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.monitoring.NodeVersion;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.security.TlsIdentity;
-import io.cusinart.core.services.PluginOptions;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.SubmissionSettings;
@@ -64,18 +62,6 @@ final class NodeConfig {
         .withFallback(
             ClassPathCheck.requireReference(Thread.currentThread().getContextClassLoader()))
         .resolve();
-  }
-
-  /**
-   * Adapts a configuration to a local cluster, whose nodes close one after the other. Each waits
-   * for the last replies of the others, including the one that has just stopped.
-   */
-  static Config forMode(Config config, PluginOptions.Mode mode) {
-    return mode == PluginOptions.Mode.LOCAL
-        ? config.withValue(
-            "pekko.remote.artery.advanced.shutdown-flush-timeout",
-            ConfigValueFactory.fromAnyRef("100ms"))
-        : config;
   }
 
   private static List<String> roles(NodeSettings settings, int port) {

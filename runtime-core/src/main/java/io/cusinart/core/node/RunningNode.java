@@ -451,6 +451,14 @@ public final class RunningNode implements AutoCloseable {
         });
   }
 
+  /**
+   * Makes {@link #close()} return before the other nodes have confirmed this node's last messages.
+   * Its actor system then waits for that in the background, for up to a second.
+   */
+  public void skipLastReplies() {
+    current.skipLastReplies();
+  }
+
   /** Makes the cluster remove the current incarnation. Does not block. */
   public void down() {
     current.down();

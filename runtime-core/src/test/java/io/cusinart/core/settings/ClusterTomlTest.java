@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.internal.blocks.BlockSettings;
+import io.cusinart.core.internal.exceptions.ListedExceptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -30,9 +31,11 @@ final class ClusterTomlTest {
   }
 
   static Collection<String> keys() {
-    // The host of plugins, code shipping and the block store read these keys.
+    // These keys are read from the configuration by the parts that use them.
     return OtherValues.keys().stream()
-        .filter(key -> !key.matches("node\\.services|(code|shared)\\..*"))
+        .filter(key ->
+            !key.matches(
+                "node\\.(services|wait-for-cluster)|serialization\\.exceptions|(client|code|shared)\\..*"))
         .toList();
   }
 
@@ -47,6 +50,19 @@ final class ClusterTomlTest {
     assertThat(settings(text))
         .isEqualTo(
             NodeSettings.from(ConfigFactory.parseString(hocon).withFallback(ConfigFactory.load())));
+  }
+
+  @Test
+  void keysOfClientsAndExceptionsCanBeSetInAClusterToml() {
+    var file =
+        ClusterToml.parse(
+            "cluster.toml",
+            "client.join = true\nnode.wait-for-cluster = false\nserialization.exceptions = [\"shop.*\"]\n");
+
+    assertThat(file.settings()).isEqualTo(DEFAULTS);
+    assertThat(file.values().getBoolean("cusinart.client.join")).isTrue();
+    assertThat(file.values().getBoolean("cusinart.node.wait-for-cluster")).isFalse();
+    assertThat(file.of(ListedExceptions::from)).containsExactly("shop.*");
   }
 
   @Test
