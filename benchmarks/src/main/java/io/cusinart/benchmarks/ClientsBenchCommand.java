@@ -38,6 +38,13 @@ final class ClientsBenchCommand implements Callable<Integer> {
   private int clients;
 
   @Option(
+      names = "--arrivals",
+      defaultValue = "2",
+      description =
+          "Clients that connect at the same time, 1 to 1000. They share this machine's cores with the workers. Default: ${DEFAULT-VALUE}.")
+  private int arrivals;
+
+  @Option(
       names = "--results",
       paramLabel = "DIR",
       description = "Where the results are written, or none. Default: benchmarks/results.")
@@ -49,6 +56,7 @@ final class ClientsBenchCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException, IOException {
     BenchPlan.checkRange("--rounds", rounds, 1, 100);
     BenchPlan.checkRange("--clients", clients, 1, 1_000);
+    BenchPlan.checkRange("--arrivals", arrivals, 1, 1_000);
     var lines =
         new ArrayList<>(
             List.of("# bench clients --rounds %s --clients %s".formatted(rounds, clients), ""));
@@ -57,7 +65,7 @@ final class ClientsBenchCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     var report = new ClientsReport(err::println);
     ConnectMeasurement.run(ResultsFile.home(), rounds, report, err::println);
-    ThinClientMeasurement.run(rounds, THROUGHPUT_LENGTH, clients, report);
+    ThinClientMeasurement.run(rounds, THROUGHPUT_LENGTH, clients, arrivals, report);
     lines.addAll(report.lines());
     lines.forEach(spec.commandLine().getOut()::println);
     if (!ResultsFile.NONE.equals(directory)) {

@@ -37,27 +37,31 @@ public final class ThinClientMeasurement {
   private static final int IN_FLIGHT = 1_024;
   private static final int WARM_UP_ROUNDS = 3;
 
-  /** The number of clients that connect or close at the same time. */
-  private static final int ARRIVALS = 20;
-
   private final BenchCluster cluster;
   private final ClientsReport report;
   private final ClusterMembership membership;
   private final NodeSettings settings;
+  private final int arrivals;
 
-  private ThinClientMeasurement(BenchCluster cluster, ClientsReport report) {
+  private ThinClientMeasurement(BenchCluster cluster, int arrivals, ClientsReport report) {
+    this.arrivals = arrivals;
     this.cluster = cluster;
     this.report = report;
     this.settings = cluster.clientSettings();
     this.membership = (ClusterMembership) cluster.client().services().membership();
   }
 
-  /** Measures on a new cluster. Blocks. */
-  public static void run(int rounds, Duration length, int clients, ClientsReport report)
+  /**
+   * Measures on a new cluster. Blocks.
+   *
+   * @param arrivals the number of clients that connect or close at the same time
+   */
+  public static void run(
+      int rounds, Duration length, int clients, int arrivals, ClientsReport report)
       throws InterruptedException {
     try (var cluster =
         BenchCluster.start(Column.TLS, WORKERS, BenchmarkedSystem.EMBEDDED.jvmArgs())) {
-      var measurement = new ThinClientMeasurement(cluster, report);
+      var measurement = new ThinClientMeasurement(cluster, arrivals, report);
       measurement.measureThroughput(rounds, length);
       measurement.measureManyClients(clients);
     }
@@ -112,7 +116,7 @@ public final class ThinClientMeasurement {
         String connecting =
             inParallel(Collections.nCopies(count, 0), _ -> clients.add(connectThin()));
         report.add("connected at once with one certificate", clients.size() + " of " + count);
-        report.add("seconds to connect all, " + ARRIVALS + " at a time", connecting);
+        report.add("seconds to connect all, " + arrivals + " at a time", connecting);
         runTasks(List.copyOf(clients));
       } finally {
         report.add("seconds to close all", inParallel(List.copyOf(clients), Cusinart::close));
@@ -147,7 +151,7 @@ public final class ThinClientMeasurement {
   private <T> String inParallel(List<T> items, Consumer<T> action) {
     long startNanos = System.nanoTime();
     Queue<String> failures = new ConcurrentLinkedQueue<>();
-    try (ExecutorService threads = Executors.newFixedThreadPool(ARRIVALS)) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(arrivals)) {
       for (T item : items) {
         threads.execute(() -> {
           try {
