@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -87,9 +88,17 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
 
   /** Adds a TLS handler to the end of the pipeline, if the node has an identity. */
   void addTls(Channel channel, boolean accepted, Duration timeout) {
+    addTls(channel, accepted, timeout, Handshakes.executorFor(channel));
+  }
+
+  /** Adds a TLS handler whose handshake runs on this executor. */
+  void addTls(Channel channel, boolean accepted, Duration timeout, Executor steps) {
     if (identity != null) {
-      var handler = new SslHandler(engine(identity, channel, accepted));
-      handler.setHandshakeTimeoutMillis(timeout.toMillis());
+      SSLEngine engine = engine(identity, channel, accepted);
+      SslHandler handler =
+          accepted
+              ? Handshakes.forServer(engine, steps, channel, timeout)
+              : Handshakes.forClient(engine, steps, timeout);
       handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MILLIS);
       channel.pipeline().addLast(handler);
     }

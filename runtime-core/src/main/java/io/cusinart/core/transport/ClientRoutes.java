@@ -137,8 +137,14 @@ final class ClientRoutes {
   }
 
   private CompletableFuture<RouteSearch.Found> search(PeerId node, HostPort advertised) {
+    Choice last = choices.get(node.incarnation());
+    var destination =
+        new RouteSearch.Destination(node, advertised, last != null && last.isAdvertised());
     return new RouteSearch(
-            parts, node, entriesTo(node, advertised), found -> remember(node, advertised, found))
+            parts,
+            destination,
+            entriesTo(node, advertised),
+            found -> remember(node, advertised, found))
         .start();
   }
 

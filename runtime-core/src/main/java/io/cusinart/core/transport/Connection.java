@@ -344,6 +344,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void checkKeepAlive() {
     keepAlive.discountOwnPause(System.nanoTime());
     scheduleKeepAlive();
+    if (tls != null && !tls.handshakeFuture().isDone()) {
+      // The handshake has its own timeout.
+      keepAlive.onRead(System.nanoTime());
+      keepAlive.streamChanged(System.nanoTime());
+      return;
+    }
     boolean unused = pool != null && stream.isFree();
     switch (keepAlive.check(System.nanoTime(), stream.isEnding(), unused)) {
       case KeepAlivePolicy.Action.Wait() -> {}

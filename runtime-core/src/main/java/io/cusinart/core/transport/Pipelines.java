@@ -38,7 +38,10 @@ final class Pipelines {
 
   /** Initializes a new socket, as an inbound connection if {@code pool} is null. */
   void initialize(Channel channel, @Nullable ConnectionPool pool) {
-    bootstraps.addTls(channel, pool == null, times().negotiateTimeout());
+    // Thin clients may arrive in bursts. A member's pool must soon try a restarted peer again.
+    boolean thin = pool != null && !longestPause.isZero();
+    Duration timeout = times().negotiateTimeout();
+    bootstraps.addTls(channel, pool == null, thin ? Handshakes.patient(timeout) : timeout);
     var _ = addConnection(channel, pool);
   }
 
@@ -65,10 +68,15 @@ final class Pipelines {
    * @param asServer whether the other end starts the handshake
    */
   CompletableFuture<RawSocket> secure(RawSocket socket, boolean asServer) {
+    return secure(socket, asServer, times().negotiateTimeout());
+  }
+
+  /** Like {@link #secure(RawSocket, boolean)}, with another timeout. */
+  CompletableFuture<RawSocket> secure(RawSocket socket, boolean asServer, Duration timeout) {
     var ready = new CompletableFuture<RawSocket>();
     return socket
         .attach(channel -> {
-          bootstraps.addTls(channel, asServer, times().negotiateTimeout());
+          bootstraps.addTls(channel, asServer, timeout);
           var inner = new RawSocket(channel);
           ChannelBootstraps.whenReady(channel, failed -> complete(ready, inner, failed));
           return inner;

@@ -35,7 +35,15 @@ final class RouteSearch {
    */
   record Found(RawSocket socket, HostPort entry, boolean relayed) {}
 
+  /**
+   * The wanted node.
+   *
+   * @param wasDirect whether it was last reached at its advertised address
+   */
+  record Destination(PeerId node, HostPort advertised, boolean wasDirect) {}
+
   private final ClientRoutes.Parts parts;
+  private final Destination destination;
   private final PeerId wanted;
   private final Consumer<Found> onFound;
   private final CompletableFuture<Found> result = new CompletableFuture<>();
@@ -52,11 +60,12 @@ final class RouteSearch {
    */
   RouteSearch(
       ClientRoutes.Parts parts,
-      PeerId wanted,
+      Destination destination,
       Collection<HostPort> entries,
       Consumer<Found> onFound) {
     this.parts = parts;
-    this.wanted = wanted;
+    this.destination = destination;
+    this.wanted = destination.node();
     this.untried = new ArrayDeque<>(entries);
     this.onFound = onFound;
   }
@@ -67,7 +76,7 @@ final class RouteSearch {
    * this node connects to may be a forwarded port, whose refusal says nothing about the node.
    */
   CompletableFuture<Found> start() {
-    Duration timeout = parts.pipelines().times().negotiateTimeout();
+    Duration timeout = Handshakes.patient(parts.pipelines().times().negotiateTimeout());
     after(timeout, result, () -> giveUp("no answer within " + timeout.toMillis() + " ms"));
     tryNext();
     return result;
@@ -96,7 +105,7 @@ final class RouteSearch {
     after(
         CONNECT_DELAY,
         answered,
-        () -> after(opened.isDone() ? ANSWER_DELAY : Duration.ZERO, answered, this::tryNext));
+        () -> after(opened.isDone() ? answerDelay(entry) : Duration.ZERO, answered, this::tryNext));
     var _ =
         answered.whenComplete((_, failed) -> {
           synchronized (this) {
@@ -109,16 +118,29 @@ final class RouteSearch {
         });
   }
 
+  /** A node that is known to be at this address is only slow, and a relay would add to its load. */
+  private Duration answerDelay(HostPort entry) {
+    return destination.wasDirect() && entry.equals(destination.advertised())
+        ? timeoutAt(entry)
+        : ANSWER_DELAY;
+  }
+
+  /** Any other address may be that of a load balancer, where a new attempt reaches another node. */
+  private Duration timeoutAt(HostPort entry) {
+    Duration timeout = parts.pipelines().times().negotiateTimeout();
+    return entry.equals(destination.advertised()) ? Handshakes.patient(timeout) : timeout;
+  }
+
   private CompletableFuture<Void> ask(HostPort entry, RawSocket plain) {
     CompletableFuture<Void> answered =
         parts
             .pipelines()
-            .secure(plain, false)
+            .secure(plain, false, timeoutAt(entry))
             .thenCompose(socket ->
                 socket
                     .request(RelayService.MAGIC, wanted.incarnation())
                     .thenAccept(outcome -> onAnswer(entry, socket, outcome)));
-    after(parts.pipelines().times().negotiateTimeout(), answered, plain::close);
+    after(timeoutAt(entry), answered, plain::close);
     return answered.whenComplete((_, failed) -> {
       if (failed != null) {
         plain.close();

@@ -41,7 +41,7 @@ final class TlsFuzzTest {
   private void feed(byte[] input) throws SSLException {
     var owner = new RejectingOwner();
     var channel = new EmbeddedChannel();
-    new ChannelBootstraps(identity).addTls(channel, true, Duration.ofSeconds(5));
+    new ChannelBootstraps(identity).addTls(channel, true, Duration.ofSeconds(5), Runnable::run);
     channel.pipeline().addLast(new FrameDecoder(true), new Connection(owner, Peers.pool(), null));
     channel.pipeline().fireChannelActive();
     channel.writeInbound(channel.alloc().directBuffer().writeBytes(input));

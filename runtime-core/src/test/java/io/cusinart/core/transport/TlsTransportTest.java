@@ -15,6 +15,8 @@ import io.cusinart.core.settings.PoolSettings;
 import io.cusinart.core.settings.TransportSettings;
 import io.cusinart.core.transport.Peers.RecordingListener;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -359,6 +361,32 @@ final class TlsTransportTest {
       assertThat(late.getSession().getPeerCertificates()[0]).isEqualTo(next.certificate());
     }
     assertEchoes(resultOf(open(client("later"), "server")));
+  }
+
+  /** Turns red (the connection is closed as idle) when keep-alives run during the handshake. */
+  @Test
+  void slowHandshakeIsEndedOnlyByItsOwnTimeout() throws IOException {
+    Duration brief = Duration.ofMillis(50);
+    var pool =
+        new PoolSettings(
+            2, TIMEOUT, 1, Duration.ofMillis(777), brief, brief, brief.multipliedBy(2));
+    var client = StreamManager.start(Peers.settings(pool), "127.0.0.1", serverIdentity);
+    started.add(client);
+    try (var silent = new ServerSocket(0, 1, server.address().getAddress())) {
+      var opened =
+          client.negotiate(
+              (InetSocketAddress) silent.getLocalSocketAddress(),
+              Optional.empty(),
+              MAGIC,
+              new byte[0],
+              stream -> Peers.channel(stream, new RecordingListener()));
+
+      assertThat(opened)
+          .failsWithin(TIMEOUT)
+          .withThrowableThat()
+          .havingRootCause()
+          .withMessageMatching(".* 777 ?ms.*");
+    }
   }
 
   @Test
