@@ -74,6 +74,8 @@ final class DistributionIT {
     String prometheus = startPrometheus(logLine.group(1));
     String node = server.awaitOutput("node a is up at (\\S+),").group(1);
     installation.cusinart(NO_CACHE, COUNT_PRIMES + " --at " + node).awaitExit(0);
+    // Starts replicated state, which has a panel too.
+    installation.cusinart(NO_CACHE, "state list --at " + node).awaitExit(0);
     assertThat(installation.cusinart(NO_CACHE, "status --at " + node).awaitExit(0))
         .contains("1 of 1 workers", "shards of kvs");
 
