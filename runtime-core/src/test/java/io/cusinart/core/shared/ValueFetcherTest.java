@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class ValueFetcherTest {
   private static final PeerId FIRST = new PeerId(new NodeId("c"), 1);
   private static final PeerId SECOND = new PeerId(new NodeId("c"), 2);
-  private static final RuntimeFailure UNKNOWN = new RuntimeFailure.Invalid("no such value");
-  private static final RuntimeFailure SILENT =
+  private final RuntimeFailure unknown = new RuntimeFailure.Invalid("no such value");
+  private final RuntimeFailure silent =
       new RuntimeFailure.Unavailable("no answer", Duration.ZERO);
 
   private static String ask(Object first, Object second) {
@@ -31,14 +31,14 @@ class ValueFetcherTest {
 
   @Test
   void valueIsFoundAtAnyNodeWithTheNameOfItsOwner() {
-    assertThat(ask(UNKNOWN, "value")).isEqualTo("value");
-    assertThat(ask(SILENT, "value")).isEqualTo("value");
+    assertThat(ask(unknown, "value")).isEqualTo("value");
+    assertThat(ask(silent, "value")).isEqualTo("value");
   }
 
   @Test
   void valueCountsAsClosedOnlyIfAllOfThemSaySo() {
-    assertThatThrownBy(() -> ask(UNKNOWN, UNKNOWN)).isSameAs(UNKNOWN);
-    assertThatThrownBy(() -> ask(UNKNOWN, SILENT)).isSameAs(SILENT);
-    assertThatThrownBy(() -> ask(SILENT, UNKNOWN)).isSameAs(SILENT);
+    assertThatThrownBy(() -> ask(unknown, unknown)).isSameAs(unknown);
+    assertThatThrownBy(() -> ask(unknown, silent)).isSameAs(silent);
+    assertThatThrownBy(() -> ask(silent, unknown)).isSameAs(silent);
   }
 }
