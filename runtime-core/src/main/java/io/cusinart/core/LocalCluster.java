@@ -161,8 +161,10 @@ public final class LocalCluster implements AutoCloseable {
   /** Closes all nodes in reverse order. */
   @Override
   public void close() {
-    // Each node would wait a second for a reply of the one that has closed before it.
-    nodes.stream().skip(1).forEach(node -> node.running().skipLastReplies());
+    if (nodes.size() > 1) {
+      // Each node would wait a second for the replies of those that have closed before it.
+      nodes.forEach(node -> node.running().skipLastReplies());
+    }
     nodes.reversed().forEach(Cusinart::close);
   }
 }
