@@ -39,7 +39,7 @@ final class ClientsBenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--arrivals",
-      defaultValue = "2",
+      defaultValue = "20",
       description =
           "Clients that connect at the same time, 1 to 1000. They share this machine's cores with the workers. Default: ${DEFAULT-VALUE}.")
   private int arrivals;
@@ -59,7 +59,7 @@ final class ClientsBenchCommand implements Callable<Integer> {
     BenchPlan.checkRange("--arrivals", arrivals, 1, 1_000);
     var lines =
         new ArrayList<>(
-            List.of("# bench clients --rounds %s --clients %s".formatted(rounds, clients), ""));
+            List.of("# bench clients --rounds %s --clients %s --arrivals %s".formatted(rounds, clients, arrivals), ""));
     Machine.lines().forEach(each -> lines.add("* " + each));
     lines.addAll(List.of("* commit: " + ResultsFile.currentCommit(), ""));
     PrintWriter err = spec.commandLine().getErr();
