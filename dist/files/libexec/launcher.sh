@@ -143,10 +143,13 @@ choose_collector() {
   [[ -n $runs_program || -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
 }
 
-# A node's heap starts small, and its AOT cache is not relocated, which keeps the pages shared.
+# A node's heap starts small unless it serves a store or another port, which would be slower.
+# Its AOT cache is not relocated, which keeps the pages shared.
 save_memory() {
   local sized='[ '\''"](-Xm[sn]|-XX:((Min|Initial)(HeapSize|RAM)|NewSize|VMOptionsFile=|Flags=)|@)'
-  [[ "$user_options ${_JAVA_OPTIONS:-}" =~ $sized ]] || tuning+=(-Xms48m)
+  if [[ ${arguments[0]} == node && " ${arguments[*]}" != *" --service"* ]]; then
+    [[ "$user_options ${_JAVA_OPTIONS:-}" =~ $sized ]] || tuning+=(-Xms48m)
+  fi
   tuning+=(-XX:ArchiveRelocationMode=0)
 }
 

@@ -166,7 +166,7 @@ final class LauncherTest {
 
   @Test
   void nodesAndProgramsGetTheSameTuningAsThoseThatCommandsStart() {
-    assertThat(run(Map.of(), "node").lines()).containsAll(JvmTuning.forNode(List.of()));
+    assertThat(run(Map.of(), "node").lines()).containsAll(JvmTuning.forNode(List.of(), List.of()));
     assertThat(run(Map.of(), "replay").lines()).containsAll(JvmTuning.forDriver());
   }
 
@@ -182,8 +182,15 @@ final class LauncherTest {
   })
   void nodeStartsWithASmallHeapUnlessTheUserHasChosenOne(String option, boolean small) {
     assertThat(run(Map.of("JDK_JAVA_OPTIONS", option), "node").lines().contains("-Xms48m"))
-        .isEqualTo(JvmTuning.forNode(List.of(option)).contains("-Xms48m"))
+        .isEqualTo(JvmTuning.forNode(List.of(option), List.of()).contains("-Xms48m"))
         .isEqualTo(small);
+  }
+
+  @Test
+  void nodeWithServicesKeepsTheInitialHeapOfTheJvm() {
+    assertThat(run(Map.of(), "node", "--service", "kvs").lines()).doesNotContain("-Xms48m");
+    assertThat(run(Map.of(), "kvs-server").lines()).doesNotContain("-Xms48m");
+    assertThat(JvmTuning.forNode(List.of(), List.of("--service=kvs"))).doesNotContain("-Xms48m");
   }
 
   @Test

@@ -43,14 +43,17 @@ public final class JvmTuning {
 
   /**
    * Returns the options of a node. Its heap starts small unless the user has chosen otherwise,
-   * because the JVM's default is 1/64 of the memory, which the start fills with garbage.
+   * because the JVM's default is 1/64 of the memory, which the start fills with garbage. A node
+   * with services keeps that default, because the key-value store is slower with a small heap.
    *
    * @param others the other options that are in effect
+   * @param arguments the arguments of {@code cusinart node}
    */
-  public static List<String> forNode(List<String> others) {
+  public static List<String> forNode(List<String> others, List<String> arguments) {
     var options = new ArrayList<>(COMMON);
     options.addAll(NODE);
-    if (others.stream().noneMatch(INITIAL_HEAP.asMatchPredicate())) {
+    if (arguments.stream().noneMatch(each -> each.startsWith("--service"))
+        && others.stream().noneMatch(INITIAL_HEAP.asMatchPredicate())) {
       options.add("-Xms48m");
     }
     return List.copyOf(options);

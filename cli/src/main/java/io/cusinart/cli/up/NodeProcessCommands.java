@@ -131,7 +131,7 @@ public final class NodeProcessCommands implements NodeCommandFactory {
     List<String> jvmArgs = Stream.concat(heap.stream(), moreJvmArgs.stream()).toList();
     JavaCommand plain =
         main.plusJvmArgs(CollectorPolicy.arguments(jvmArgs, System.getenv(), processorsPerNode))
-            .plusJvmArgs(JvmTuning.forNode(JvmOptions.inEffect(jvmArgs, System.getenv())))
+            .plusJvmArgs(JvmTuning.forNode(JvmOptions.inEffect(jvmArgs, System.getenv()), moreArgs))
             // Keeps machine code for one CPU model out of AOT caches; see the launcher.
             .plusJvmArgs("-XX:-AOTAdapterCaching");
     boolean ownCache = jvmArgs.stream().anyMatch(CLASS_CACHE.asMatchPredicate());
