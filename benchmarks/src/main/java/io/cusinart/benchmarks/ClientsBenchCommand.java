@@ -59,7 +59,10 @@ final class ClientsBenchCommand implements Callable<Integer> {
     BenchPlan.checkRange("--arrivals", arrivals, 1, 1_000);
     var lines =
         new ArrayList<>(
-            List.of("# bench clients --rounds %s --clients %s --arrivals %s".formatted(rounds, clients, arrivals), ""));
+            List.of(
+                "# bench clients --rounds %s --clients %s --arrivals %s"
+                    .formatted(rounds, clients, arrivals),
+                ""));
     Machine.lines().forEach(each -> lines.add("* " + each));
     lines.addAll(List.of("* commit: " + ResultsFile.currentCommit(), ""));
     PrintWriter err = spec.commandLine().getErr();

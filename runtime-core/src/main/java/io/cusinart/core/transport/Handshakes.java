@@ -8,7 +8,6 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -26,10 +25,8 @@ final class Handshakes {
   /** Its queue has at most one task for each connection, and those are limited. */
   private static final Executor THREADS = createThreads();
 
-  private static final AtomicLong HANDSHAKES = new AtomicLong();
-
   /** A step of a handshake. Older handshakes go first, so that they end before new ones begin. */
-  private record Step(long handshake, Channel channel, Runnable task)
+  private record Step(long begunNanos, Channel channel, Runnable task)
       implements Runnable, Comparable<Step> {
     @Override
     public void run() {
@@ -40,7 +37,7 @@ final class Handshakes {
 
     @Override
     public int compareTo(Step other) {
-      return Long.compare(handshake, other.handshake);
+      return Long.signum(begunNanos - other.begunNanos);
     }
   }
 
@@ -101,7 +98,7 @@ final class Handshakes {
 
   /** Returns the executor for the cryptography of a new handshake on this channel. */
   static Executor executorFor(Channel channel) {
-    long handshake = HANDSHAKES.incrementAndGet();
-    return task -> THREADS.execute(new Step(handshake, channel, task));
+    long begunNanos = System.nanoTime();
+    return task -> THREADS.execute(new Step(begunNanos, channel, task));
   }
 }

@@ -14,8 +14,7 @@ class ValueFetcherTest {
   private static final PeerId FIRST = new PeerId(new NodeId("c"), 1);
   private static final PeerId SECOND = new PeerId(new NodeId("c"), 2);
   private final RuntimeFailure unknown = new RuntimeFailure.Invalid("no such value");
-  private final RuntimeFailure silent =
-      new RuntimeFailure.Unavailable("no answer", Duration.ZERO);
+  private final RuntimeFailure silent = new RuntimeFailure.Unavailable("no answer", Duration.ZERO);
 
   private static String ask(Object first, Object second) {
     return ValueFetcher.askEach(
