@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 final class ReplicasIT extends CommandFixture {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final ProcessGroup group = ProcessGroup.open();
   private final int port = FreePorts.pick(1).getFirst();
