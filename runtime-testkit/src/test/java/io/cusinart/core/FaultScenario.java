@@ -99,6 +99,9 @@ final class FaultScenario {
   void pause(String name) {
     awaitAllUp();
     long victim = incarnation(name);
+    // A worker that has just been restarted may have no jobs yet.
+    int completed = load.completedBy(victim);
+    await(name + " completes jobs", () -> load.completedBy(victim) >= completed + 50);
     int movedBefore = load.movedFrom(victim);
     long dropped = engine.droppedAnswers();
     int twice = load.twice().size();
