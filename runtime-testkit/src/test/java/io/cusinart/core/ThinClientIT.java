@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("slow")
 @Timeout(180)
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows has no SIGTERM")
 final class ThinClientIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String CLASS_PATH = System.getProperty("java.class.path");
