@@ -33,8 +33,21 @@
         <include>CHANGELOG.md</include>
         <include>docs/**</include>
         <include>examples/*.java</include>
+        <include>deploy/**</include>
       </includes>
+      <excludes>
+        <exclude>deploy/*/*.sh</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory/>
+      <includes>
+        <include>deploy/*/*.sh</include>
+      </includes>
+      <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
     <!-- An entry for the directory itself, which would otherwise get the umask of the unpacking user. -->

@@ -53,7 +53,7 @@ final class SlurmScriptIT {
                   "SLURM_JOB_ID=1",
                   "SLURM_JOB_NUM_NODES=2",
                   "SLURM_MEM_PER_NODE=1000",
-                  Path.of("../deploy/slurm/submit.sh").toAbsolutePath().toString(),
+                  installation.home().resolve("deploy/slurm/submit.sh").toString(),
                   "App.java",
                   "a b")
               .awaitExit(7);
