@@ -26,7 +26,7 @@ final class CollectorPolicy {
    * so there is none if the user has made it.
    *
    * @param jvmArgs the node's other JVM arguments
-   * @param processors the node's share of the machine
+   * @param processors the processors that the node counts on
    */
   static List<String> arguments(
       List<String> jvmArgs, Map<String, String> environment, int processors) {

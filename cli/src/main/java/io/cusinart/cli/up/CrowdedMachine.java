@@ -24,6 +24,11 @@ final class CrowdedMachine {
 
   private CrowdedMachine() {}
 
+  /** Tests if so many nodes are too many for the usual arguments. */
+  static boolean isCrowded(int nodes, int processors) {
+    return nodes > MAX_NODES_PER_PROCESSOR * processors;
+  }
+
   /**
    * Returns the JVM arguments of each node; none if the user has chosen the compilers or the
    * processors.
@@ -34,6 +39,6 @@ final class CrowdedMachine {
     boolean chosen =
         options.stream()
             .anyMatch(each -> each.contains("Tiered") || each.contains("ActiveProcessorCount"));
-    return nodes > MAX_NODES_PER_PROCESSOR * processors && !chosen ? ARGUMENTS : List.of();
+    return isCrowded(nodes, processors) && !chosen ? ARGUMENTS : List.of();
   }
 }

@@ -67,8 +67,8 @@ public final class NodeProcessCommands implements NodeCommandFactory {
     List<String> options = JvmOptions.inEffect(moreJvmArgs, System.getenv());
     var jvmArgs = new ArrayList<>(CrowdedMachine.arguments(count, processors, options));
     jvmArgs.addAll(moreJvmArgs);
-    return new NodeProcessCommands(
-        jvmArgs, moreArgs, restartFormAfter, processors / Math.max(1, count), heapArgs);
+    int usable = CrowdedMachine.isCrowded(count, processors) ? 1 : processors;
+    return new NodeProcessCommands(jvmArgs, moreArgs, restartFormAfter, usable, heapArgs);
   }
 
   /**

@@ -34,13 +34,14 @@ final class CollectorPolicyTest {
   }
 
   @Test
-  void nodesShareTheProcessorsOfTheMachine() {
+  void largeNodesThatShareProcessorsGetTheSerialCollectorOnlyOnACrowdedMachine() {
     var spec = new NodeSpec("a", 0, List.of(), Path.of("a"));
     int processors = Runtime.getRuntime().availableProcessors();
     var commands = new NodeProcessCommands(List.of("-Xmx2g"));
+    int most = CrowdedMachine.MAX_NODES_PER_PROCESSOR * processors;
 
-    assertThat(commands.forNodes(processors).command(spec).jvmArgs()).contains(SERIAL);
-    assertThat(commands.forNodes(1).plusArgs(List.of()).command(spec).jvmArgs().contains(SERIAL))
+    assertThat(commands.forNodes(most + 1).command(spec).jvmArgs()).contains(SERIAL);
+    assertThat(commands.forNodes(most).plusArgs(List.of()).command(spec).jvmArgs().contains(SERIAL))
         .isEqualTo(processors < 2);
   }
 }
