@@ -37,7 +37,9 @@ final class WorkerProcesses implements AutoCloseable {
    */
   private static final String BIND_PORT = "pekko.remote.artery.bind.port";
 
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  /** Exceeds the 70 s after which a worker that finds no cluster exits and prints the reason. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
+
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
   /**
