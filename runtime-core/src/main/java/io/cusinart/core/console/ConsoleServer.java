@@ -44,6 +44,8 @@ public final class ConsoleServer implements AutoCloseable {
    */
   private static final Duration ACCEPT_RETRY_DELAY = Duration.ofMillis(100);
 
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
   private final ServerSocketChannel listening;
   private final Path socket;
   private final UserPrincipal owner;
@@ -52,6 +54,8 @@ public final class ConsoleServer implements AutoCloseable {
   private final ChannelTimeout channelTimeout = new ChannelTimeout();
   private final Set<SocketChannel> clients = ConcurrentHashMap.newKeySet();
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread acceptor =
+      Thread.ofVirtual().name("cusinart-console").unstarted(this::accept);
 
   /** Carries out command lines. Called by several threads at once; may block. */
   @FunctionalInterface
@@ -129,7 +133,7 @@ public final class ConsoleServer implements AutoCloseable {
       ServerSocketChannel listening = ConsoleSocket.listen(socket);
       UserPrincipal owner = Files.getOwner(socket, LinkOption.NOFOLLOW_LINKS);
       var server = new ConsoleServer(listening, socket, owner, handler, timeouts);
-      Thread.ofVirtual().name("cusinart-console").start(server::accept);
+      server.acceptor.start();
       return server;
     } catch (IOException failed) {
       if (!DiskFailure.lacksSpace(failed)) {
@@ -262,5 +266,17 @@ public final class ConsoleServer implements AutoCloseable {
       LOG.warn("The console was not closed cleanly", failed);
     }
     channelTimeout.close();
+    awaitAcceptor();
+  }
+
+  /** The JDK closes the socket's file descriptor only when the acceptor has left {@code accept}. */
+  private void awaitAcceptor() {
+    try {
+      if (acceptor.isAlive()) {
+        var _ = acceptor.join(CLOSE_TIMEOUT);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
