@@ -43,8 +43,13 @@ final class StorageNodesTest {
         assertThat(nodes.requiredCopies()).isEqualTo(2);
 
         late.close();
-        nodes.exchange().toCompletableFuture().join();
-        assertThat(nodes.requiredCopies()).isEqualTo(1);
+        // A call that is sent while the stream closes is indeterminate too.
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(1))
+            .untilAsserted(() -> {
+              nodes.exchange().toCompletableFuture().join();
+              assertThat(nodes.requiredCopies()).isEqualTo(1);
+            });
 
         try (var other = new StorageNodes(b.services(), () -> Optional.of(REPORT))) {
           other.exchange().toCompletableFuture().join();
