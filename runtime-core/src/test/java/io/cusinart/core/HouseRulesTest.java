@@ -48,6 +48,8 @@ final class HouseRulesTest {
           "PeerSettingsQuery.ask",
           // The console's own thread, after it failed to accept a client.
           "ConsoleServer.pauseAfterFailure",
+          // On the thread that closes the node or the supervisor, for at most a second.
+          "ConsoleServer.awaitAcceptor",
           "ClusterJoiner.pauseBeforeRetry",
           "ClusterJoiner.awaitReplies",
           "MemberIncarnation.awaitMember",
