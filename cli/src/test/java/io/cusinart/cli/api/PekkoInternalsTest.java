@@ -52,6 +52,7 @@ final class PekkoInternalsTest {
       HeartbeatMonitor ClusterHeartbeatSender.HeartbeatRsp
       MemberIncarnation ExtendedActorSystem.finalTerminate()
       MemberObserver ClusterEvent.ReachabilityChanged
+      MemberObserver ClusterReadView
       MemberObserver Reachability
       MemberObserver Reachability.Record
       PartitionResolver ClusterReadView

@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.serialization.LocalMessage;
 import java.util.HashSet;
@@ -154,8 +155,10 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
       timers.startTimerWithFixedDelay(Command.TICK, schedule.interval());
     }
     CurrentClusterState state = cluster.state();
-    Set<Address> uninformed = uninformedMembers(state);
-    GossipSchedule.Step step = schedule.onTick(uninformed.isEmpty() && isSettled(state));
+    Set<Member> unreachable = MemberObserver.unreachable(cluster);
+    Set<Address> uninformed = uninformedMembers(state, unreachable);
+    GossipSchedule.Step step =
+        schedule.onTick(uninformed.isEmpty() && isSettled(state, unreachable));
     if (step == GossipSchedule.Step.STOP) {
       timers.cancel(Command.TICK);
     } else if (schedule.usesLeader()) {
@@ -180,7 +183,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
   }
 
   /** Returns the reachable members that this node has to inform of the latest change. */
-  private Set<Address> uninformedMembers(CurrentClusterState state) {
+  private Set<Address> uninformedMembers(CurrentClusterState state, Set<Member> unreachable) {
     Address leader = state.getLeader();
     boolean onlyLeader = schedule.usesLeader() && !cluster.selfAddress().equals(leader);
     var uninformed = new HashSet<Address>();
@@ -188,7 +191,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
       Address address = each.address();
       if ((!onlyLeader || address.equals(leader))
           && !state.seenBy().contains(address)
-          && !state.unreachable().contains(each)) {
+          && !unreachable.contains(each)) {
         uninformed.add(address);
       }
     }
@@ -199,12 +202,12 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
    * Tests if the leader has nothing to do, or can do nothing because a member that is not down is
    * unreachable. The node's own directory tells whether the receptionist has listed all executors.
    */
-  private boolean isSettled(CurrentClusterState state) {
+  private boolean isSettled(CurrentClusterState state, Set<Member> unreachable) {
     boolean allUp = !state.members().isEmpty();
     for (Member each : state.getMembers()) {
       allUp &= each.status().equals(MemberStatus.up());
     }
-    return (allUp || state.getUnreachable().stream().anyMatch(GossipPacer::blocksLeader))
+    return (allUp || unreachable.stream().anyMatch(GossipPacer::blocksLeader))
         && !(nodes.hasMemberWithoutProfile()
             && nodes.nodes().stream().anyMatch(each -> each.state() == NodeState.JOINING));
   }

@@ -86,7 +86,7 @@ final class MemberIncarnation implements Incarnation {
               progress.ready(),
               timeouts,
               () -> Cluster.get(system).state().members().size() > 1);
-      requireFreeName(Cluster.get(system), components.self());
+      requireFreeName(system, components.self());
       return new MemberIncarnation(system, components, progress.stopped(), ended);
     } catch (RuntimeException | Error failed) {
       terminateFailedStart(system, ended);
@@ -256,9 +256,10 @@ final class MemberIncarnation implements Incarnation {
   }
 
   /** Throws if an older reachable member at another address has the same name. */
-  private static void requireFreeName(Cluster cluster, NodeInfo self) {
+  private static void requireFreeName(ActorSystem<?> system, NodeInfo self) {
+    Cluster cluster = Cluster.get(system);
     Member asMember = cluster.selfMember();
-    var unreachable = cluster.state().getUnreachable();
+    var unreachable = MemberObserver.unreachable(org.apache.pekko.cluster.Cluster.get(system));
     for (Member other : cluster.state().getMembers()) {
       NodeInfo node = MemberObserver.describe(other);
       if (!other.uniqueAddress().equals(asMember.uniqueAddress())

@@ -11,6 +11,7 @@ import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,7 @@ import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.actor.typed.receptionist.ServiceKey;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.InternalClusterAction;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,8 @@ final class GossipPacerTest {
           # Leaving the cluster would wait for the timers.
           pekko.coordinated-shutdown.run-by-actor-system-terminate = off
           pekko.cluster {
+            # Pekko's resolver would remove a quarantined member.
+            downing-provider-class = ""
             failure-detector.acceptable-heartbeat-pause = 1h
             gossip-interval = 1h
             leader-actions-interval = 1h
@@ -98,6 +102,36 @@ final class GossipPacerTest {
     await()
         .atMost(SOON)
         .until(() -> !listings.receiveMessage(SOON).getServiceInstances(KEY).isEmpty());
+  }
+
+  /**
+   * A cluster of this size spreads changes through its leader, which informs only reachable
+   * members. Pekko never withdraws a member from {@code state().unreachable()} after a quarantine.
+   */
+  @Test
+  void memberIsInformedAgainAfterTheRemovalOfTheMemberThatQuarantinedIt() {
+    var members = new ArrayList<Cluster>();
+    for (int i = 0; i < 6; i++) {
+      ActorTestKit kit = start("n" + i);
+      join(kit, kits.getFirst());
+      members.add(Cluster.get(kit.system()));
+    }
+    members.sort(Comparator.comparing(Cluster::selfMember, Member.ordering()));
+    Cluster leader = members.getFirst();
+    Cluster observer = members.get(4);
+    Cluster subject = members.get(5);
+    await().atMost(SOON).until(() -> isUpFor(observer, subject));
+    LargerClusterTest.quarantine(observer, subject);
+    await().atMost(SOON).until(() -> !leader.state().getUnreachable().isEmpty());
+
+    // Pekko removes a member only if it is both unreachable and down.
+    LargerClusterTest.quarantine(leader, observer);
+    leader.down(observer.selfAddress());
+    await().atMost(SOON).until(() -> leader.state().members().size() == 5);
+    Cluster joining = Cluster.get(start("joining").system());
+    joining.join(leader.selfAddress());
+
+    await().atMost(SOON).until(() -> isUpFor(subject, joining));
   }
 
   /** Sends messages to a member until the condition holds. */

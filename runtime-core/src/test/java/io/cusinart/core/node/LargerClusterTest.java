@@ -153,13 +153,17 @@ final class LargerClusterTest {
             .withSeeds(List.of(cluster.nodes().getFirst().self().address())));
   }
 
-  /** Artery quarantines only a member with which it has completed a handshake. */
   private static void quarantine(Cusinart observer, Cusinart subject) {
-    Cluster from = Cluster.get(actorsOf(observer));
-    Address address = Cluster.get(actorsOf(subject)).selfAddress();
+    quarantine(Cluster.get(actorsOf(observer)), Cluster.get(actorsOf(subject)));
+  }
+
+  /** Artery quarantines only a member with which it has completed a handshake. */
+  static void quarantine(Cluster from, Cluster subject) {
+    Address address = subject.selfAddress();
     from.system().actorSelection(address + "/user").resolveOne(SOON).toCompletableFuture().join();
     ((RemoteActorRefProvider) from.system().provider())
-        .quarantine(address, Option.apply(subject.self().incarnation()), "asked for by a test");
+        .quarantine(
+            address, Option.apply(subject.selfUniqueAddress().longUid()), "asked for by a test");
   }
 
   private static void down(Cusinart seed, NodeInfo node) {
