@@ -1,6 +1,7 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.MemberRoles;
 import java.util.HashMap;
 import java.util.List;
@@ -58,7 +59,7 @@ final class TableAllocationStrategy extends AbstractShardAllocationStrategy {
   @Override
   public Future<Set<String>> rebalance(
       Map<ActorRef, IndexedSeq<String>> current, Set<String> moving) {
-    boolean allReachable = cluster.state().getUnreachable().isEmpty();
+    boolean allReachable = MemberObserver.unreachable(cluster).isEmpty();
     return Future.successful(
         policy
             .rebalance(shardsByNode(current, stayingMembers()), allReachable, System.nanoTime())
@@ -69,10 +70,10 @@ final class TableAllocationStrategy extends AbstractShardAllocationStrategy {
   }
 
   private Map<Address, NodeId> stayingMembers() {
-    var state = cluster.state();
+    Set<Member> unreachable = MemberObserver.unreachable(cluster);
     var names = new HashMap<Address, NodeId>();
-    for (Member each : state.getMembers()) {
-      if (each.status().equals(MemberStatus.up()) && !state.getUnreachable().contains(each)) {
+    for (Member each : cluster.state().getMembers()) {
+      if (each.status().equals(MemberStatus.up()) && !unreachable.contains(each)) {
         names.put(each.address(), MemberRoles.name(each.getRoles(), "unnamed"));
       }
     }
