@@ -143,6 +143,12 @@ final class SplitIT {
     names.forEach(namespaces()::silence);
     trace.event("cut off " + names);
     await("half a minute", () -> System.nanoTime() - endsNanos >= 0);
+    // A node that is cut off before its first heartbeat counts as starting, and is removed later.
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      int before = removalsBefore.get(i);
+      await(name + " is removed", () -> removalCount(name) > before);
+    }
     duringSplit.run();
     for (int i = 0; i < names.size(); i++) {
       assertThat(removalCount(names.get(i))).as("removals").isEqualTo(removalsBefore.get(i) + 1);
