@@ -96,6 +96,8 @@ final class RejoinState {
       data.ifPresent(DataDirectory::close);
       throw failed;
     }
+    // Precedes the join: a thin client that is refused at this port would use a relay instead.
+    streams.useMembership(membership, membership::isThin);
     this.operators = OperatorService.create(streams);
     this.handover = new NodeHandover(operators.admin());
     try {

@@ -34,7 +34,6 @@ public final class NodePeers implements Peers {
   public NodePeers(StreamManager streams, ClusterMembership membership, Scheduler scheduler) {
     this.node = new LocalNode(streams, membership, scheduler);
     var _ = streams.registerHandler(StreamOpening.MAGIC, this::accept);
-    streams.useMembership(membership, membership::isThin);
   }
 
   private StreamListener accept(TransportStream stream, ByteBuf bytes) {

@@ -242,6 +242,7 @@ final class PeerNodes implements AutoCloseable {
     var known = new NodeManager();
     var membership = new ClusterMembership(new PeerId(info.id(), 0), known, () -> 0);
     membership.startIncarnation(PeerId.of(info));
+    streams.useMembership(membership, membership::isThin);
     var node =
         new Node(
             info,
