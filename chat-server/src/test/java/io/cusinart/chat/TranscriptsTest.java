@@ -94,7 +94,13 @@ final class TranscriptsTest {
     Talker talker = connect(server);
     talker.write(name);
     talker.readsUntil("*** %s has connected".formatted(name));
+    awaitNoticeOnBothServers(name);
     return talker;
+  }
+
+  /** A user who connects to the other server before the notice has arrived there would read it. */
+  private static void awaitNoticeOnBothServers(String name) {
+    witnesses.forEach(each -> each.readsUntil("*** %s has connected".formatted(name)));
   }
 
   /** CHAT-01, 02, 03, 05, 21. */
@@ -106,6 +112,7 @@ final class TranscriptsTest {
     ann.reads("What is your name ?", "What is your name ?");
     ann.writeBytes("ann\r\n");
     ann.reads("*** ann has connected");
+    awaitNoticeOnBothServers("ann");
 
     Talker other = connect(1);
     other.write("ann", "SYSTEM", "/ann", " ", "ann2");
