@@ -39,6 +39,7 @@ final class SplitIT {
 
   private static final int SPLITS = Integer.getInteger("cusinart.test.splits", 4);
   private static final Duration SPLIT_TIME = Duration.ofSeconds(30);
+  private static final Duration FIRST_HEARTBEATS = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long MOST_MILLIS = 10_000;
   private static final long AGREED_MILLIS = 5_000;
@@ -77,6 +78,9 @@ final class SplitIT {
     // The workers are members, but the test counts printed lines, so it waits until these were
     // read.
     names.forEach(name -> await(name + " has said that it is up", () -> upCount(name) > 0));
+    // A node that is cut off before its first heartbeat counts as starting, and is removed later.
+    long heardNanos = System.nanoTime() + FIRST_HEARTBEATS.toNanos();
+    await("the first heartbeats", () -> System.nanoTime() - heardNanos >= 0);
     return names;
   }
 
@@ -143,12 +147,6 @@ final class SplitIT {
     names.forEach(namespaces()::silence);
     trace.event("cut off " + names);
     await("half a minute", () -> System.nanoTime() - endsNanos >= 0);
-    // A node that is cut off before its first heartbeat counts as starting, and is removed later.
-    for (int i = 0; i < names.size(); i++) {
-      String name = names.get(i);
-      int before = removalsBefore.get(i);
-      await(name + " is removed", () -> removalCount(name) > before);
-    }
     duringSplit.run();
     for (int i = 0; i < names.size(); i++) {
       assertThat(removalCount(names.get(i))).as("removals").isEqualTo(removalsBefore.get(i) + 1);
