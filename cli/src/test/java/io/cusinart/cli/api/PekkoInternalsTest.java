@@ -52,7 +52,6 @@ final class PekkoInternalsTest {
       HeartbeatMonitor ClusterHeartbeatSender.HeartbeatRsp
       MemberIncarnation ExtendedActorSystem.finalTerminate()
       MemberObserver ClusterEvent.ReachabilityChanged
-      MemberObserver ClusterReadView
       MemberObserver Reachability
       MemberObserver Reachability.Record
       PartitionResolver ClusterReadView

@@ -6,7 +6,6 @@ import io.cusinart.core.serialization.LocalMessage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.Behavior;
@@ -17,7 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.Member;
-import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.Reachability;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -178,35 +176,6 @@ public final class MemberObserver extends AbstractMatchingBehavior<MemberObserve
       }
     }
     return "";
-  }
-
-  /**
-   * Returns the other members that are reported as unreachable by a member that is not down, which
-   * is the rule by which Pekko's leader waits. Thread-safe.
-   *
-   * <p>Use this instead of {@code state().unreachable()}. A member that was once quarantined stays
-   * in that set, even after the member that quarantined it has been removed.
-   */
-  public static Set<Member> unreachable(org.apache.pekko.cluster.Cluster cluster) {
-    Reachability reports = cluster.readView().reachability();
-    if (reports.isAllReachable()) {
-      return Set.of();
-    }
-    var members = new HashMap<UniqueAddress, Member>();
-    cluster.state().getMembers().forEach(each -> members.put(each.uniqueAddress(), each));
-    var unreachable = new HashSet<Member>();
-    for (Reachability.Record report : CollectionConverters.asJava(reports.records())) {
-      Member observer = members.get(report.observer());
-      Member subject = members.get(report.subject());
-      if (observer != null
-          && subject != null
-          && !observer.status().equals(MemberStatus.down())
-          && !report.subject().equals(cluster.selfUniqueAddress())
-          && !reports.isReachable(report.observer(), report.subject())) {
-        unreachable.add(subject);
-      }
-    }
-    return unreachable;
   }
 
   /** Returns a function that marks an incarnation as down if it is still a member. Thread-safe. */

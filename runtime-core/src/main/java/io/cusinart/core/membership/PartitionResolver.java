@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.typed.Behavior;
@@ -84,6 +85,33 @@ public final class PartitionResolver extends AbstractMatchingBehavior<PartitionR
     return config.hasPath(STABLE_AFTER)
         ? Optional.of(config.getDuration(STABLE_AFTER))
         : Optional.empty();
+  }
+
+  /**
+   * Returns the other members that are reported as unreachable by a member that is not down, which
+   * is the rule by which Pekko's leader waits. Thread-safe.
+   *
+   * <p>Use this instead of {@code state().unreachable()}. A member that was once quarantined stays
+   * in that set, even after the member that quarantined it has been removed.
+   */
+  public static Set<Member> unreachable(Cluster cluster) {
+    Reachability reports = cluster.readView().reachability();
+    if (reports.isAllReachable()) {
+      return Set.of();
+    }
+    Iterable<Member> members = cluster.state().getMembers();
+    var unreachable = new HashSet<Member>();
+    for (Member subject : members) {
+      if (!reports.isReachable(subject.uniqueAddress()) && !subject.equals(cluster.selfMember())) {
+        for (Member observer : members) {
+          if (!observer.status().equals(MemberStatus.down())
+              && !reports.isReachable(observer.uniqueAddress(), subject.uniqueAddress())) {
+            unreachable.add(subject);
+          }
+        }
+      }
+    }
+    return unreachable;
   }
 
   /** Creates the resolver for a node whose failure detector monitors all members. */

@@ -1,8 +1,8 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeState;
-import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.serialization.LocalMessage;
 import java.util.HashSet;
 import java.util.Set;
@@ -155,7 +155,7 @@ final class GossipPacer extends AbstractMatchingBehavior<GossipPacer.Command> {
       timers.startTimerWithFixedDelay(Command.TICK, schedule.interval());
     }
     CurrentClusterState state = cluster.state();
-    Set<Member> unreachable = MemberObserver.unreachable(cluster);
+    Set<Member> unreachable = PartitionResolver.unreachable(cluster);
     Set<Address> uninformed = uninformedMembers(state, unreachable);
     GossipSchedule.Step step =
         schedule.onTick(uninformed.isEmpty() && isSettled(state, unreachable));

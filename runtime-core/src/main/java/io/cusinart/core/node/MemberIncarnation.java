@@ -5,6 +5,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.MemberRoles;
+import io.cusinart.core.membership.PartitionResolver;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.Objects;
@@ -259,7 +260,7 @@ final class MemberIncarnation implements Incarnation {
   private static void requireFreeName(ActorSystem<?> system, NodeInfo self) {
     Cluster cluster = Cluster.get(system);
     Member asMember = cluster.selfMember();
-    var unreachable = MemberObserver.unreachable(org.apache.pekko.cluster.Cluster.get(system));
+    var unreachable = PartitionResolver.unreachable(org.apache.pekko.cluster.Cluster.get(system));
     for (Member other : cluster.state().getMembers()) {
       NodeInfo node = MemberObserver.describe(other);
       if (!other.uniqueAddress().equals(asMember.uniqueAddress())

@@ -1,8 +1,8 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.membership.MemberRoles;
+import io.cusinart.core.membership.PartitionResolver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ final class TableAllocationStrategy extends AbstractShardAllocationStrategy {
   @Override
   public Future<Set<String>> rebalance(
       Map<ActorRef, IndexedSeq<String>> current, Set<String> moving) {
-    boolean allReachable = MemberObserver.unreachable(cluster).isEmpty();
+    boolean allReachable = PartitionResolver.unreachable(cluster).isEmpty();
     return Future.successful(
         policy
             .rebalance(shardsByNode(current, stayingMembers()), allReachable, System.nanoTime())
@@ -70,7 +70,7 @@ final class TableAllocationStrategy extends AbstractShardAllocationStrategy {
   }
 
   private Map<Address, NodeId> stayingMembers() {
-    Set<Member> unreachable = MemberObserver.unreachable(cluster);
+    Set<Member> unreachable = PartitionResolver.unreachable(cluster);
     var names = new HashMap<Address, NodeId>();
     for (Member each : cluster.state().getMembers()) {
       if (each.status().equals(MemberStatus.up()) && !unreachable.contains(each)) {
