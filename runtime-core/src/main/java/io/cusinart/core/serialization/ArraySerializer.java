@@ -14,10 +14,12 @@ final class ArraySerializer extends Serializer<Object> {
 
   private final ObjectPath path;
   private final Class<?> elementType;
+  private final ComponentSerializer element;
 
   ArraySerializer(ObjectPath path, Class<?> type) {
     this.path = path;
     this.elementType = type.componentType();
+    this.element = new ComponentSerializer(elementType);
   }
 
   @Override
@@ -26,7 +28,7 @@ final class ArraySerializer extends Serializer<Object> {
     output.writeVarInt(elements.length, true);
     for (int i = 0; i < elements.length; i++) {
       path.enter(i);
-      kryo.writeClassAndObject(output, elements[i]);
+      element.write(kryo, output, elements[i]);
       path.leave();
     }
   }

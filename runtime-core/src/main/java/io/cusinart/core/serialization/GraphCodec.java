@@ -107,17 +107,23 @@ final class GraphCodec {
     }
   }
 
-  private final class InterceptingKryo extends Kryo {
+  /** The Kryo instance of a graph, which writes references in place of parts. */
+  final class InterceptingKryo extends Kryo {
     InterceptingKryo(WireClasses classes) {
       super(classes, null);
     }
 
     @Override
     public void writeClassAndObject(Output output, @Nullable Object part) {
+      writePart(output, part, Object.class);
+    }
+
+    /** Writes a part that the receiver will assign to a variable of the declared type. */
+    void writePart(Output output, @Nullable Object part, Class<?> declared) {
       if (part == null || isInline(part)) {
         super.writeClassAndObject(output, part);
       } else {
-        requireNonNull(writer).addReference(part);
+        requireNonNull(writer).addReference(part, declared);
         output.writeByte(REFERENCE);
       }
     }

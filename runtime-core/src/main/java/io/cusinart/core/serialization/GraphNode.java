@@ -1,6 +1,7 @@
 package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.Registration;
+import com.esotericsoftware.kryo.Serializer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** An entry in the table of a graph, with the progress of its decoding. Not thread-safe. */
 final class GraphNode {
   final Registration registration;
+
+  /** The serializer of the class, or the variant of it that the node's data names. */
+  Serializer<?> serializer;
 
   /** The nodes to which this one refers, by index, in the order of the references. */
   final int[] parts;
@@ -39,6 +43,7 @@ final class GraphNode {
 
   private GraphNode(Registration registration, int[] parts, int start, int end) {
     this.registration = registration;
+    this.serializer = registration.getSerializer();
     this.parts = parts;
     this.start = start;
     this.end = end;

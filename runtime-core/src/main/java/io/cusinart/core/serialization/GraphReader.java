@@ -86,8 +86,10 @@ final class GraphReader {
   }
 
   private void allocate(GraphNode node) {
-    if (serializerOf(node) instanceof ObjectSerializer objects) {
+    if (serializerOf(node) instanceof ObjectSerializer ofClass) {
       moveTo(node);
+      ObjectSerializer objects = ofClass.readVariant(input);
+      node.serializer = objects;
       Object constant = objects.readConstant(input);
       node.value = constant != null ? constant : objects.allocate();
       node.built = constant != null;
@@ -168,7 +170,7 @@ final class GraphReader {
   @SuppressWarnings("unchecked") // Kryo's registrations are raw.
   private @Nullable Object decode(GraphNode node) {
     moveTo(node);
-    Serializer<Object> serializer = node.registration.getSerializer();
+    var serializer = (Serializer<Object>) node.serializer;
     Object value =
         switch (serializer) {
           case ObjectSerializer objects ->
@@ -217,6 +219,6 @@ final class GraphReader {
   }
 
   private static Serializer<?> serializerOf(GraphNode node) {
-    return node.registration.getSerializer();
+    return node.serializer;
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Registration;
+import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.IntArray;
 import java.util.ArrayDeque;
@@ -17,12 +18,14 @@ final class GraphWriter {
   private static final int INITIAL_TABLE_BYTES = 256;
 
   /** An object with the first path by which it was reached. */
-  private record Reached(Object value, @Nullable Reached parent, ObjectPath.@Nullable Step step) {}
+  private record Reached(
+      Object value, boolean fieldsOnly, @Nullable Reached parent, ObjectPath.@Nullable Step step) {}
 
   private final Kryo kryo;
   private final WireClasses classes;
   private final ObjectPath path;
   private final IdentityHashMap<Object, Integer> ids = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Object> replacements = new IdentityHashMap<>(0);
   private final Queue<Reached> unwritten = new ArrayDeque<>();
   private final IntArray references = new IntArray();
   private @Nullable Reached current;
@@ -40,7 +43,7 @@ final class GraphWriter {
     output.writeByte(GraphCodec.MARKER);
     var table = new Output(INITIAL_TABLE_BYTES, -1);
     try {
-      addReference(root);
+      addReference(root, Object.class);
       var _ = writeNodes(output, table);
     } catch (RuntimeException | LinkageError failed) {
       showPathOfCurrent();
@@ -55,19 +58,24 @@ final class GraphWriter {
     int written = 0;
     for (Reached next = unwritten.poll(); next != null; next = unwritten.poll()) {
       current = next;
-      writeNode(output, table, next.value());
+      writeNode(output, table, next);
       written++;
     }
     return written;
   }
 
   @SuppressWarnings("unchecked") // The serializer is that of the value's class.
-  private void writeNode(Output output, Output table, Object value) {
+  private void writeNode(Output output, Output table, Reached node) {
+    Object value = node.value();
     Registration registration = requireNonNull(classes.writeClass(table, value.getClass()));
     references.clear();
     classes.resetCapturingClasses();
     long start = output.total();
-    registration.getSerializer().write(kryo, output, value);
+    Serializer<Object> serializer =
+        node.fieldsOnly()
+            ? requireNonNull(objectSerializerOf(value)).fieldsOnly()
+            : registration.getSerializer();
+    serializer.write(kryo, output, value);
     table.writeVarInt((int) (output.total() - start), true);
     table.writeVarInt(references.size, true);
     for (int i = 0; i < references.size; i++) {
@@ -75,20 +83,48 @@ final class GraphWriter {
     }
   }
 
-  /** Records that the node being written refers to an object. */
-  void addReference(Object value) {
+  /**
+   * Records that the node being written refers to an object. If the declared type of the reference
+   * cannot hold the object's replacement, the object itself is written.
+   */
+  @SuppressWarnings("ReferenceEquality") // An equal replacement is another node.
+  void addReference(Object value, Class<?> declared) {
     Integer id = ids.get(value);
     if (id == null) {
-      Object replacement = replace(value);
-      id = ids.get(replacement);
+      Object replacement = replacementOf(value);
+      boolean fits =
+          replacement == value || declared.isInstance(replacement) || resolves(replacement);
+      Object written = fits ? replacement : value;
+      id = ids.get(written);
       if (id == null) {
         id = count++;
-        ids.put(replacement, id);
-        unwritten.add(new Reached(replacement, current, path.lastStep()));
+        ids.put(written, id);
+        unwritten.add(new Reached(written, !fits, current, path.lastStep()));
       }
-      ids.put(value, id);
     }
     references.add(id);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Most objects are their own replacement.
+  private Object replacementOf(Object value) {
+    Object replacement = replacements.get(value);
+    if (replacement == null) {
+      replacement = replace(value);
+      if (replacement != value) {
+        replacements.put(value, replacement);
+      }
+    }
+    return replacement;
+  }
+
+  /** Tests if the receiver may decode an object of another class in place of this one. */
+  private boolean resolves(Object value) {
+    Registration registration = classes.registerImplicit(value.getClass());
+    return switch (registration.getSerializer()) {
+      case ObjectSerializer objects -> objects.resolves();
+      case RecordSerializer records -> records.resolves();
+      default -> false;
+    };
   }
 
   /** Applies {@code writeReplace} until the class stays the same, and checks each class. */

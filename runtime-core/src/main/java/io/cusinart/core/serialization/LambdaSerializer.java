@@ -58,9 +58,17 @@ final class LambdaSerializer extends Serializer<Object> {
     writeImplementation(output, form);
     output.writeString(form.getInstantiatedMethodType());
     output.writeVarInt(form.getCapturedArgCount(), true);
+    if (form.getCapturedArgCount() > 0) {
+      writeCapturedValues(kryo, output, lambda, form);
+    }
+  }
+
+  private void writeCapturedValues(Kryo kryo, Output output, Object lambda, SerializedLambda form) {
+    // The class of a lambda has one constructor, which takes the captured variables.
+    Class<?>[] types = lambda.getClass().getDeclaredConstructors()[0].getParameterTypes();
     for (int i = 0; i < form.getCapturedArgCount(); i++) {
       path.enter("captured", i);
-      kryo.writeClassAndObject(output, form.getCapturedArg(i));
+      new ComponentSerializer(types[i]).write(kryo, output, form.getCapturedArg(i));
       path.leave();
     }
   }

@@ -8,6 +8,8 @@ import java.io.Serializable;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,13 @@ final class ObjectSerializer extends Serializer<Object> {
   /** The state of a singleton, which is not sent. */
   private static final String SINGLETON = "";
 
+  /**
+   * Precedes the data of {@link #fieldsOnly}. It is the string "=", which is no constant's state.
+   */
+  private static final byte[] FIELDS_ONLY = {(byte) 0x82, '='};
+
+  private final WireClasses classes;
+  private final boolean callsMethods;
   private final Class<?> type;
   private final ObjectPath path;
   private final @Nullable SerialMethods methods;
@@ -34,6 +43,7 @@ final class ObjectSerializer extends Serializer<Object> {
   private final ClassConstants constants;
   private final ClassConstants sentinels;
   private final @Nullable CachedHashCode cachedHashCode;
+  private @Nullable ObjectSerializer fieldsOnly;
 
   /**
    * Creates the serializer of a class.
@@ -41,11 +51,18 @@ final class ObjectSerializer extends Serializer<Object> {
    * @param listed true if the class is also allowed in a tree, where its constructor is called
    */
   ObjectSerializer(WireClasses classes, ObjectPath path, Class<?> type, boolean listed) {
+    this(classes, path, type, listed, true);
+  }
+
+  private ObjectSerializer(
+      WireClasses classes, ObjectPath path, Class<?> type, boolean listed, boolean callsMethods) {
+    this.classes = classes;
+    this.callsMethods = callsMethods;
     this.type = type;
     this.path = path;
-    this.methods = SerialMethods.of(type).orElse(null);
+    this.methods = callsMethods ? SerialMethods.of(type).orElse(null) : null;
     this.writeReplace = SerialReflection.method(type, "writeReplace");
-    this.readResolve = SerialReflection.method(type, "readResolve");
+    this.readResolve = callsMethods ? SerialReflection.method(type, "readResolve") : null;
     this.fields = copiedFields(type, methods != null);
     this.components =
         fields.stream()
@@ -107,6 +124,43 @@ final class ObjectSerializer extends Serializer<Object> {
     return replacement;
   }
 
+  /**
+   * Returns the variant that copies the fields and calls no serialization method. It is for an
+   * object whose replacement cannot be used, and whose {@code readObject} may reject any data.
+   *
+   * @throws UnsupportedTypeException if the copied fields may not be the whole state
+   */
+  ObjectSerializer fieldsOnly() {
+    if (fieldsOnly == null) {
+      if (hasUncopiedState()) {
+        throw new UnsupportedTypeException(
+            "writeReplace of class %s returns an object that the declared type cannot hold; declare a more general type, or register a ValueSerializer"
+                .formatted(type.getName()));
+      }
+      fieldsOnly = new ObjectSerializer(classes, path, type, false, false);
+    }
+    return fieldsOnly;
+  }
+
+  private boolean hasUncopiedState() {
+    for (Class<?> each = type; each != Object.class; each = each.getSuperclass()) {
+      boolean uncopied =
+          BuildClasses.isPlatform(each)
+              ? BuildClasses.hasState(each)
+              : Arrays.stream(each.getDeclaredFields())
+                  .anyMatch(field -> Modifier.isTransient(field.getModifiers()));
+      if (uncopied) {
+        return true;
+      }
+    }
+    return SerialMethods.isExternalizable(type);
+  }
+
+  /** Returns the serializer that has written the next object: this one or {@link #fieldsOnly}. */
+  ObjectSerializer readVariant(GuardedInput input) {
+    return writeReplace != null && input.skipIfNext(FIELDS_ONLY, 0) ? fieldsOnly() : this;
+  }
+
   /** Checks that a part that is a mere {@code Object} is not a constant of this class. */
   void checkNoSentinel(Object part) {
     Field constant = sentinels.holderOf(part);
@@ -119,6 +173,9 @@ final class ObjectSerializer extends Serializer<Object> {
 
   @Override
   public void write(Kryo kryo, Output output, Object value) {
+    if (!callsMethods) {
+      output.writeBytes(FIELDS_ONLY);
+    }
     Field constant = constants.holderOf(value);
     String state = constant == null ? null : stateOf(constant, value);
     output.writeString(state);

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -20,8 +21,15 @@ final class RecordSerializer extends Serializer<Object> {
   private final ComponentSerializer[] serializers;
   private final Method[] accessors;
   private final Constructor<?> constructor;
+  private final @Nullable MethodHandle readResolve;
 
-  RecordSerializer(WireClasses classes, ObjectPath path, Class<?> type) {
+  /**
+   * Creates the serializer of a class.
+   *
+   * @param inGraph true if the record may be the serialization proxy of an ordinary object
+   */
+  RecordSerializer(WireClasses classes, ObjectPath path, Class<?> type, boolean inGraph) {
+    this.readResolve = inGraph ? SerialReflection.method(type, "readResolve") : null;
     this.path = path;
     RecordComponent[] components = type.getRecordComponents();
     this.serializers = new ComponentSerializer[components.length];
@@ -52,14 +60,20 @@ final class RecordSerializer extends Serializer<Object> {
   }
 
   @Override
-  public Object read(Kryo kryo, Input input, Class<? extends Object> type) {
+  public @Nullable Object read(Kryo kryo, Input input, Class<? extends Object> type) {
     var values = new @Nullable Object[serializers.length];
     for (int i = 0; i < values.length; i++) {
       path.enter(serializers[i].name());
       values[i] = serializers[i].read(kryo, input);
       path.leave();
     }
-    return construct(values);
+    Object value = construct(values);
+    return readResolve == null ? value : SerialReflection.invoke(readResolve, value, null);
+  }
+
+  /** Tests if {@link #read} may return an object of another class. */
+  boolean resolves() {
+    return readResolve != null;
   }
 
   private Object component(Object value, int i) {

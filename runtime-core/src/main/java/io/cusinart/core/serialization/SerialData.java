@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 record SerialData(
     Map<String, @Nullable Object> fields, byte[] bytes, List<@Nullable Object> objects) {
 
-  void write(Kryo kryo, Output output, ObjectPath path) {
+  private static final ComponentSerializer UNDECLARED = new ComponentSerializer(Object.class);
+
+  /** Writes the data of a class whose fields have these declared types. */
+  void write(Kryo kryo, Output output, ObjectPath path, Map<String, ComponentSerializer> declared) {
     output.writeVarInt(fields.size(), true);
     fields.forEach((name, value) -> {
       output.writeString(name);
       path.enter(name);
-      kryo.writeClassAndObject(output, value);
+      declared.getOrDefault(name, UNDECLARED).write(kryo, output, value);
       path.leave();
     });
     output.writeVarInt(bytes.length, true);

@@ -1,5 +1,7 @@
 package io.cusinart.core.serialization;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -9,8 +11,11 @@ import java.io.InvalidObjectException;
 import java.io.ObjectInputValidation;
 import java.io.Serializable;
 import java.lang.invoke.MethodHandle;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +32,8 @@ final class SerialMethods {
       MethodHandle write,
       MethodHandle read,
       @Nullable MethodHandle defaultWrite,
-      @Nullable MethodHandle defaultRead) {
+      @Nullable MethodHandle defaultRead,
+      Map<String, ComponentSerializer> fields) {
 
     /** The JDK has no default methods for a class that declares serialPersistentFields. */
     static Level of(Class<?> type) {
@@ -38,7 +44,17 @@ final class SerialMethods {
           ownOrDefault(type, "writeObject", defaultWrite),
           ownOrDefault(type, "readObject", defaultRead),
           defaultWrite,
-          defaultRead);
+          defaultRead,
+          defaultRead == null ? Map.of() : fieldsOf(type));
+    }
+
+    private static Map<String, ComponentSerializer> fieldsOf(Class<?> type) {
+      return Arrays.stream(type.getDeclaredFields())
+          .collect(
+              toUnmodifiableMap(
+                  Field::getName,
+                  field -> new ComponentSerializer(field.getType()),
+                  (first, _) -> first));
     }
 
     private static MethodHandle ownOrDefault(
@@ -93,12 +109,12 @@ final class SerialMethods {
       if (value instanceof Externalizable external) {
         var stream = new SerialOutput(value, null);
         external.writeExternal(stream);
-        stream.written().write(kryo, output, path);
+        stream.written().write(kryo, output, path, Map.of());
       }
       for (Level level : levels) {
         var stream = new SerialOutput(value, level.defaultWrite());
         SerialReflection.invoke(level.write(), value, stream);
-        stream.written().write(kryo, output, path);
+        stream.written().write(kryo, output, path, level.fields());
       }
     } catch (IOException thrown) {
       throw SerialReflection.failure(value, thrown);

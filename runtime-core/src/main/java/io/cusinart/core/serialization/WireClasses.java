@@ -460,7 +460,7 @@ final class WireClasses implements ClassResolver {
 
   private Serializer<Object> serializer(Kind kind, Class<?> type) {
     return switch (kind) {
-      case RECORD -> new RecordSerializer(this, path, type);
+      case RECORD -> new RecordSerializer(this, path, type, policy.isForShippedBuild());
       case ENUM -> new EnumSerializer(type);
       case OBJECT ->
           policy.isForShippedBuild()
