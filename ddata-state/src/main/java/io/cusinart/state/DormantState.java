@@ -70,6 +70,7 @@ final class DormantState implements Peers, IncarnationListener {
 
   /** Serves the protocols of replicated state on a worker, for as long as the node runs. */
   static void install(KernelServices node) {
+    new StateMetrics(node.metrics()).registerZeros();
     var dormant = new DormantState(node);
     var _ = node.provide(DormantState.class, dormant);
     var _ = node.service(Cusinart.class).onIncarnation(dormant);

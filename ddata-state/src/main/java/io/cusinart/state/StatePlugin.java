@@ -64,7 +64,7 @@ public final class StatePlugin implements NodePlugin {
                 .isPresent();
     if (stored) {
       new StatePlugin().start(node);
-    } else {
+    } else if (node.findService(StateManager.class).isEmpty()) {
       DormantState.install(node);
     }
   }

@@ -44,10 +44,7 @@ final class WorkerState extends StateContext {
             replica::memoryBytes,
             ActorAccess.of(node)::leastWorkerHeapBytes,
             () -> budget.allowanceOf(SERVICE));
-    this.updates =
-        node.metrics()
-            .counter(
-                "cusinart_state_updates_total", "Updates of replicated state made on this node");
+    this.updates = new StateMetrics(node.metrics()).registerUpdates();
   }
 
   Replica replica() {
@@ -60,16 +57,12 @@ final class WorkerState extends StateContext {
 
   /** Adds the state to the memory budget, the health checks and the gauges of its node. */
   List<Registration> addMonitoring() {
+    var metrics = new StateMetrics(node.metrics());
     return List.of(
         NodeMemory.of(node).trackSelfLimited(SERVICE, () -> List.of(replica.memoryBytes())),
         node.addHealthCheck("state", memory::issue),
-        node.metrics()
-            .gauge("cusinart_state_bytes", "Memory of replicated state", replica::memoryBytes),
-        node.metrics()
-            .gauge(
-                "cusinart_state_names",
-                "Names of replicated state",
-                () -> names().filter(name -> usageOf(name).isPresent()).count()));
+        metrics.registerBytes(replica::memoryBytes),
+        metrics.registerNames(() -> names().filter(name -> usageOf(name).isPresent()).count()));
   }
 
   private Stream<String> names() {

@@ -7,10 +7,19 @@ import io.cusinart.api.Stages;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.node.Extensions;
+import io.cusinart.core.node.NodeHooks;
+import io.cusinart.core.services.Metrics;
+import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.DoubleSupplier;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +88,67 @@ final class DormantStateTest {
     try (Cusinart node = Cusinart.start(settings)) {
       StatePlugin.serveOnWorker(node.services());
       assertThat(runsState(node)).isTrue();
+    }
+  }
+
+  /** Keeps the value of each series by its name; for a timer, the number of its samples. */
+  private record Registry(Map<String, DoubleSupplier> series) implements Metrics {
+    @Override
+    public Counter counter(String name, String help, String... labels) {
+      var sum = new LongAdder();
+      series.put(name, sum::sum);
+      return sum::add;
+    }
+
+    @Override
+    public Timer timer(String name, String help, String... labels) {
+      Counter samples = counter(name, help);
+      return _ -> samples.increment();
+    }
+
+    @Override
+    public Registration gauge(String name, String help, DoubleSupplier value, String... labels) {
+      series.put(name, value);
+      return () -> series.remove(name, value);
+    }
+
+    Map<String, Double> readState() {
+      return series.entrySet().stream()
+          .filter(each -> each.getKey().startsWith("cusinart_state_"))
+          .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().getAsDouble()));
+    }
+  }
+
+  @Test
+  void allMetricsAreZeroBeforeTheFirstUse() {
+    var registry = new Registry(new ConcurrentHashMap<>());
+    try (Cusinart node =
+        Cusinart.start(
+            NodeSettings.defaults().withPort(0),
+            Extensions.NONE,
+            NodeHooks.NONE.withMetrics(registry))) {
+      StatePlugin.serveOnWorker(node.services());
+      Map<String, Double> before = registry.readState();
+      assertThat(runsState(node)).isFalse();
+
+      Stages.join(node.services().service(StateManager.class).pnCounter("visits").increment(3));
+
+      assertThat(before.values()).containsOnly(0.0);
+      assertThat(registry.readState())
+          .containsOnlyKeys(before.keySet())
+          .containsEntry("cusinart_state_names", 1.0);
+    }
+  }
+
+  @Test
+  void stateThatAPluginHasStartedKeepsRunningWithoutADataDirectory() {
+    try (Cusinart node = Cusinart.start(NodeSettings.defaults().withPort(0))) {
+      StateManager state = node.services().service(StateManager.class);
+      Stages.join(state.pnCounter("visits").increment(3));
+
+      StatePlugin.serveOnWorker(node.services());
+
+      assertThat(Stages.join(state.pnCounter("visits").get())).isEqualTo(3);
     }
   }
 }

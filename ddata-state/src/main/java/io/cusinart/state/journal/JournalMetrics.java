@@ -30,6 +30,11 @@ public final class JournalMetrics implements Extension {
     return ID.get(system);
   }
 
+  /** Registers the series of a journal that is not open yet. */
+  public static void registerZeros(Metrics metrics) {
+    new JournalMetrics().reportTo(metrics);
+  }
+
   /** Reports to a registry, in place of the journal of an earlier incarnation. */
   public void reportTo(Metrics metrics) {
     syncs =

@@ -1,0 +1,31 @@
+package io.cusinart.state;
+
+import io.cusinart.core.services.Metrics;
+import io.cusinart.core.services.Registration;
+import io.cusinart.state.journal.JournalMetrics;
+import java.util.function.DoubleSupplier;
+
+/** Registers the metrics of a worker's replicated state. Immutable. */
+record StateMetrics(Metrics registry) {
+
+  Metrics.Counter registerUpdates() {
+    return registry.counter(
+        "cusinart_state_updates_total", "Updates of replicated state made on this node");
+  }
+
+  Registration registerBytes(DoubleSupplier bytes) {
+    return registry.gauge("cusinart_state_bytes", "Memory of replicated state", bytes);
+  }
+
+  Registration registerNames(DoubleSupplier names) {
+    return registry.gauge("cusinart_state_names", "Names of replicated state", names);
+  }
+
+  /** Registers all series as zero. The state replaces them when it starts. */
+  void registerZeros() {
+    var _ = registerUpdates();
+    var _ = registerBytes(() -> 0);
+    var _ = registerNames(() -> 0);
+    JournalMetrics.registerZeros(registry);
+  }
+}
