@@ -14,7 +14,6 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,12 +38,6 @@ final class PrometheusMetrics extends MicrometerMetrics {
     super(registry);
     this.registry = registry;
     registry.config().meterFilter(MeterFilter.maximumAllowableMetrics(MAX_METERS));
-    // These two violate Prometheus's naming rules; bindProcessorMetrics replaces them.
-    registry
-        .config()
-        .meterFilter(
-            MeterFilter.deny(
-                id -> Set.of("process.cpu.time", "system.cpu.count").contains(id.getName())));
   }
 
   /** Returns all metrics in Prometheus's text format 0.0.4. Calls the supplier of every gauge. */
@@ -69,6 +62,7 @@ final class PrometheusMetrics extends MicrometerMetrics {
 
   private void bindProcessorMetrics() {
     new ProcessorMetrics().bindTo(registry);
+    // Micrometer's names for these two violate Prometheus's naming rules, so both are served.
     Gauge.builder("system_cpus", Runtime.getRuntime()::availableProcessors)
         .description("The number of processors available to the JVM")
         .register(registry);

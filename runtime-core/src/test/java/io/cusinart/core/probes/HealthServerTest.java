@@ -173,6 +173,12 @@ final class HealthServerTest {
             "order_seconds_bucket{le=\"0.001\"} 0",
             "order_seconds_bucket{le=\"0.003\"} 1")
         .anyMatch(line -> line.startsWith("jvm_memory_used_bytes"));
+    assertThat(response.body().lines().map(line -> line.split(" ", 2)[0]))
+        .contains(
+            "process_cpu_seconds_total",
+            "process_cpu_time_ns_total",
+            "system_cpus",
+            "system_cpu_count");
   }
 
   @Test
