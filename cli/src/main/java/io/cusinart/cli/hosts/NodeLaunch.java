@@ -64,7 +64,7 @@ record NodeLaunch(String text, String fingerprint) {
 
   /**
    * Returns the default heap as a share of the host's memory, which leaves room for programs. It is
-   * never lowered for a node with services or plugins, whose stored data may need all of it.
+   * never lowered for an existing node, whose stored data may need all of it.
    */
   private static int heapPercentOf(HostFacts facts, HostedSettings settings) {
     long memoryMib = facts.number("memory-mib").orElse(0);
@@ -72,11 +72,8 @@ record NodeLaunch(String text, String fingerprint) {
         memoryMib == 0
             ? DriverMemory.LAUNCHER_PERCENT
             : settings.driverMemory().heapPercent(memoryMib);
-    HostedOptions options = settings.options();
-    return options.services().isEmpty() && options.libraries().isEmpty()
-        ? fitting
-        : Math.clamp(
-            facts.number("heap-percent").orElse(0), fitting, DriverMemory.LAUNCHER_PERCENT);
+    return Math.clamp(
+        facts.number("heap-percent").orElse(0), fitting, DriverMemory.LAUNCHER_PERCENT);
   }
 
   private static String assignment(String variable, String value) {

@@ -92,7 +92,7 @@ final class HostedSettingsTest {
     "16384, drivers.max-heap = '2 GiB', 37"
   })
   void defaultHeapLeavesRoomForPrograms(String memoryMib, String toml, int percent) {
-    assertThat(launchOn(settings(toml), memoryMib, "60"))
+    assertThat(launchOn(settings(toml), memoryMib, ""))
         .contains("CUSINART_OPTS='-XX:MaxRAMPercentage=" + percent + "'");
   }
 
@@ -103,10 +103,14 @@ final class HostedSettingsTest {
   }
 
   @Test
-  void heapOfANodeWithStoredDataIsNotLowered() {
-    assertThat(launchOn(settings("", "kvs"), "4096", "")).contains("MaxRAMPercentage=30");
-    assertThat(launchOn(settings("", "kvs"), "4096", "45")).contains("MaxRAMPercentage=45");
-    assertThat(launchOn(settings("", "kvs"), "4096", "60")).doesNotContain("MaxRAM");
+  void heapOfAnExistingNodeIsNotLowered() {
+    for (HostedSettings each : List.of(settings(""), settings("", "kvs"))) {
+      assertThat(launchOn(each, "4096", "")).contains("MaxRAMPercentage=30");
+      assertThat(launchOn(each, "4096", "30")).isEqualTo(launchOn(each, "4096", ""));
+      assertThat(launchOn(each, "8192", "30")).contains("MaxRAMPercentage=55");
+      assertThat(launchOn(each, "4096", "45")).contains("MaxRAMPercentage=45");
+      assertThat(launchOn(each, "4096", "60")).doesNotContain("MaxRAM");
+    }
   }
 
   @Test
