@@ -119,7 +119,7 @@ final class JsonRoutesTest {
           {"records":[{},{"key":"user-42"}]}      | keyText
           {"record":{"headers":[{"value":"OK"}]}} | as \\"text\\"
           {"record":{"text":"","key":"user-420"}} | keyText
-          {"record":{"text":"b","value":"YQ=="}}  | different
+          {"record":{"text":"","key":"YQ==","keyText":"b"}} | different
           {"record":{"text":"\\ud800"}}          | surrogate
           {"record":{"text":{"a":1}}}             | must be a string
           {"record":{},"text":"a"}                | [text]
@@ -127,6 +127,29 @@ final class JsonRoutesTest {
           """)
   void textThatWouldBeStoredAsOtherBytesIsRefused(String body, String error) {
     inputThatCouldMisleadIsRefusedAndChangesNothing("POST", "/records", body, error);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a | {"record":{"value":"YQ==","key":"aw==","text":"a note"}}        | text
+          b | {"records":[{"value":"YQ","key":"aw","Text":{"a":1}}]}          | text
+          c | {"record":{"value":"YQ==","key":"aw==","keyText":"a note"}}     | keyText
+          d | {"record":{"value":"YQ==","keyText":"k","text":"a note"}}       | text
+          e | {"record":{"value":"YQ==","key":"aw=="},"text":"a note"}        | text
+          f | {"record":{"value":"YQ==","key":"aw==","key_text":"a note"}}    | key_text
+          """)
+  void noteBesideBase64IsIgnoredWithAWarning(String log, String body, String field) {
+    String path = "/logs/notes-" + log;
+    server.call("PUT", path, "");
+
+    assertThat(server.call("POST", path + "/records", body))
+        .startsWith("200 ")
+        .contains("ignored: field " + field);
+    assertThat(server.call("GET", path + "/records/0", ""))
+        .contains("\"value\":\"YQ==\"", "\"key\":\"aw==\"");
   }
 
   @Test

@@ -189,9 +189,32 @@ record JsonRequest(JsonNode fields) {
   Operation toAppend(String log, UnusedInput unused) {
     unused.addFields(this, "record", "records", "log", "producer", "sequence");
     var request = new AppendRequest();
-    get("record").ifPresent(each -> request.add(object("record", each).toRecord(unused)));
-    objects("records").forEachOrdered(each -> request.add(each.toRecord(unused)));
+    get("record")
+        .ifPresent(
+            each -> request.add(object("record", each).withoutNotes(unused).toRecord(unused)));
+    objects("records")
+        .forEachOrdered(each -> request.add(each.withoutNotes(unused).toRecord(unused)));
     return request.build(log, storedText("producer"), number("sequence").orElse(0L));
+  }
+
+  /**
+   * Removes the text fields that a record with {@code value} has for another purpose: those that
+   * are no string, or whose field in base64 is present. They are named in the warning.
+   */
+  private JsonRequest withoutNotes(UnusedInput unused) {
+    return fields.size() == 1 || find("value").isEmpty()
+        ? this
+        : withoutNote("value", "text", unused).withoutNote("key", "keyText", unused);
+  }
+
+  private JsonRequest withoutNote(String name, String textName, UnusedInput unused) {
+    if (get(textName).filter(text -> has(name) || !text.isTextual()).isEmpty()) {
+      return this;
+    }
+    unused.ignore(this, textName);
+    JsonNode rest = fields.deepCopy();
+    rest.properties().removeIf(each -> each.getKey().equalsIgnoreCase(textName));
+    return new JsonRequest(rest);
   }
 
   LogProto.Record toRecord(UnusedInput unused) {
@@ -212,6 +235,9 @@ record JsonRequest(JsonNode fields) {
           "offset",
           "null_value",
           "nullValue");
+    }
+    if (find("value").isEmpty()) {
+      unused.refuseMisplacedText();
     }
     Optional<JsonNode> flag = get("null_value").or(() -> get("nullValue"));
     if (flag.isPresent() && !flag.get().isBoolean()) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parameters and fields of one request that its route does not use. Those that could change
@@ -33,7 +34,10 @@ final class UnusedInput {
   /** Names whose values an append would lose. */
   private static final Set<String> CONTENT_NAMES =
       wordsOf(
-          "record records value values text key keytext header headers timestamp producer producerid sequence seq");
+          "record records value values key header headers timestamp producer producerid sequence seq");
+
+  /** Names that are content for a record without {@code value}, and may be notes otherwise. */
+  private static final Set<String> TEXT_NAMES = Set.of("text", "keytext");
 
   private static final Set<String> EMPTY_VALUES = Set.of("", "0", "false", "null", "[]", "{}");
   private static final int MAX_NAMES = 8;
@@ -52,6 +56,7 @@ final class UnusedInput {
   private final Set<String> ignored = new LinkedHashSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final Map<String, LogFailure> possibleLogs = new LinkedHashMap<>();
+  private @Nullable LogFailure misplacedText;
 
   /**
    * Begins the check of a request.
@@ -113,6 +118,13 @@ final class UnusedInput {
     notes.add(note);
   }
 
+  /** Refuses the request if a text field or parameter has been ignored so far. */
+  void refuseMisplacedText() {
+    if (misplacedText != null) {
+      throw misplacedText;
+    }
+  }
+
   private void add(String kind, String name, String value, String[] used) {
     String key = name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
     boolean agrees = targets.contains(value);
@@ -126,6 +138,9 @@ final class UnusedInput {
             : misleading && !EMPTY_VALUES.contains(value);
     if (refused && !agrees) {
       throw LOG_NAMES.contains(key) ? namesLog(kind, name) : unknown(kind, name, used);
+    }
+    if (TEXT_NAMES.contains(key) && !agrees && !EMPTY_VALUES.contains(value)) {
+      misplacedText = unknown(kind, name, used);
     }
     remember(kind, name);
     if (!agrees && LogStateMachine.isName(value) && possibleLogs.size() < MAX_NAMES) {
