@@ -71,8 +71,8 @@ public final class CsvFormat {
   }
 
   /**
-   * Returns a copy that accepts any first record. By default, a table is refused if its first
-   * record looks like a title or a comment.
+   * Returns a copy that accepts any first record. By default, an evident title or comment is
+   * refused, and a possible one causes a warning.
    */
   public CsvFormat withoutTitleCheck() {
     return new CsvFormat(dialect.withoutTitleCheck());
@@ -88,7 +88,8 @@ public final class CsvFormat {
 
   /**
    * Returns a copy in which a quote at the beginning of a field always encloses it. By default that
-   * is so too, but a table is refused if it looks as if it was written without quoting.
+   * is so too, but a table that seems to be written without quoting causes a warning, or is refused
+   * if its separator is a tab or {@code |}.
    */
   public CsvFormat withQuotes() {
     return new CsvFormat(dialect.withQuoting(Quoting.ON));

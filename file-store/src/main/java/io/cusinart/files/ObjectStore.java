@@ -119,21 +119,22 @@ public interface ObjectStore {
 
   /** Returns the records of a CSV table as with a {@link CsvFormat} that has these options. */
   default Stream<CsvRecord> records(Split split, CsvOptions options) {
-    return new SplitText(this::open, split).records(CsvDialect.of(options));
+    return SplitText.of(this, split).records(CsvDialect.of(options));
   }
 
   /**
    * Returns the records of a CSV table (RFC 4180), which is decoded like {@link #lines(Split,
    * Charset) lines}. Empty lines are skipped. The stream throws {@code Invalid} for a malformed
-   * quote, for a record with another number of fields than the first, and for a table that seems to
-   * have a title or to be written without quoting. The message names the line and the option that
-   * reads such a table.
+   * quote, for a record with another number of fields than the first, for an evident title, and for
+   * a table with tabs or {@code |} that seems to be written without quoting. If a title or a stray
+   * quote is merely possible, the table is read, and the program logs one warning. Each message
+   * names the line and the option that reads such a table.
    *
    * <p>Whether a line break is quoted depends on all text before it. So the first split of an
    * object yields all of its records, and the other splits none. {@link FileDatasets#records} reads
    * such an object in parallel.
    */
   default Stream<CsvRecord> records(Split split, CsvFormat format) {
-    return new SplitText(this::open, split).records(format.dialect());
+    return SplitText.of(this, split).records(format.dialect());
   }
 }

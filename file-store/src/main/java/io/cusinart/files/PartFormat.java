@@ -1,14 +1,11 @@
 package io.cusinart.files;
 
-import de.siegmar.fastcsv.writer.CsvWriter;
-import de.siegmar.fastcsv.writer.QuoteStrategy;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.files.internal.text.CsvOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,20 +45,8 @@ sealed interface PartFormat<T> {
   record Csv(List<String> header) implements PartFormat<List<String>> {
     @Override
     public void write(Stream<List<String>> rows, Writer text) throws IOException {
-      CsvWriter table = CsvWriter.builder().quoteStrategy(new Unambiguous()).build(text);
-      var first = new AtomicBoolean(true);
-      Consumer<List<String>> writeRow =
-          row -> {
-            // In the first line, such a field would be read as the declaration of a separator.
-            if (first.getAndSet(false) && row.getFirst().startsWith("sep=")) {
-              table.writeRecord(List.of());
-            }
-            table.writeRecord(row);
-          };
-      if (!header.isEmpty()) {
-        writeRow.accept(header);
-      }
-      rows.forEachOrdered(row -> writeRow.accept(checked(requirePresent(row, "record"))));
+      var table = new CsvOutput(text, header);
+      rows.forEachOrdered(row -> table.write(checked(requirePresent(row, "record"))));
       table.flush();
     }
 
@@ -75,23 +60,6 @@ sealed interface PartFormat<T> {
       }
       row.forEach(field -> requirePresent(field, "field"));
       return row;
-    }
-  }
-
-  /**
-   * Also quotes the fields that a reader could take for something else: an empty line, a byte order
-   * mark, or a hint at another separator.
-   */
-  final class Unambiguous implements QuoteStrategy {
-    @Override
-    public boolean quoteEmpty(int line, int field) {
-      return field == 0;
-    }
-
-    @Override
-    public boolean quoteValue(int line, int field, String value) {
-      return (field == 0 && (value.isBlank() || value.charAt(0) == '\uFEFF'))
-          || value.chars().anyMatch(each -> each == ';' || each == '\t' || each == '|');
     }
   }
 }

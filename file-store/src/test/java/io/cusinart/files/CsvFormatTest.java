@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.LogRecorder;
+import io.cusinart.files.internal.text.InputWarning;
 import io.cusinart.files.internal.text.SplitText;
 import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
@@ -16,13 +17,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A table is read as it was written, or the error names the option that reads it. */
+/** A table is read as it was written, or an error or a warning names the option that reads it. */
 final class CsvFormatTest {
 
   private static final CsvFormat SKIPPING = DEFAULT.withInvalidRecordsSkipped(3);
 
   @RegisterExtension
   final LogRecorder log = new LogRecorder("io.cusinart.files.internal.text.CsvRecords");
+
+  @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
 
   /** Returns each record as its line and its fields, as in {@code 2:a/b}. */
   private static List<String> read(String table, CsvFormat format) {
@@ -41,8 +44,53 @@ final class CsvFormatTest {
         .hasMessageContainingAll(parts);
   }
 
+  /** Checks that a table is read with one warning, and alike without it if an option is set. */
+  private void assertWarned(String table, String option, CsvFormat explicit, String... records) {
+    int earlier = warnings.lines().size();
+
+    assertThat(read(table, DEFAULT)).containsExactly(records).isEqualTo(read(table, explicit));
+    assertThat(warnings.lines().stream().skip(earlier))
+        .as(table)
+        .singleElement()
+        .asString()
+        .contains("[b/k]", option);
+  }
+
+  private void assertPossibleTitle(String table, String... records) {
+    assertWarned(table, "withoutTitleCheck", DEFAULT.withoutTitleCheck(), records);
+  }
+
+  private void assertPossibleStrayQuote(String table, String... records) {
+    assertWarned(table, "withQuotes", DEFAULT.withQuotes(), records);
+  }
+
   @Test
-  void twoStrayQuotesInAnyCellsNeverMergeRows() {
+  void aHeaderThatCouldBeATitleIsReadWithOneWarning() {
+    assertPossibleTitle("# of orders,city\nmany,Oslo\n4,Bern\n", "2:many/Oslo", "3:4/Bern");
+    assertPossibleTitle("# x,y\n1.0,2.0\n", "2:1.0/2.0");
+    assertPossibleTitle("# x,y\nnan,-inf\n1,2\n", "2:nan/-inf", "3:1/2");
+    assertPossibleTitle("# name;born\nAda;1990\nBo;1985\n", "2:Ada/1990", "3:Bo/1985");
+    assertPossibleTitle("#hashtag\n#java\ncsv\n", "2:#java", "3:csv");
+    assertPossibleTitle(",,,total\n2026,1,Oslo,5\n", "2:2026/1/Oslo/5");
+    assertPossibleTitle(",,,level\nEU,north,Oslo,high\n", "2:EU/north/Oslo/high");
+    assertPossibleTitle("city,n,,\nOslo,5,,\nBern,6,seen,yes\n", "2:Oslo/5//", "3:Bern/6/seen/yes");
+    assertPossibleTitle("name,,\nAda,seen,yes\nBo,,\n", "2:Ada/seen/yes", "3:Bo//");
+    assertPossibleTitle("tags\nred|blue\ngreen|black\n", "2:red|blue", "3:green|black");
+    assertPossibleTitle(
+        "agent\nA (X11; Linux)\nB (Mac; Intel)\n", "2:A (X11; Linux)", "3:B (Mac; Intel)");
+  }
+
+  @Test
+  void quotesThatCouldBeStrayAreReadWithOneWarning() {
+    assertPossibleStrayQuote("id;sql\n1;\"a\nb;\"\n2;\"c\nd;\"\n", "2:1/a\nb;", "4:2/c\nd;");
+    assertPossibleStrayQuote("id,matrix,name\n1,\"1,0\n0,1\",unit\n", "2:1/1,0\n0,1/unit");
+    assertPossibleStrayQuote("item;size\n\"tube\";24\nstand;12\"\n", "2:tube/24", "3:stand/12\"");
+    assertPossibleStrayQuote(
+        "id\ttrace\n1\t\"Error\n\tat A\n\tat B\"\n", "2:1/Error\n\tat A\n\tat B");
+  }
+
+  @Test
+  void twoStrayQuotesInAnyCellsNeverMergeRowsUnnoticed() {
     for (char separator : List.of('\t', ';', '|', ',', ':')) {
       List<CsvFormat> formats =
           separator == ':'
@@ -75,10 +123,31 @@ final class CsvFormatTest {
     for (CsvFormat format : formats) {
       for (CsvFormat each :
           List.of(format, format.withoutHeader(), format.withInvalidRecordsSkipped(9))) {
-        assertRefused(table.toString(), each, open / width + 1, "withoutQuotes");
+        // Quotes around the whole text make it one value, which has no separator.
+        if ((separator == '\t' || separator == '|') && close - open < cells.size() - 1) {
+          assertRefused(table.toString(), each, open / width + 1, "withoutQuotes");
+        } else {
+          assertThat(messagesOf(table.toString(), each))
+              .as("%s with %s", table, each)
+              .contains("line " + (open / width + 1), "withoutQuotes");
+        }
       }
       assertThat(read(table.toString(), format.withoutHeader().withoutQuotes()))
           .isEqualTo(expected);
+    }
+  }
+
+  /** Returns the error of a table, or else its warnings. */
+  private static String messagesOf(String table, CsvFormat format) {
+    var messages = new StringBuilder();
+    byte[] bytes = table.getBytes(UTF_8);
+    var split = new Split("b", "k", 1, 0, bytes.length, List.of());
+    var text = new SplitText(_ -> new ByteArrayInputStream(bytes), split, messages::append);
+    try (var records = text.records(format.dialect())) {
+      records.forEach(_ -> {});
+      return messages.toString();
+    } catch (RuntimeFailure.Invalid refused) {
+      return String.valueOf(refused.getMessage());
     }
   }
 
@@ -88,7 +157,7 @@ final class CsvFormatTest {
     assertRefused("a\tb\n1\t\"Night\n2\tDawn\n", DEFAULT, 2, "not closed", "withoutQuotes");
     assertRefused("\"a\tb\n1\t2\n", SKIPPING, 1, "not closed", "withoutQuotes");
     assertRefused("a\tb\tc\n1\t\"x\ty\"\n", DEFAULT, 2, "has 2 fields", "withoutQuotes");
-    assertRefused("a,b\n1,\"Night\n2,Dawn\n3,12\"\n", DEFAULT, 2, "line 4", "withoutQuotes");
+    assertRefused("a|b\n1|\"Night\n2|Dawn\n3|12\"\n", DEFAULT, 2, "line 4", "withoutQuotes");
 
     String titles = "a\tb\n1\t\"Heroes\"\n2\t12\" single\n";
     assertRefused(titles, DEFAULT, 2, "line 3", "withoutQuotes");
@@ -136,6 +205,11 @@ final class CsvFormatTest {
     for (String table :
         List.of(
             "Sales,,\ncity,n,sum\nAlby,1,2\n",
+            "Staff,,\nname,city,role\nAda,Oslo,cook\n",
+            "Sales;;\ncity;2025;2026\nAlby;1;2\n",
+            "Sales,May,,\ncity,n,sum,tax\nAlby,1,2,3\n",
+            "\"Sales\",\"\",\"\"\n\"city\",\"n\",\"sum\"\n\"Alby\",\"1\",\"2\"\n",
+            "Staff\nname\tcity\nAda\tOslo\n",
             "Sales,\ncity,n\nAlby,1\n",
             ",,\ncity,n,sum\nAlby,1,2\n",
             "Sales\ncity\tn\nAlby\t1\n",
@@ -159,6 +233,7 @@ final class CsvFormatTest {
     assertThat(read("tags\na;b\nc\n\"d;e\"\n\"f;g\"", DEFAULT)).hasSize(4);
     assertThat(read("tags\na;b\nc;d\n", DEFAULT.withoutTitleCheck())).hasSize(2);
     assertThat(read("# of x,,\n1,2,3\n", DEFAULT.withoutTitleCheck())).containsExactly("2:1/2/3");
+    assertThat(warnings.lines()).isEmpty();
   }
 
   @Test

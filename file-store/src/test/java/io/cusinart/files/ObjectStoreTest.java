@@ -17,6 +17,7 @@ import io.cusinart.core.LocalCluster;
 import io.cusinart.core.LogRecorder;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.files.internal.directory.ChunkLocation;
+import io.cusinart.files.internal.text.InputWarning;
 import io.cusinart.files.internal.text.SplitSelection;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,6 +44,7 @@ final class ObjectStoreTest {
   private static final int CHUNK = ChunkLocation.MAX_BYTES;
 
   @RegisterExtension final LogRecorder log = new LogRecorder(SplitSelection.class.getName());
+  @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
 
   private final Path directory;
   private final FilesCluster cluster;
@@ -134,6 +136,28 @@ final class ObjectStoreTest {
     assertThat(client.engine().mapAll(read, splits)).containsExactly(List.of(expected));
     assertThat(FileDatasets.records(client.engine(), splits, export).toList())
         .containsExactly(expected);
+  }
+
+  @Test
+  void eachProgramGetsOneWarningForAllObjectsOfATable() {
+    for (int day = 0; day < 6; day++) {
+      store.put(B, "doubtful/" + day, "# x,y\n1,2\n".getBytes(UTF_8));
+    }
+    List<Split> splits = store.splits(B, "doubtful/");
+    DistributedComputation<Split, Long> count =
+        (split, task) -> {
+          try (var records = task.service(ObjectStore.class).records(split)) {
+            return records.count();
+          }
+        };
+
+    assertThat(client.engine().mapAll(count, splits)).containsOnly(1L);
+    assertThat(warnings.lines()).singleElement().asString().contains("withoutTitleCheck");
+    // The client would log it now if only a worker had done so.
+    assertThat(store.records(splits.getFirst())).hasSize(1);
+    assertThat(warnings.lines()).hasSize(1);
+    assertThat(cluster.node("a").engine().mapAll(count, splits)).containsOnly(1L);
+    assertThat(warnings.lines()).hasSize(2);
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.cusinart.files.internal.directory.ObjectEntry;
 import io.cusinart.files.internal.directory.ObjectNames;
 import io.cusinart.files.internal.directory.RefusedException;
 import io.cusinart.files.internal.directory.WriteCondition;
+import io.cusinart.files.internal.text.InputWarning;
 import io.cusinart.files.internal.text.SplitSelection;
 import java.io.FilterInputStream;
 import java.io.InputStream;
@@ -40,7 +41,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The Java API of a {@link FileStore}, which keeps track of its open streams. Thread-safe. */
-public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Registration {
+public final class ClusterObjectStore
+    implements ObjectStore, AttemptScoped, Registration, InputWarning.Router {
 
   private static final int PAGE_OBJECTS = 1_000;
 
@@ -59,6 +61,11 @@ public final class ClusterObjectStore implements ObjectStore, AttemptScoped, Reg
   /** Tests whether all nodes that have reported can read the packed inputs of datasets. */
   public boolean allNodesReadPacks() {
     return store.nodes().all().stream().allMatch(each -> each.report().readsPacks());
+  }
+
+  @Override
+  public Consumer<InputWarning> warningsOfCaller() {
+    return store.warnings().ofCaller();
   }
 
   @Override

@@ -50,6 +50,7 @@ public final class FileStore implements AutoCloseable {
   private final StorageNodes nodes;
   private final Leases leases;
   private final ChunkAllocator allocator;
+  private final ProgramWarnings warnings;
   private final Duration timeout;
 
   private FileStore(
@@ -65,6 +66,7 @@ public final class FileStore implements AutoCloseable {
     this.nodes = nodes;
     this.leases = new Leases(scheduler, directory, lease);
     this.allocator = new ChunkAllocator(scheduler, directory, lease);
+    this.warnings = new ProgramWarnings(node);
     this.timeout = timing.timeout();
   }
 
@@ -233,8 +235,13 @@ public final class FileStore implements AutoCloseable {
     return execute(bucket, command, Found.class).object().entry();
   }
 
+  ProgramWarnings warnings() {
+    return warnings;
+  }
+
   @Override
   public void close() {
+    warnings.close();
     leases.close();
     nodes.close();
     directory.close();

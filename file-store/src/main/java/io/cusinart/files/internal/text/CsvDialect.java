@@ -7,7 +7,7 @@ import java.util.Optional;
  * The values of a {@link io.cusinart.files.CsvFormat}. Immutable.
  *
  * @param comment the first character of the lines that are ignored
- * @param titleCheck whether a first record that looks like a title or a comment is refused
+ * @param titleCheck whether a first record that looks like a title or a comment is reported
  * @param maxSkipped the number of invalid records that may be skipped in each object
  */
 public record CsvDialect(
@@ -19,7 +19,7 @@ public record CsvDialect(
 
   /** The meaning of a quote at the beginning of a field. */
   public enum Quoting {
-    /** It encloses the field, but a table that seems to be written without quoting is refused. */
+    /** It encloses the field, but a table that seems to be written without quoting is reported. */
     CHECKED,
     /** It encloses the field. */
     ON,

@@ -1,6 +1,7 @@
 package io.cusinart.files.internal.text;
 
 import io.cusinart.files.internal.text.SplitLines.Line;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,6 +20,8 @@ final class CsvInput {
   private static final Pattern DECLARATION = Pattern.compile("\"?sep=([^\"])\"?");
 
   private static final Pattern LINE = Pattern.compile("([^\r\n]*+)(\r\n|[\r\n]|\\z)");
+
+  private static final int MAX_PEEKED_CHARS = 1 << 20;
 
   private final CsvDialect dialect;
   private final StringBuilder separators = new StringBuilder();
@@ -56,7 +59,11 @@ final class CsvInput {
 
   /** Returns the number of fields that a line has if quotes are ordinary characters. */
   static int countFields(String line, char separator) {
-    return 1 + (int) line.chars().filter(each -> each == separator).count();
+    int fields = 1;
+    for (int at = line.indexOf(separator); at >= 0; at = line.indexOf(separator, at + 1)) {
+      fields++;
+    }
+    return fields;
   }
 
   private boolean isComment(String text) {
@@ -81,7 +88,7 @@ final class CsvInput {
         separators.append(each);
       }
       if (quoted && at == text.length() - 1 && at < SplitLines.MAX_LINE_BYTES) {
-        nextLine().ifPresent(next -> text.append(next.text()).append(next.end()));
+        nextQuotedLine().ifPresent(next -> text.append(next.text()).append(next.end()));
       }
     }
     return text.toString();
@@ -106,7 +113,38 @@ final class CsvInput {
     return next;
   }
 
-  Optional<Line> nextLine() {
+  /** Returns some of the next records, without the malformed ones, and has them be read again. */
+  List<CsvRow> peekRows(char separator, int max) {
+    long first = lineNumber + 1;
+    var rows = new ArrayList<CsvRow>();
+    var text = new StringBuilder();
+    while (rows.size() < max && text.length() < MAX_PEEKED_CHARS) {
+      Line written = readLine(false).orElse(null);
+      if (written == null) {
+        break;
+      }
+      text.append(written.text()).append(written.end());
+      Line line = written.withoutMark();
+      if (!line.text().isEmpty() && !isComment(line.text())) {
+        rows.add(new CsvRowParser(line, this, separator, dialect.hasQuotes()).parse());
+        text.append(rows.getLast().laterLines());
+      }
+    }
+    putBack(text.toString(), first);
+    rows.removeIf(row -> row.defect().isPresent() || isBlank(row.firstLine()));
+    return rows;
+  }
+
+  private Optional<Line> nextLine() {
+    return readLine(false).map(Line::withoutMark);
+  }
+
+  /** Returns a line that begins within quotes, where a byte order mark belongs to the field. */
+  Optional<Line> nextQuotedLine() {
+    return readLine(true);
+  }
+
+  private Optional<Line> readLine(boolean inQuotes) {
     if (unreadFrom < unread.length()) {
       Matcher line = LINE.matcher(unread).region(unreadFrom, unread.length());
       var _ = line.lookingAt();
@@ -114,9 +152,14 @@ final class CsvInput {
       lineNumber++;
       return Optional.of(new Line(line.group(1), line.group(2)));
     }
-    Optional<Line> next = lines.nextLine();
+    Optional<Line> next = lines.nextLine(inQuotes ? _ -> true : CsvInput::hasQuoteBeforeZero);
     lineNumber += next.isPresent() ? 1 : 0;
     return next;
+  }
+
+  /** A quoted field may contain any characters, also those that look like UTF-16. */
+  private static boolean hasQuoteBeforeZero(String line) {
+    return line.lastIndexOf('"', line.indexOf(0)) >= 0;
   }
 
   /** Skips the next line if the scanner accepts it. */

@@ -37,7 +37,10 @@ record CsvPosition(
     return ownLine > 0 || laterLine == 0 ? ownLine : lines + laterLine;
   }
 
-  /** Tests whether a reader of the whole table fails before it gets here. */
+  /**
+   * Tests whether a reader of the whole table fails before it gets here, or warns of two quotes
+   * that no single scan has seen together.
+   */
   boolean exceedsLimits(CsvDialect dialect) {
     return skipped > dialect.maxSkipped() || (bareQuoteLine > 0 && needlessQuoteLine > 0);
   }

@@ -3,6 +3,7 @@ package io.cusinart.files.internal.text;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.internal.IndexedNames;
 import io.cusinart.files.CsvRecord;
+import io.cusinart.files.Split;
 import io.cusinart.files.internal.text.CsvDialect.Quoting;
 import java.nio.charset.Charset;
 import java.util.List;
@@ -29,6 +30,8 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
   private static final int MAX_SCAN_ERRORS = 10_000;
 
   private final String name;
+  private final String bucket;
+  private final Consumer<InputWarning> warnings;
   private final CsvDialect dialect;
   private final Charset charset;
   private final CsvInput input;
@@ -49,10 +52,12 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
   private boolean logsSkipped = true;
   private boolean yieldsFields = true;
 
-  /** Reads the header of a table, whose name is for messages. */
-  CsvRecords(SplitLines lines, String name, CsvDialect dialect) {
+  /** Reads the header of the table that a split belongs to. */
+  CsvRecords(SplitLines lines, Split split, CsvDialect dialect, Consumer<InputWarning> warnings) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
-    this.name = name;
+    this.name = SplitText.nameOf(split);
+    this.bucket = split.bucket();
+    this.warnings = warnings;
     this.dialect = dialect;
     this.charset = lines.charset();
     this.input = new CsvInput(lines, dialect);
@@ -61,7 +66,7 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
     this.separatorKnown = known.isPresent();
     this.quoteCheck =
         dialect.quoting() == Quoting.CHECKED
-            ? Optional.of(new StrayQuoteCheck(name, separator))
+            ? Optional.of(new StrayQuoteCheck(name, separator, text -> warn("quotes", text)))
             : Optional.empty();
     Optional<CsvRow> names = dialect.options().header() ? readValidRow() : Optional.empty();
     this.header =
@@ -212,23 +217,38 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
 
   private void acceptFirst(CsvRow row) {
     first = Optional.of(row);
+    quoteCheck.ifPresent(check -> check.checkFirst(row, separatorKnown, this::peekRows));
     if (dialect.titleCheck()) {
       var check = new TitleCheck(name, row, dialect.options().header(), separatorKnown);
-      check.checkFirst();
+      check.checkFirst(this::peekRows).ifPresent(text -> warn("title", text));
       titleCheck = Optional.of(check);
     }
-    quoteCheck.ifPresent(check -> check.checkFirst(row, separatorKnown));
+  }
+
+  private List<CsvRow> peekRows() {
+    return input.peekRows(separator, TitleCheck.MAX_CHECKED_RECORDS);
+  }
+
+  /** The objects of one table share a topic, also if their first lines have different dates. */
+  private void warn(String kind, String text) {
+    List<String> fields = first.orElseThrow().fields();
+    int columns =
+        dialect.options().header()
+            ? fields.toString().replaceAll("[0-9]", "").hashCode()
+            : fields.size();
+    warnings.accept(
+        new InputWarning(
+            String.join(" ", kind, bucket, Integer.toHexString(columns)),
+            "A CSV table may be misread: " + text));
   }
 
   private void acceptLater(CsvRow row) {
     records++;
     quoteCheck.ifPresent(check -> check.checkValid(row));
     updateScanner();
-    if (!pastBeginning) {
-      titleCheck.ifPresent(check -> check.checkValid(row));
-      if (titleCheck.isEmpty() || records == TitleCheck.MAX_CHECKED_RECORDS) {
-        leaveBeginning();
-      }
+    // Nodes of all releases must agree on the first place at which a table can be divided.
+    if (!pastBeginning && (titleCheck.isEmpty() || records == TitleCheck.MAX_CHECKED_RECORDS)) {
+      leaveBeginning();
     }
   }
 

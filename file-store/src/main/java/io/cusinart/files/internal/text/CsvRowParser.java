@@ -97,7 +97,7 @@ final class CsvRowParser {
   }
 
   private boolean advanceLine() {
-    Optional<Line> next = input.nextLine();
+    Optional<Line> next = input.nextQuotedLine();
     if (next.isPresent()) {
       line = next.get();
       at = 0;

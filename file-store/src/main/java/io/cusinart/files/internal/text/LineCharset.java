@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -17,7 +18,6 @@ import java.util.regex.Pattern;
  */
 record LineCharset(String name, Charset charset) {
 
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
   private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
   /**
@@ -42,26 +42,25 @@ record LineCharset(String name, Charset charset) {
   }
 
   /**
-   * Returns a line without its byte order mark, which in joined files may begin any line.
+   * Returns the text of a line.
    *
    * @param start the position of the line in the text
    * @param terminated whether a line break follows
+   * @param zerosAreText tests whether a line with zeros is accepted whatever their pattern
    */
-  String decode(ByteArrayOutputStream bytes, long start, boolean terminated) {
+  String decode(
+      ByteArrayOutputStream bytes, long start, boolean terminated, Predicate<String> zerosAreText) {
     String line = bytes.toString(charset);
     if (line.indexOf(REPLACEMENT_CHARACTER) >= 0) {
       requireValid(bytes.toByteArray(), start);
     }
     if (line.indexOf(0) >= 0
+        && !zerosAreText.test(line)
         && (WIDE_CHARACTERS.matcher(line).find()
             || (terminated && WIDE_LINE_END.matcher(line).find()))) {
       throw wideText(name, start);
     }
-    int first = 0;
-    while (first < line.length() && line.charAt(first) == BYTE_ORDER_MARK) {
-      first++;
-    }
-    return line.substring(first);
+    return line;
   }
 
   /** Tells a replacement character that the text contains from one that the decoder has put in. */

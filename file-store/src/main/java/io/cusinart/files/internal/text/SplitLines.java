@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The lines that begin in a range of a text. Lines are cut at the bytes LF and CR before they are
@@ -27,7 +28,17 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
    *
    * @param end LF, CRLF or CR; empty if the text ends without one
    */
-  record Line(String text, String end) {}
+  record Line(String text, String end) {
+
+    /** Drops the byte order mark, which in joined files may begin any line. */
+    Line withoutMark() {
+      int first = 0;
+      while (first < text.length() && text.charAt(first) == '\uFEFF') {
+        first++;
+      }
+      return first == 0 ? this : new Line(text.substring(first), end);
+    }
+  }
 
   private final InputStream source;
   private final LineCharset decoder;
@@ -73,14 +84,23 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
 
   @Override
   public boolean tryAdvance(Consumer<? super Line> action) {
-    Optional<Line> line = nextLine();
-    line.ifPresent(action);
-    return line.isPresent();
+    Line written = nextLine(_ -> false).orElse(null);
+    Line line = written == null ? null : written.withoutMark();
+    if (line == null || (line.text().isEmpty() && line.end().isEmpty())) {
+      return false;
+    }
+    action.accept(line);
+    return true;
   }
 
-  Optional<Line> nextLine() {
+  /**
+   * Returns the next line, with its byte order mark.
+   *
+   * @param zerosAreText tests whether a line with zeros is accepted whatever their pattern
+   */
+  Optional<Line> nextLine(Predicate<String> zerosAreText) {
     try {
-      return position() < end && fill() ? readLine() : Optional.empty();
+      return position() < end && fill() ? Optional.of(readLine(zerosAreText)) : Optional.empty();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
@@ -102,7 +122,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
     return scanner.copyFields(buffer, scanned);
   }
 
-  private Optional<Line> readLine() throws IOException {
+  private Line readLine(Predicate<String> zerosAreText) throws IOException {
     long start = position;
     var bytes = new ByteArrayOutputStream(findLineEnd() - next);
     String ending = "";
@@ -117,10 +137,7 @@ final class SplitLines extends Spliterators.AbstractSpliterator<SplitLines.Line>
       advance(count);
       ending = skipLineEnd();
     }
-    String text = decoder.decode(bytes, start, !ending.isEmpty());
-    return text.isEmpty() && ending.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Line(text, ending));
+    return new Line(decoder.decode(bytes, start, !ending.isEmpty(), zerosAreText), ending);
   }
 
   private int findLineEnd() {

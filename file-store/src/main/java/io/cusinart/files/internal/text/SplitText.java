@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.files.CsvRecord;
+import io.cusinart.files.ObjectStore;
 import io.cusinart.files.Split;
 import io.cusinart.files.internal.text.SplitLines.Line;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,6 +43,7 @@ public final class SplitText {
   private final ObjectRanges object;
   private final Split split;
   private final String name;
+  private final Consumer<InputWarning> warnings;
   private final Deque<Runnable> onClose = new ArrayDeque<>();
 
   /** True if the lines of {@link #openFirst} are the stored bytes, and have their positions. */
@@ -48,9 +51,23 @@ public final class SplitText {
 
   /** Prepares to read a split from a store, which opens any range of the same object. */
   public SplitText(Function<Split, InputStream> store, Split split) {
+    this(store, split, InputWarning::log);
+  }
+
+  /** Prepares to read a split, and to pass its warnings to a receiver. */
+  public SplitText(
+      Function<Split, InputStream> store, Split split, Consumer<InputWarning> warnings) {
+    this.warnings = warnings;
     this.object = new ObjectRanges(store, split);
     this.split = split;
     this.name = nameOf(split);
+  }
+
+  /** Prepares to read a split for the program of the calling thread, which gets the warnings. */
+  public static SplitText of(ObjectStore store, Split split) {
+    return store instanceof InputWarning.Router router
+        ? new SplitText(store::open, split, router.warningsOfCaller())
+        : new SplitText(store::open, split);
   }
 
   /** Returns the name of a split's object for messages. */
@@ -69,7 +86,8 @@ public final class SplitText {
   public Stream<CsvRecord> records(CsvDialect dialect) {
     return stream(() ->
         split.offset() == 0
-            ? new CsvRecords(openFirst(dialect.options().charset(), Long.MAX_VALUE), name, dialect)
+            ? new CsvRecords(
+                openFirst(dialect.options().charset(), Long.MAX_VALUE), split, dialect, warnings)
             : Spliterators.<CsvRecord>emptySpliterator());
   }
 
@@ -77,7 +95,7 @@ public final class SplitText {
   Stream<CsvRecord> records(CsvDialect dialect, CsvRange range, boolean logsSkipped) {
     return stream(() -> {
       SplitLines beginning = openFirst(dialect.options().charset(), Long.MAX_VALUE);
-      var records = new CsvRecords(beginning, name, dialect);
+      var records = new CsvRecords(beginning, split, dialect, warnings);
       if (range.start().offset() > 0) {
         records.resume(openAt(range.start().offset(), range.end(), beginning), range.start());
       }
@@ -99,7 +117,7 @@ public final class SplitText {
       if (!divisible) {
         return CsvScan.failed(start);
       }
-      var records = new CsvRecords(beginning, name, dialect);
+      var records = new CsvRecords(beginning, split, dialect, _ -> {});
       if (start > 0) {
         SplitLines own = openAt(start, Long.MAX_VALUE, beginning);
         start = own.position();

@@ -2,10 +2,14 @@ package io.cusinart.files.internal.text;
 
 import io.cusinart.api.RuntimeFailure;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * Refuses a table that is valid with quoting, but seems to be written without it. Two stray quotes
- * in such a table would merge all lines between them into one record. Not thread-safe.
+ * Notices a table that is valid with quoting, but seems to be written without it. Two stray quotes
+ * in such a table would merge all lines between them into one record. With tabs and {@code |},
+ * whose exports often have no quoting, the table is refused; with other separators it gets one
+ * warning. Not thread-safe.
  */
 final class StrayQuoteCheck {
 
@@ -14,6 +18,8 @@ final class StrayQuoteCheck {
 
   private final String name;
   private final char separator;
+  private final Consumer<String> warnings;
+  private boolean warned;
 
   /** The first line with a quote in a field that is not enclosed; 0 if there was none. */
   private long bareQuoteLine;
@@ -21,13 +27,24 @@ final class StrayQuoteCheck {
   /** The first line whose enclosing quotes may as well be part of the fields; 0 for none. */
   private long needlessQuoteLine;
 
-  StrayQuoteCheck(String name, char separator) {
+  StrayQuoteCheck(String name, char separator, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.name = name;
     this.separator = separator;
   }
 
+  private static boolean isOftenUnquoted(char separator) {
+    return separator == '\t' || separator == '|';
+  }
+
+  /** Tests whether the rest of the table can cause neither a warning nor a refusal. */
+  private boolean isSettled() {
+    return warned && !isOftenUnquoted(separator);
+  }
+
+  /** Returns 0 once the line no longer matters, so that the rest of the table is still divided. */
   long bareQuoteLine() {
-    return bareQuoteLine;
+    return isSettled() ? 0 : bareQuoteLine;
   }
 
   long needlessQuoteLine() {
@@ -36,7 +53,7 @@ final class StrayQuoteCheck {
 
   /** Tests whether a record with needless quotes, and no other ones, would still be noted. */
   boolean awaitsNeedlessQuote() {
-    return separator != ',' && needlessQuoteLine == 0;
+    return separator != ',' && needlessQuoteLine == 0 && !isSettled();
   }
 
   /** Takes over what another reader has noted before a position. */
@@ -46,13 +63,19 @@ final class StrayQuoteCheck {
   }
 
   /** Checks the first record, whose stray quotes may have hidden the separator or some columns. */
-  void checkFirst(CsvRow row, boolean separatorKnown) {
+  void checkFirst(CsvRow row, boolean separatorKnown, Supplier<List<CsvRow>> below) {
     String candidates = separatorKnown ? String.valueOf(separator) : CsvInput.SEPARATORS;
     for (int i = 0; i < candidates.length(); i++) {
       char each = candidates.charAt(i);
       int width = CsvInput.countFields(row.firstLine(), each);
       if (width > 1 && looksMerged(row, each, width)) {
-        throw merged(row);
+        // Otherwise the table has one column, whose values are quoted if they have the character.
+        boolean separates =
+            separatorKnown
+                || below.get().stream()
+                    .anyMatch(
+                        next -> next.quoted().isEmpty() && next.firstLine().indexOf(each) >= 0);
+        report(describeMerged(row), separates && isOftenUnquoted(each));
       }
     }
     checkValid(row);
@@ -60,8 +83,11 @@ final class StrayQuoteCheck {
 
   /** Checks a record that has the right number of fields. */
   void checkValid(CsvRow row) {
+    if (isSettled()) {
+      return;
+    }
     if (looksMerged(row, separator, row.fields().size())) {
-      throw merged(row);
+      report(describeMerged(row), isOftenUnquoted(separator) && !isIndentedText(row));
     } else if (separator != ',' && !row.spansLines() && row.firstLine().indexOf('"') >= 0) {
       checkConsistent(row);
     }
@@ -70,7 +96,7 @@ final class StrayQuoteCheck {
   /** Checks a record with a wrong number of fields, which must not take valid lines with it. */
   void checkInvalid(CsvRow row, int width) {
     if (row.lines().skip(1).anyMatch(each -> CsvInput.countFields(each, separator) == width)) {
-      throw merged(row);
+      report(describeMerged(row), true);
     }
   }
 
@@ -79,7 +105,8 @@ final class StrayQuoteCheck {
    * are the standard and common in text, so for them the evidence must be stronger.
    */
   private static boolean looksMerged(CsvRow row, char separator, int width) {
-    if (!row.spansLines()) {
+    if (!row.spansLines()
+        || (separator == ',' && CsvInput.countFields(row.firstLine(), ',') != width)) {
       return false;
     }
     long records =
@@ -88,6 +115,16 @@ final class StrayQuoteCheck {
         ? records == row.lines().count()
             && row.quoted().stream().anyMatch(StrayQuoteCheck::looksLikeFields)
         : records > 1;
+  }
+
+  /** Tests whether the tabs that begin the later lines are indentation, as in a stack trace. */
+  private boolean isIndentedText(CsvRow row) {
+    int width = row.fields().size();
+    return separator == '\t'
+        && !row.firstLine().startsWith("\t")
+        && row.lines()
+            .skip(1)
+            .allMatch(each -> each.startsWith("\t") || CsvInput.countFields(each, '\t') != width);
   }
 
   /** Tests for several commas, of which most are not followed by a space as in a sentence. */
@@ -108,9 +145,10 @@ final class StrayQuoteCheck {
       needlessQuoteLine = row.line();
     }
     if (bareQuoteLine > 0 && needlessQuoteLine > 0) {
-      throw new RuntimeFailure.Invalid(
-          "line %s of %s has a field in quotes, but line %s has a quote in a field without them; %s"
-              .formatted(needlessQuoteLine, name, bareQuoteLine, REMEDY));
+      report(
+          "line %s of %s has a field in quotes, but line %s has a quote in a field without them"
+              .formatted(needlessQuoteLine, name, bareQuoteLine),
+          isOftenUnquoted(separator));
     }
   }
 
@@ -118,9 +156,17 @@ final class StrayQuoteCheck {
     return values.stream().filter(each -> each.indexOf('"') >= 0).count();
   }
 
-  private RuntimeFailure merged(CsvRow row) {
-    return new RuntimeFailure.Invalid(
-        "line %s of %s has a quote that is closed in line %s, but these lines look like separate records; %s"
-            .formatted(row.line(), name, row.lastLine(), REMEDY));
+  private String describeMerged(CsvRow row) {
+    return "line %s of %s has a quote that is closed in line %s, but these lines look like separate records"
+        .formatted(row.line(), name, row.lastLine());
+  }
+
+  private void report(String sign, boolean refuse) {
+    if (refuse) {
+      throw new RuntimeFailure.Invalid(sign + "; " + REMEDY);
+    } else if (!warned) {
+      warned = true;
+      warnings.accept(sign + "; " + REMEDY);
+    }
   }
 }

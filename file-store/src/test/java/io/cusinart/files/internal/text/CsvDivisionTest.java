@@ -17,8 +17,10 @@ import io.cusinart.files.internal.text.CsvDialect.Quoting;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,6 +63,7 @@ final class CsvDivisionTest {
   private static final class Stored {
     private final byte[] bytes;
     private final int maxRead;
+    private final Set<String> topics = new HashSet<>();
 
     Stored(byte[] bytes, int maxRead) {
       this.bytes = bytes;
@@ -78,7 +81,7 @@ final class CsvDivisionTest {
     }
 
     SplitText text(Split split) {
-      return new SplitText(this::open, split);
+      return new SplitText(this::open, split, warning -> topics.add(warning.topic()));
     }
 
     List<Split> splits(int splitBytes) {
@@ -133,6 +136,7 @@ final class CsvDivisionTest {
         .as(description)
         .doesNotHaveDuplicates();
     assertThat(takeWarnings()).as(description).isEqualTo(warnings);
+    assertThat(object.topics).as(description).isEqualTo(trickling.topics);
     return ranges.size();
   }
 
@@ -224,6 +228,13 @@ final class CsvDivisionTest {
     byte[] bytes = (table + tableOf("4;\"Heroes\"\n", "1;2\n")).getBytes(UTF_8);
 
     assertThat(assertSameAsSequential(bytes, 1_000, PLAIN)).isEqualTo(9);
+  }
+
+  @Test
+  void aTableWithAWarningIsStillDivided() {
+    byte[] table = tableOf("# item;size\n", "\"tube\";12\"\n").getBytes(UTF_8);
+
+    assertThat(assertSameAsSequential(table, table.length / 9 + 1, PLAIN)).isEqualTo(9);
   }
 
   @Test

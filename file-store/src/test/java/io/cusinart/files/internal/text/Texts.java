@@ -26,7 +26,8 @@ final class Texts {
               range ->
                   new ByteArrayInputStream(
                       object, (int) range.offset(), (int) Math.min(range.length(), object.length)),
-              new Split("b", "k", 1, offset, length, List.of()));
+              new Split("b", "k", 1, offset, length, List.of()),
+              _ -> {});
       try (Stream<T> items = reader.apply(text)) {
         items.forEach(all::add);
       }
