@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Decides which classes may be encoded and decoded. Immutable; the same rules apply in both
@@ -59,8 +60,11 @@ final class ClassPolicy {
   private final List<String> allow;
   private final boolean shippedBuild;
   private final List<String> deniedPrefixes;
+  private final Function<Class<?>, Optional<String>> restriction;
 
-  private ClassPolicy(List<String> allow, boolean shippedBuild) {
+  private ClassPolicy(
+      List<String> allow, boolean shippedBuild, Function<Class<?>, Optional<String>> restriction) {
+    this.restriction = restriction;
     this.allow = allow;
     this.shippedBuild = shippedBuild;
     this.deniedPrefixes = shippedBuild ? BuildClasses.PLATFORM_PREFIXES : DENIED_PREFIXES;
@@ -74,7 +78,7 @@ final class ClassPolicy {
    */
   static ClassPolicy of(List<String> allow) {
     checkEntries("cusinart.serialization.allow", allow);
-    return new ClassPolicy(List.copyOf(allow), false);
+    return new ClassPolicy(List.copyOf(allow), false, _ -> Optional.empty());
   }
 
   /** Checks the entries of a setting that lists classes. */
@@ -100,7 +104,20 @@ final class ClassPolicy {
 
   /** Returns the policy that also allows the classes of a build. */
   ClassPolicy forShippedBuild() {
-    return new ClassPolicy(allow, true);
+    return new ClassPolicy(allow, true, restriction);
+  }
+
+  /** Returns the policy that also denies each class for which a function returns a reason. */
+  ClassPolicy withRestriction(Function<Class<?>, Optional<String>> reasons) {
+    return new ClassPolicy(allow, shippedBuild, reasons);
+  }
+
+  /** Throws an {@link UnsupportedTypeException} if the restriction denies a class at present. */
+  void checkRestriction(Class<?> type) {
+    Optional<String> reason = restriction.apply(type);
+    if (reason.isPresent()) {
+      throw new UnsupportedTypeException(reason.get());
+    }
   }
 
   boolean isForShippedBuild() {

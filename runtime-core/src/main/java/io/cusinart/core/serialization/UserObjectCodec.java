@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,21 @@ public final class UserObjectCodec {
   public UserObjectCodec forLoader(ClassLoader other) {
     UserObjectCodec codec = create(settings, other);
     codec.allowBuildClassesWhen(() -> true);
+    return codec;
+  }
+
+  /**
+   * Returns a codec like this one, without a store, that also refuses each class for which a
+   * function returns a reason.
+   */
+  public UserObjectCodec withRestriction(Function<Class<?>, Optional<String>> restriction) {
+    var codec =
+        new UserObjectCodec(
+            settings,
+            policy.withRestriction(restriction),
+            serializers.loader(),
+            2 * Runtime.getRuntime().availableProcessors());
+    codec.allowBuildClassesWhen(() -> allowsBuildClasses.getAsBoolean());
     return codec;
   }
 

@@ -392,6 +392,7 @@ final class WireClasses implements ClassResolver {
   }
 
   private Registration createRegistration(Class<?> type) {
+    policy.checkRestriction(type);
     UnsupportedTypeException refusal = refusals.get(type);
     if (refusal != null) {
       throw refusal;
