@@ -69,11 +69,10 @@ final class DriverHost {
         new UploadStore(
             directory.resolve("uploads"),
             settings.maxStoreBytes(),
-            () -> ProgramQuota.bytesOf(programs.values()),
+            () -> ProgramQuota.countedBytesOf(settings, programs.values()),
             disk,
             clock);
-    this.quota =
-        new ProgramQuota(directory, settings.maxStoreBytes(), disk, uploads, programs.values());
+    this.quota = new ProgramQuota(directory, settings, disk, uploads, programs.values());
     this.launches = new HeldLaunches(directory.resolve("launches"), uploads, quota, clock);
     TemporaryDirectory.delete(directory.resolve(LEASES));
     for (Path each : DriverDisk.list(directory.resolve("programs"))) {

@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 /**
  * The settings {@code cusinart.drivers}, which {@code reference.conf} describes. Immutable.
  *
+ * @param countsAllFiles whether {@code maxStoreBytes} limits working directories and output in
+ *     addition to uploads, which it does if the user has set it
  * @param inherited the worker's values of the settings that must be the same on all members
  */
 record DriverSettings(
@@ -17,6 +19,7 @@ record DriverSettings(
     int firstPort,
     long maxOutputBytes,
     long maxStoreBytes,
+    boolean countsAllFiles,
     Duration retention,
     Map<String, String> inherited) {
 
@@ -54,6 +57,11 @@ record DriverSettings(
         config.getInt(SECTION + "first-port"),
         config.getBytes(SECTION + "max-output-bytes"),
         config.getBytes(SECTION + "max-store-bytes"),
+        !config
+            .getValue(SECTION + "max-store-bytes")
+            .origin()
+            .description()
+            .contains("reference.conf"),
         config.getDuration(SECTION + "retention"),
         INHERITED.stream()
             .filter(config::hasPath)

@@ -12,10 +12,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the uploads, working directories and output of a worker's programs within {@code
- * max-store-bytes}, and out of the disk's reserve. Uploads are deleted to make room, because they
- * can be sent again. The files of an ended program never are: instead, new programs are refused,
- * and one that keeps writing is killed. Thread-safe; methods block.
+ * Keeps the uploads, working directories and output of a worker's programs out of the disk's
+ * reserve, and those that {@linkplain DriverSettings#countsAllFiles count} within {@code
+ * max-store-bytes}. Uploads are deleted to make room, because they can be sent again. The files of
+ * an ended program never are: instead, new programs are refused, and one that keeps writing is
+ * killed. Thread-safe; methods block.
  */
 final class ProgramQuota {
 
@@ -27,8 +28,11 @@ final class ProgramQuota {
   /** A program leaves one of this many parts of its room, so that further ones can still start. */
   private static final int PARTS = 16;
 
+  /** Small enough that the sizes of files can be added to it. */
+  private static final long UNLIMITED = 1L << 62;
+
   private final Path directory;
-  private final long maxBytes;
+  private final DriverSettings settings;
   private final DriverDisk disk;
   private final UploadStore uploads;
   private final Collection<HostedProgram> programs;
@@ -39,24 +43,28 @@ final class ProgramQuota {
   /** Creates the quota of a live view of all programs in a directory. */
   ProgramQuota(
       Path directory,
-      long maxBytes,
+      DriverSettings settings,
       DriverDisk disk,
       UploadStore uploads,
       Collection<HostedProgram> programs) {
     this.directory = directory;
-    this.maxBytes = maxBytes;
+    this.settings = settings;
     this.disk = disk;
     this.uploads = uploads;
     this.programs = programs;
   }
 
-  /** Returns the size of the directories of programs. Does not block. */
-  static long bytesOf(Collection<HostedProgram> programs) {
-    return programs.stream().mapToLong(HostedProgram::bytes).sum();
+  /** Returns the part of the limit that the directories of programs take. Does not block. */
+  static long countedBytesOf(DriverSettings settings, Collection<HostedProgram> programs) {
+    return settings.countsAllFiles() ? programs.stream().mapToLong(HostedProgram::bytes).sum() : 0;
   }
 
   private long roomInLimit(List<CodeFile> furtherJars) {
-    return maxBytes - bytesOf(programs) - uploads.pinnedBytesWith(furtherJars);
+    return settings.countsAllFiles()
+        ? settings.maxStoreBytes()
+            - countedBytesOf(settings, programs)
+            - uploads.pinnedBytesWith(furtherJars)
+        : UNLIMITED;
   }
 
   private long room() {
@@ -78,7 +86,8 @@ final class ProgramQuota {
     if (lacking > 0) {
       throw new DriverDisk.NoSpaceException(
           "with the files of other programs, it would exceed %smax-store-bytes %s by %s bytes; %s, raise the limit, or name another worker with --at"
-              .formatted(DriverSettings.SECTION, maxBytes, lacking, describeRemedy()));
+              .formatted(
+                  DriverSettings.SECTION, settings.maxStoreBytes(), lacking, describeRemedy()));
     }
   }
 
@@ -157,7 +166,7 @@ final class ProgramQuota {
     long allowedBytes = program.writtenBytes() - grownBytes;
     String limit =
         roomInLimit(List.of()) <= disk.roomIn(directory) + uploads.unpinnedBytes()
-            ? "%smax-store-bytes %s".formatted(DriverSettings.SECTION, maxBytes)
+            ? "%smax-store-bytes %s".formatted(DriverSettings.SECTION, settings.maxStoreBytes())
             : "the disk's reserve of %s MiB for services"
                 .formatted(disk.reserveIn(directory) >> 20);
     program.kill(() ->

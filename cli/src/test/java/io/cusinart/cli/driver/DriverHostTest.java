@@ -3,6 +3,7 @@ package io.cusinart.cli.driver;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.cli.driver.DriverProtocol.Page;
@@ -57,6 +58,12 @@ final class DriverHostTest {
         if (args[0].equals("flood")) {
           Files.writeString(Path.of("result"), "early");
           Files.write(Path.of("flood"), new byte[3 << 20]);
+        }
+        if (args[0].equals("sparse")) {
+          try (var file = new RandomAccessFile("sparse", "rw")) {
+            file.setLength(1_100 << 20);
+          }
+          while (!Files.exists(Path.of("proceed"))) Thread.yield();
         }
         if (args[0].equals("properties")) {
           try (var out = Files.newOutputStream(Path.of("properties"))) {
@@ -315,6 +322,24 @@ final class DriverHostTest {
   }
 
   @Test
+  void writtenFilesCountOnlyTowardsALimitThatIsSet() throws Exception {
+    var disk = new DriverDisk(ServiceReserve.DEFAULT, _ -> new DiskSpace(1L << 40, 0, 1L << 39));
+    DriverHost host = open(directory, "", disk);
+    ProgramLaunch launch = start(host, "sparse");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> host.find(NAME).bytes() > 1 << 30 || !host.find(NAME).status().runs());
+    Files.createFile(workingDirectory().resolve("proceed"));
+    var second = ProgramName.parse("App-2@ada");
+
+    assertThat(host.find(NAME).whenEnded().get().exitStatus()).isEqualTo(7);
+    DriverHost limited = open(directory, "max-store-bytes = 1 GiB", disk);
+    assertThatThrownBy(() -> limited.start(second, "me", launch, SEEDS))
+        .hasMessageContaining("max-store-bytes 1073741824");
+    assertThat(host.start(second, "me", launchOf(Map.of(), "end"), SEEDS).missing()).isEmpty();
+  }
+
+  @Test
   void aProgramThatWritesIntoTheReserveOfServicesIsKilled() throws Exception {
     File flood = workingDirectory().resolve("flood").toFile();
     long total = 1L << 40;
@@ -322,7 +347,7 @@ final class DriverHostTest {
     var disk =
         new DriverDisk(
             ServiceReserve.DEFAULT, _ -> new DiskSpace(total, 0, usable - flood.length()));
-    DriverHost host = open(directory, "max-store-bytes = 1 GiB", disk);
+    DriverHost host = open(directory, "", disk);
     start(host, "flood");
 
     assertThat(host.find(NAME).whenEnded().get().detail()).contains("reserve of 320 MiB");
