@@ -13,6 +13,7 @@ import io.cusinart.core.settings.DataSettings;
 import io.cusinart.core.settings.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -48,15 +49,19 @@ public final class DriverPlugin implements NodePlugin {
   @Override
   public void start(KernelServices node) {
     DataSettings data = worker.kernel().data();
+    Optional<Path> dataDirectory =
+        data.isKept() ? Optional.of(Path.of(data.directory())) : Optional.empty();
     Path directory =
-        (data.isKept() ? Path.of(data.directory(), "drivers") : TemporaryDirectory.newPath())
+        dataDirectory
+            .map(each -> each.resolve("drivers"))
+            .orElseGet(TemporaryDirectory::newPath)
             .toAbsolutePath();
     var host =
         new DriverHost(
             directory,
             settings,
             worker,
-            new DriverDisk(ServiceReserve.from(node.config())),
+            new DriverDisk(ServiceReserve.from(node.config(), dataDirectory)),
             node.scheduler()::currentTimeMillis);
     var _ = node.provide(HashedFiles.class, host.uploads());
     var holders = new HolderService(node, host, directory.resolve("holders"));

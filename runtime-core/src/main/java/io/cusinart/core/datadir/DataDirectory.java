@@ -192,6 +192,17 @@ public final class DataDirectory implements AutoCloseable {
     return path;
   }
 
+  /** Returns the names of the parts that have files in a data directory. Blocks briefly. */
+  public static List<String> listUsedParts(Path data) {
+    Path parts = data.resolve(PARTS);
+    return namesIn(parts).stream().filter(each -> !namesIn(parts.resolve(each)).isEmpty()).toList();
+  }
+
+  private static List<String> namesIn(Path folder) {
+    String[] names = folder.toFile().list();
+    return names == null ? List.of() : List.of(names);
+  }
+
   /**
    * Returns the directory of one part of the node, creating it if necessary.
    *

@@ -62,7 +62,7 @@ public final class BuildLoader {
         new CodeStore(
             worker.directory(),
             settings.maxStoreBytes(),
-            ServiceReserve.from(worker.kernel().config()));
+            ServiceReserve.from(worker.kernel().config(), worker.directory().map(Path::getParent)));
   }
 
   /** Tests if the worker's own class path has a file of this name. */
