@@ -41,7 +41,9 @@ final class ProgramFilesTest {
 
   @Test
   void aFolderLeavesOutSecretsUnlessTheyAreNamed() throws Exception {
-    byte[] pem = "-----BEGIN OPENSSH PRIVATE KEY-----".getBytes(UTF_8);
+    byte[] pem =
+        "-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----"
+            .getBytes(UTF_8);
     for (String name :
         List.of("named", "id", "ca/authority-key.pem", "shop/tls/key.pem", "data/a/node.lock")) {
       write("work/" + name, pem);
@@ -50,7 +52,10 @@ final class ProgramFilesTest {
         List.of("ca/a/certificate.pem", "shop/profile.json", "data/a/keys", "in/profile.json")) {
       write("work/" + name, "{}".getBytes(UTF_8));
     }
-    write("work/eve.txt", "Hi!\n-----BEGIN CUSINART INVITATION-----".getBytes(UTF_16));
+    write(
+        "work/eve.txt",
+        "Hi!\n-----BEGIN CUSINART INVITATION-----\nAAAA\n-----END CUSINART INVITATION-----"
+            .getBytes(UTF_16));
     write(
         "work/der", KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded());
     add("work/input.csv", ".", "named");
@@ -63,7 +68,9 @@ final class ProgramFilesTest {
 
   @Test
   void anAuthorityInTheFolderItselfHidesOnlyItsKey() throws IOException {
-    write("work/authority-key.pem", "-----BEGIN PRIVATE KEY-----".getBytes(UTF_8));
+    write(
+        "work/authority-key.pem",
+        "-----BEGIN PRIVATE KEY-----\nAAAA\n-----END PRIVATE KEY-----".getBytes(UTF_8));
     add("work/input.csv", ".");
 
     assertThat(files.files()).extracting(CodeFile::name).containsExactly("input.csv");

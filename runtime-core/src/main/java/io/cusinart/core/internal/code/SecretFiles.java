@@ -25,10 +25,6 @@ public final class SecretFiles {
   /** Larger files are data, and are not searched. */
   private static final int MAX_BYTES = 1 << 20;
 
-  private static final Pattern TEXT =
-      Pattern.compile(
-          "-----BEGIN ([A-Z0-9 ]*PRIVATE KEY[A-Z ]*|CUSINART INVITATION)-----|^PuTTY-User-Key-File-");
-
   /**
    * The first bytes of a key in DER, in hexadecimal: a sequence with a version, and then the
    * algorithm of PKCS#8, the modulus of PKCS#1 or the key of SEC 1.
@@ -93,8 +89,8 @@ public final class SecretFiles {
 
   private static boolean hasSecretText(byte[] content) {
     return content.length <= MAX_BYTES
-        && (TEXT.matcher(new String(content, ISO_8859_1)).find()
-            || TEXT.matcher(TextDecoder.decode(content, ISO_8859_1)).find());
+        && (SecretText.isIn(new String(content, ISO_8859_1))
+            || SecretText.isIn(TextDecoder.decode(content, ISO_8859_1)));
   }
 
   private static boolean hasBinaryKey(byte[] content) {

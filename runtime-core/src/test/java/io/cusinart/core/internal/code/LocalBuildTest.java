@@ -200,7 +200,11 @@ final class LocalBuildTest {
   @Test
   void privateKeysAreNotShipped(@TempDir Path directory) throws IOException {
     String certificate = "ca/authority.pem=-----BEGIN CERTIFICATE-----";
-    Path withKey = folder(directory, certificate, "ca/key.pem=-----BEGIN EC PRIVATE KEY-----");
+    Path withKey =
+        folder(
+            directory,
+            certificate,
+            "ca/key.pem=-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----");
 
     assertThat(buildOf(withKey).files().getFirst().hash())
         .isEqualTo(buildOf(folder(directory, certificate)).files().getFirst().hash());
@@ -212,7 +216,7 @@ final class LocalBuildTest {
         folder(
             directory,
             "app/A.class=1",
-            "eve.txt=-----BEGIN CUSINART INVITATION-----",
+            "eve.txt=-----BEGIN CUSINART INVITATION-----\nAAAA\n-----END CUSINART INVITATION-----",
             "shop/profile.json={}",
             "shop/tls/key.pem=key",
             "shop/cluster.toml=password");
