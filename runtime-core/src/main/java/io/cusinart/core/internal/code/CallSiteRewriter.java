@@ -3,6 +3,7 @@ package io.cusinart.core.internal.code;
 import static java.lang.constant.ConstantDescs.CD_Object;
 import static java.lang.constant.ConstantDescs.CD_String;
 import static java.lang.constant.ConstantDescs.CD_void;
+import static java.lang.constant.ConstantDescs.MTD_void;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.lang.classfile.Attributes;
@@ -51,8 +52,13 @@ final class CallSiteRewriter {
     REDIRECT_ALL,
     /** Passes the argument through {@link ProgramCalls#nativeLibrary}. */
     MAP_LIBRARY,
-    /** Passes the receiver through {@link ProgramCalls#logging}. For at most one argument. */
+    /**
+     * Passes the receiver through {@link ProgramCalls#logging}, and calls {@link
+     * ProgramCalls#applyLogging} afterwards. For at most one argument.
+     */
     MAP_LOGGING_RECEIVER,
+    /** Calls {@link ProgramCalls#applyLogging} afterwards. */
+    APPLY_LOGGING,
     /** Passes the result through {@link ProgramCalls#logging}, in classes that use Logback. */
     MAP_LOGGING_RESULT
   }
@@ -94,6 +100,10 @@ final class CallSiteRewriter {
               "ch/qos/logback/classic/LoggerContext",
               Set.of("reset", "stop"),
               Change.MAP_LOGGING_RECEIVER),
+          new Rule(
+              "ch/qos/logback/classic/joran/JoranConfigurator",
+              Set.of("doConfigure"),
+              Change.APPLY_LOGGING),
           new Rule(
               "ch/qos/logback/classic/Logger",
               Set.of(
@@ -231,7 +241,9 @@ final class CallSiteRewriter {
           } else {
             mapLogging(code.swap(), call.owner().asSymbol()).swap().with(call);
           }
+          code.invokestatic(CALLS, "applyLogging", MTD_void);
         }
+        case APPLY_LOGGING -> code.with(call).invokestatic(CALLS, "applyLogging", MTD_void);
         case MAP_LOGGING_RESULT -> mapLogging(code.with(call), call.typeSymbol().returnType());
       }
     } else if (element instanceof InvokeDynamicInstruction site && hasChangedReference(site)) {

@@ -58,6 +58,11 @@ public final class ProgramCalls {
     return loaderOf(STACK.getCallerClass()).logging().substitute(target);
   }
 
+  /** Applies what the caller may have changed in the loggers of its build. */
+  public static void applyLogging() {
+    loaderOf(STACK.getCallerClass()).logging().applyToNode();
+  }
+
   /** Returns the path from which the caller can load a native library. */
   public static String nativeLibrary(String path) {
     return NativeLibraries.pathFor(loaderOf(STACK.getCallerClass()), path);

@@ -2,6 +2,8 @@ package io.cusinart.core.internal.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.LogRecorder;
@@ -165,6 +167,46 @@ final class ShippedClassLoaderTest {
     LoggerFactory.getLogger("app.shipped").error("of the node");
 
     assertThat(log.lines()).containsExactly("of the logger", "of the factory", "of the node");
+  }
+
+  @Test
+  void buildsConfigureTheirOwnLoggersUntilTheyEnd(@TempDir Path directory) throws Exception {
+    String body =
+        """
+        var context = (ch.qos.logback.classic.LoggerContext) org.slf4j.LoggerFactory.getILoggerFactory();
+        var file = new ch.qos.logback.classic.joran.JoranConfigurator();
+        file.setContext(context);
+        file.doConfigure(new java.io.ByteArrayInputStream(
+            "<configuration><logger name='shop.file' level='TRACE'/></configuration>".getBytes()));
+        if (!org.slf4j.LoggerFactory.getLogger("shop.file").isTraceEnabled()) return null;
+        var lines = new ch.qos.logback.core.read.ListAppender<ch.qos.logback.classic.spi.ILoggingEvent>();
+        lines.start();
+        for (String name : new String[] {"shop", "ROOT", "io", "io.cusinart.core"}) {
+          context.getLogger(name).addAppender(lines);
+        }
+        var logger = (ch.qos.logback.classic.Logger) org.slf4j.LoggerFactory.getLogger("shop");
+        logger.setLevel(ch.qos.logback.classic.Level.DEBUG);
+        logger.setAdditive(false);
+        return lines.list;
+        """;
+    Path jar = jar(directory, body);
+    var shop = (Logger) LoggerFactory.getLogger("shop");
+    shop.setLevel(Level.ERROR);
+
+    try (var first = load(jar);
+        var second = load(jar)) {
+      Object ofFirst = appOf(first).call();
+      Object ofSecond = appOf(second).call();
+      LoggerFactory.getLogger(getClass()).error("of the node");
+      shop.debug("both");
+      first.logging().close();
+      shop.debug("one");
+      second.logging().close();
+
+      assertThat(ofFirst).hasToString("[[DEBUG] both]");
+      assertThat(ofSecond).hasToString("[[DEBUG] both, [DEBUG] one]");
+    }
+    assertThat(LoggerSettings.of(shop)).isEqualTo(new LoggerSettings(Level.ERROR, true, List.of()));
   }
 
   @Test
