@@ -8,6 +8,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.internal.context.AncestorKeys;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.internal.exit.ExitError;
@@ -18,6 +19,7 @@ import io.cusinart.core.internal.handles.UnstorableResult;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.DelegatingComputation;
@@ -49,6 +51,7 @@ final class AttemptBody {
   private final AttemptScopes views = new AttemptScopes();
 
   private volatile TaskScope scope = TaskScope.OWN;
+  private volatile @Nullable String resultKey;
   private volatile @Nullable Class<?> computationClass;
   private volatile @Nullable String declaredName;
   private volatile RunningAttempt.@Nullable Failure firstFailure;
@@ -203,6 +206,16 @@ final class AttemptBody {
     };
   }
 
+  void setResultKey(@Nullable String key) {
+    resultKey = key;
+  }
+
+  Origin originOfChildren() {
+    Origin below = task.originOrNone().below(attempt.id());
+    String key = resultKey;
+    return key == null ? below : below.withHeaders(AncestorKeys.add(below.headers(), key));
+  }
+
   Registration onEnd(Runnable action) {
     return views.onClose(action);
   }
@@ -214,7 +227,7 @@ final class AttemptBody {
 
   /** Restores the submitter's context for the whole attempt, so only once for a batch. */
   private Reply runInContext() {
-    Map<String, String> headers = task.originOrNone().headers();
+    Map<String, String> headers = AncestorKeys.removeFrom(task.originOrNone().headers());
     if (headers.isEmpty()) {
       return runInScope();
     }

@@ -416,7 +416,12 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public Origin originOfChildren() {
-    return task.originOrNone().below(id());
+    return body.originOfChildren();
+  }
+
+  @Override
+  public void setResultKey(@Nullable String key) {
+    body.setResultKey(key);
   }
 
   @Override

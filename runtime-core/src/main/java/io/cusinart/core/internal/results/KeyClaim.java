@@ -3,6 +3,7 @@ package io.cusinart.core.internal.results;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.internal.context.AncestorKeys;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import java.time.Duration;
@@ -60,7 +61,7 @@ final class KeyClaim {
         return Optional.empty();
       }
       request = null;
-      if (holder == null) {
+      if (holder == null || isKeyOfAncestor()) {
         return Optional.ofNullable(state.result());
       }
       // The holder may need the slot for its nested tasks.
@@ -73,6 +74,12 @@ final class KeyClaim {
       }
       replaced = next == Next.REPLACE_HOLDER ? holder : null;
     }
+  }
+
+  /** An ancestor that computes the same key usually waits for this task. */
+  private boolean isKeyOfAncestor() {
+    CallingBody body = BodyThreads.caller();
+    return body != null && AncestorKeys.contains(body.originOfChildren().headers(), key);
   }
 
   private ResultClaims.KeyState claim(@Nullable Claimant replaced) {

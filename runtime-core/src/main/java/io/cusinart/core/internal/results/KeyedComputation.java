@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a computation unless its key has a stored result, and returns the one result that the store
@@ -94,7 +95,7 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
     } catch (RuntimeFailure failed) {
       return StoreFailure.of(keyed.key(), false, failed);
     }
-    Object result = body.execute(keyed.input(), task);
+    Object result = compute(keyed, task);
     ExitTrap.requireNoCall();
     boolean _ = Thread.interrupted();
     if (task.cancelled()) {
@@ -114,6 +115,17 @@ public record KeyedComputation<I>(DistributedComputation<I, ?> body)
       return Arrays.equals(own, winner) ? result : decode(node, keyed.key(), winner);
     } catch (RuntimeFailure failed) {
       return StoreFailure.of(keyed.key(), true, failed);
+    }
+  }
+
+  /** Runs the body, whose nested tasks inherit its key. */
+  private @Nullable Object compute(KeyedInput<I> keyed, TaskContext task) throws Exception {
+    Optional<CallingBody> caller = Optional.ofNullable(BodyThreads.caller());
+    caller.ifPresent(each -> each.setResultKey(keyed.key()));
+    try {
+      return body.execute(keyed.input(), task);
+    } finally {
+      caller.ifPresent(each -> each.setResultKey(null));
     }
   }
 

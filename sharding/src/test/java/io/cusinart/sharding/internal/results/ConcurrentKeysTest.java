@@ -100,6 +100,20 @@ final class ConcurrentKeysTest {
     }
   }
 
+  /**
+   * Nests one task for each key, or without a key for an empty one, and runs a step in the last.
+   */
+  record Nest() implements DistributedComputation<List<String>, String> {
+    @Override
+    public String execute(List<String> keys, TaskContext task) throws InterruptedException {
+      if (keys.isEmpty()) {
+        return new Step().execute("innermost", task);
+      }
+      Options options = keys.getFirst().isEmpty() ? Options.DEFAULT : once(keys.getFirst());
+      return task.engine().submit(this, keys.stream().skip(1).toList(), options).join();
+    }
+  }
+
   // Initialized before all tests, which NullAway does not recognize.
   @SuppressWarnings("NullAway.Init")
   private static LocalCluster cluster;
@@ -163,6 +177,26 @@ final class ConcurrentKeysTest {
     assertThat(holder.join()).isEqualTo("nested");
     assertThat(waiters).extracting(TaskHandle::join).containsOnly("nested");
     assertThat(script.runs).containsExactly("hold, nest", "nested");
+  }
+
+  @Test
+  void nestedTaskDoesNotWaitForTheKeyOfAnAncestor() {
+    for (List<String> keys :
+        List.of(List.of("parent", "parent"), List.of("ancestor", "", "other", "ancestor"))) {
+      assertThat(cluster.engine().submit(new Nest(), keys).join()).isEqualTo("innermost");
+    }
+  }
+
+  @Test
+  void nestedTaskWaitsForTheKeyOfAnUnrelatedTask() throws InterruptedException {
+    var holder = startHolder(worker(), "hold", once("unrelated"));
+    var nested = cluster.engine().submit(new Nest(), List.of("outer", "unrelated"));
+    store.waiters().acquire();
+
+    script.proceed.countDown();
+
+    assertThat(List.of(holder.join(), nested.join())).containsOnly("hold");
+    assertThat(script.runs).containsExactly("hold");
   }
 
   @Test
