@@ -509,7 +509,7 @@
           <legacyMode>true</legacyMode>
           <detectOfflineLinks>false</detectOfflineLinks>
           <!-- The other sources are read, but not documented. -->
-          <additionalOptions>--no-fonts -sourcepath '${project.build.sourceDirectory}'</additionalOptions>
+          <additionalOptions>--no-fonts -sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf/java'</additionalOptions>
           <additionalJOptions>
             <option>-J-XX:TieredStopAtLevel=1</option>
             <option>-J-XX:+UseSerialGC</option>
