@@ -1,6 +1,7 @@
 package io.cusinart.dataflow;
 
 import io.cusinart.api.Shared;
+import io.cusinart.api.internal.StoredElements;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -23,11 +24,19 @@ final class PartIterator<E> implements Iterator<E> {
   private final IntConsumer onPartRead;
   private Iterator<E> current = Collections.emptyIterator();
   private int opened;
+  private boolean copies;
 
   /** Creates an iterator that reports the index of a part before it opens the next. */
   PartIterator(List<Shared<Iterable<E>>> parts, IntConsumer onPartRead) {
     this.parts = parts;
     this.onPartRead = onPartRead;
+  }
+
+  /** Returns an iterator whose elements have no objects in common, and so may all be modified. */
+  static <E> Iterator<E> ofCopies(List<Shared<Iterable<E>>> parts) {
+    var elements = new PartIterator<>(parts, _ -> {});
+    elements.copies = true;
+    return elements;
   }
 
   static <E> Stream<E> stream(List<Shared<Iterable<E>>> parts) {
@@ -55,6 +64,9 @@ final class PartIterator<E> implements Iterator<E> {
         onPartRead.accept(opened - 1);
       }
       current = parts.get(opened).get().iterator();
+      if (copies && current instanceof StoredElements stored) {
+        stored.copyCommonObjects();
+      }
       opened++;
     }
     return true;

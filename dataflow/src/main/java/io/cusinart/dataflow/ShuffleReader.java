@@ -23,7 +23,10 @@ record ShuffleReader<K, P, B, R>(KeyOperator<K, P, B, ?, R> operator, long budge
     var partitioning = new HashPartitioning<>(operator, new Workspace(task, budget));
     if (parts.right().isEmpty()) {
       var entries = (List<Shared<Iterable<Map.Entry<K, B>>>>) (List<?>) parts.left();
-      return partitioning.run(() -> new PartIterator<>(entries, _ -> {}), List.of());
+      // The list of a group cannot spill, so the heap may have no room for copies.
+      return operator instanceof Aggregations.Group<?, ?>
+          ? partitioning.run(() -> new PartIterator<>(entries, _ -> {}), List.of())
+          : partitioning.run(() -> PartIterator.ofCopies(entries), List.of());
     }
     var sides = new JoinSides<>(parts);
     return partitioning.run(() -> sides.right().iterator(), () -> sides.left().iterator());

@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -80,14 +81,16 @@ final class GraphCodec {
     }
   }
 
-  /** Writes one more element of a list. It shares no node with the earlier elements. */
+  /** Writes one more element of a list. */
   void append(OpenList list, OpenList.Graph graph, @Nullable Object element) {
     kryo.reset();
     classes.resume(list);
     writer = new GraphWriter(kryo, classes, path, graph.nodeCount());
     try {
       kryo.writeClassAndObject(list.elements.output, element);
-      graph.addedNodes = writer.writeNodes(graph.data.output, graph.entries.output);
+      var nodes = new ArrayList<WrittenNode>();
+      writer.writeNodes(graph.data.output, graph.entries.output, nodes::add);
+      graph.commonObjects.deduplicate(element, nodes, writer.indexes());
     } finally {
       writer = null;
     }

@@ -9,7 +9,9 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.IntArray;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one value as a graph, in breadth-first order. Not thread-safe. */
@@ -44,7 +46,7 @@ final class GraphWriter {
     var table = new Output(INITIAL_TABLE_BYTES, -1);
     try {
       addReference(root, Object.class);
-      var _ = writeNodes(output, table);
+      writeNodes(output, table, _ -> {});
     } catch (RuntimeException | LinkageError failed) {
       showPathOfCurrent();
       throw failed;
@@ -53,34 +55,39 @@ final class GraphWriter {
     output.writeInt(table.position());
   }
 
-  /** Writes the objects that were referred to and all their parts, and returns their number. */
-  int writeNodes(Output output, Output table) {
-    int written = 0;
+  /** Writes the objects that were referred to and all their parts, and reports each node. */
+  void writeNodes(Output output, Output table, Consumer<WrittenNode> onWritten) {
     for (Reached next = unwritten.poll(); next != null; next = unwritten.poll()) {
       current = next;
-      writeNode(output, table, next);
-      written++;
+      onWritten.accept(writeNode(output, table, next));
     }
-    return written;
+  }
+
+  /** Returns the index of each object's node, by identity, once all nodes are written. */
+  Map<Object, Integer> indexes() {
+    replacements.forEach((value, written) -> ids.computeIfAbsent(value, _ -> ids.get(written)));
+    return ids;
   }
 
   @SuppressWarnings("unchecked") // The serializer is that of the value's class.
-  private void writeNode(Output output, Output table, Reached node) {
+  private WrittenNode writeNode(Output output, Output table, Reached node) {
     Object value = node.value();
+    int classStart = table.position();
     Registration registration = requireNonNull(classes.writeClass(table, value.getClass()));
     references.clear();
     classes.resetCapturingClasses();
-    long start = output.total();
+    int start = (int) output.total();
     Serializer<Object> serializer =
         node.fieldsOnly()
             ? requireNonNull(objectSerializerOf(value)).fieldsOnly()
             : registration.getSerializer();
     serializer.write(kryo, output, value);
-    table.writeVarInt((int) (output.total() - start), true);
-    table.writeVarInt(references.size, true);
-    for (int i = 0; i < references.size; i++) {
-      table.writeVarInt(references.get(i), true);
-    }
+    int end = (int) output.total();
+    var written =
+        new WrittenNode(
+            registration, classStart, table.position(), start, end, references.toArray());
+    written.finishEntry(table);
+    return written;
   }
 
   /**

@@ -16,6 +16,9 @@ final class OpenList {
   /** The class code of {@code ArrayList}. */
   private static final int LIST_CODE = 54;
 
+  /** The class code of {@code LinkedList}, which marks elements that have objects in common. */
+  private static final int OVERLAPPING_LIST_CODE = 55;
+
   /** An upper bound for the bytes that {@link #finish} adds to those of the sections. */
   private static final int MAX_FRAME_BYTES = 21;
 
@@ -51,16 +54,22 @@ final class OpenList {
     /** The entries of the other nodes. */
     final Section entries;
 
+    final CommonObjects commonObjects;
+
     private int indexCount;
     private int nodeCount = 1;
 
-    /** The number of nodes of the element that was written last; 0 if it was written in place. */
+    /** The number of nodes that the element that was written last has added. */
     int addedNodes;
 
-    private Graph(int maxBytes) {
+    /** The index of that element's own node; 0 if it was written in place. */
+    int addedIndex;
+
+    private Graph(int maxBytes, CommonObjects.Producer producer) {
       this.data = new Section(maxBytes);
       this.indexes = new Section(maxBytes);
       this.entries = new Section(maxBytes);
+      this.commonObjects = new CommonObjects(producer, this);
     }
 
     int nodeCount() {
@@ -72,8 +81,8 @@ final class OpenList {
     }
 
     private void commit() {
-      if (addedNodes > 0) {
-        indexes.output.writeVarInt(nodeCount, true);
+      if (addedIndex > 0) {
+        indexes.output.writeVarInt(addedIndex, true);
         indexCount++;
         nodeCount += addedNodes;
       }
@@ -98,10 +107,10 @@ final class OpenList {
   private int count;
   private boolean unordered;
 
-  OpenList(int maxBytes, boolean asGraph) {
+  OpenList(int maxBytes, boolean asGraph, CommonObjects.Producer producer) {
     this.maxBytes = maxBytes;
     this.elements = new Section(maxBytes);
-    this.graph = asGraph ? new Graph(maxBytes) : null;
+    this.graph = asGraph ? new Graph(maxBytes, producer) : null;
   }
 
   int count() {
@@ -139,7 +148,7 @@ final class OpenList {
     int listBytes = output.position() - 1;
     graph.data.copyTo(output);
     int tableStart = output.position();
-    output.writeByte(LIST_CODE);
+    output.writeByte(graph.commonObjects.found() ? OVERLAPPING_LIST_CODE : LIST_CODE);
     output.writeVarInt(listBytes, true);
     output.writeVarInt(graph.indexCount, true);
     graph.indexes.copyTo(output);

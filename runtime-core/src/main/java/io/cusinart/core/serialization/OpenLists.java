@@ -11,6 +11,7 @@ final class OpenLists implements ListEncoder {
   private final UserObjectCodec codec;
   private final KryoSession session;
   private final int maxBytes;
+  private final CommonObjects.Producer producer;
 
   /** Null for an empty list. */
   private final @Nullable OpenList[] lists;
@@ -19,6 +20,7 @@ final class OpenLists implements ListEncoder {
     this.codec = codec;
     this.session = session;
     this.maxBytes = codec.settings().maxBytes();
+    this.producer = new CommonObjects.Producer(count);
     this.lists = new @Nullable OpenList[count];
   }
 
@@ -33,7 +35,7 @@ final class OpenLists implements ListEncoder {
   }
 
   private boolean tryStart(int list, boolean asGraph, @Nullable Object element) {
-    var started = new OpenList(maxBytes, asGraph);
+    var started = new OpenList(maxBytes, asGraph, producer);
     boolean added = tryAdd(started, element);
     if (added) {
       lists[list] = started;

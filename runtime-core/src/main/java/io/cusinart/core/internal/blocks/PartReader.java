@@ -3,6 +3,7 @@ package io.cusinart.core.internal.blocks;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.StoredElements;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -12,19 +13,21 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the elements of a part, one block at a time. Not thread-safe. */
-final class PartReader implements Iterator<@Nullable Object> {
+final class PartReader implements StoredElements {
 
   private final IntFunction<List<BlockStore.Piece>> chunks;
   private final UserObjectCodec codec;
   private final Deque<BlockStore.Piece> pieces = new ArrayDeque<>();
   private int nextChunk;
   private boolean ended;
+  private boolean copies;
   private Iterator<?> elements = Collections.emptyIterator();
 
   /** Creates a reader of a function that returns the chunks from an index on; none at the end. */
@@ -70,13 +73,26 @@ final class PartReader implements Iterator<@Nullable Object> {
       if (block == null) {
         return false;
       }
-      try {
-        elements = ((List<?>) requireNonNull(codec.decode(block))).iterator();
-      } catch (IncompatibleClassException foreign) {
-        throw undecodable(foreign);
-      }
+      List<?> decoded = decode(block);
+      elements =
+          decoded instanceof LinkedList<?> // See ListEncoder.
+              ? new OverlappingElements(decoded, () -> decode(block), codec, copies)
+              : decoded.iterator();
     }
     return true;
+  }
+
+  private List<?> decode(Payload block) {
+    try {
+      return (List<?>) requireNonNull(codec.decode(block));
+    } catch (IncompatibleClassException foreign) {
+      throw undecodable(foreign);
+    }
+  }
+
+  @Override
+  public void copyCommonObjects() {
+    copies = true;
   }
 
   @Override

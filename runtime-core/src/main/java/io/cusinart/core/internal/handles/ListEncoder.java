@@ -5,7 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes several lists side by side, each element as soon as it is added, so that later changes of
- * an element have no effect. Each list is decoded like any other value. Not thread-safe.
+ * an element have no effect. Each list is decoded like any other value. It is a {@code LinkedList}
+ * if its elements have large objects in common, and otherwise an {@code ArrayList}. Not
+ * thread-safe.
  */
 public interface ListEncoder extends AutoCloseable {
 
