@@ -5,16 +5,19 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Parts;
 import io.cusinart.api.TaskContext;
+import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The computation that runs all steps between two shuffles on one partition, as one stream. A
- * failure gets the {@link InputPosition}. Immutable.
+ * failure gets the {@link InputPosition}. Each partition has its own copy of the functions, or, if
+ * they are too large for that, the partitions take turns. Thread-safe.
  *
  * @param <R> type of a partition's result
  * @param reader opens the source of a partition
@@ -30,6 +33,28 @@ record Stage<R>(
 
   @Override
   public R execute(Partition partition, TaskContext task) throws Exception {
+    if (sink instanceof Store) {
+      // Each task of mapShared decodes its own stage.
+      return compute(partition, task);
+    }
+    // The tasks of mapAll share an instance, but functions may modify what they have captured.
+    Optional<Stage<R>> own;
+    synchronized (this) {
+      own = tryCopy(this, task);
+      if (own.isEmpty()) {
+        return compute(partition, task);
+      }
+    }
+    return own.get().compute(partition, task);
+  }
+
+  @SuppressWarnings("unchecked") // A copy has the class of the original.
+  private static <V> Optional<V> tryCopy(V value, TaskContext task) {
+    return (Optional<V>)
+        task.service(ComputationCopier.class).tryCopy(value, new SizeEstimator().sizeOf(value));
+  }
+
+  private R compute(Partition partition, TaskContext task) throws Exception {
     InputPosition position =
         partition.source() instanceof Union.Branch branch
             ? new InputPosition(

@@ -6,6 +6,7 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.internal.code.WorkerValues;
 import io.cusinart.core.internal.debug.TaskSummary;
@@ -17,6 +18,7 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The context of a replayed task, which starts a local node when it is needed. Thread-safe. */
@@ -67,6 +69,10 @@ final class ReplayContext implements TaskContext, AutoCloseable {
   public <T> T service(Class<T> type) {
     if (type == PerWorker.Store.class) {
       return type.cast(values.storeOf(0));
+    }
+    if (type == ComputationCopier.class) {
+      ComputationCopier unshared = (_, _) -> Optional.empty();
+      return type.cast(unshared);
     }
     return type == ProgramEnvironment.class
         ? type.cast(ProgramEnvironment.EMPTY)

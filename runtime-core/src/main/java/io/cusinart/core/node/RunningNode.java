@@ -5,6 +5,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.console.ConsoleServer;
@@ -176,6 +177,7 @@ public final class RunningNode implements AutoCloseable {
     TaskMemory taskMemory =
         blocks.taskMemory(() -> rejoinState.live().kernel().execution().effectiveCpuThreads());
     rejoinState.services().provideBuiltIn(TaskMemory.class, taskMemory);
+    rejoinState.services().provideBuiltIn(ComputationCopier.class, taskMemory);
     node.engine.startServices(
         node.services, shared, rejoinState.services(), rejoinState.settings().worker());
     rejoinState.programs().start(rejoinState, node.services, shared, () -> node.current);

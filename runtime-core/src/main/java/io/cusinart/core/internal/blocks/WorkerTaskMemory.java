@@ -2,6 +2,7 @@ package io.cusinart.core.internal.blocks;
 
 import static java.util.Objects.requireNonNull;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Shared;
 import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.api.internal.TemporaryParts;
@@ -10,6 +11,7 @@ import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Registration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -39,6 +41,12 @@ final class WorkerTaskMemory implements TaskMemory, AttemptScoped, Registration 
       HeapReserve reserve,
       Runnable spill) {}
 
+  /** The copies of a computation for all threads take at most this part of the heap. */
+  private static final int COPIES_DIVISOR = 8;
+
+  /** Up to this size, even the copies for hundreds of blocking tasks need no look at the heap. */
+  private static final long SMALL_COPY_BYTES = 64 << 10;
+
   private final Node node;
   private final Set<TemporaryValue<?>> open = ConcurrentHashMap.newKeySet();
 
@@ -55,6 +63,20 @@ final class WorkerTaskMemory implements TaskMemory, AttemptScoped, Registration 
   public Object copy(Object value) {
     UserObjectCodec codec = node.codecs().get();
     return requireNonNull(codec.decode(codec.pack(value)));
+  }
+
+  @Override
+  public Optional<Object> tryCopy(Object value, long bytes) {
+    long limit = Runtime.getRuntime().maxMemory() / threads() / COPIES_DIVISOR;
+    if (bytes > SMALL_COPY_BYTES && (bytes > limit || !watchHeap().getAsBoolean())) {
+      return Optional.empty();
+    }
+    UserObjectCodec codec = node.codecs().get();
+    try {
+      return Optional.ofNullable(codec.decode(codec.packForTask(value)));
+    } catch (RuntimeFailure.Invalid _) {
+      return Optional.empty();
+    }
   }
 
   @Override

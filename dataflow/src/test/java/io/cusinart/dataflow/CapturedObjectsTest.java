@@ -1,0 +1,89 @@
+package io.cusinart.dataflow;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.dataflow.Dataset.Ordering;
+import io.cusinart.testkit.junit.ClusterExtension;
+import io.cusinart.testkit.junit.LocalClusterExtension;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Functions and readers that modify what they have captured. */
+@Tag("cluster")
+final class CapturedObjectsTest {
+
+  private static final int THREADS = 16;
+
+  @RegisterExtension
+  static final LocalClusterExtension CLUSTER =
+      ClusterExtension.local(1).withSetting("cusinart.execution.cpu-threads", "" + THREADS);
+
+  private final ExecutionEngine engine = CLUSTER.nodes().getFirst().engine();
+
+  private Dataset<Integer> zeros(int partitions) {
+    return Dataset.of(engine, Collections.nCopies(partitions, 0), partitions);
+  }
+
+  @Test
+  void eachPartitionHasItsOwnCopyInEveryAction() {
+    for (int width : List.of(1, 1_000)) {
+      var calls = new double[width];
+      Dataset<Double> mapped = zeros(4).map(_ -> ++calls[0]);
+      Dataset<Double> read =
+          Dataset.read(engine, List.of(1, 2, 3, 4), (_, _) -> Stream.of(++calls[0]));
+
+      for (Dataset<Double> ones : List.of(mapped, read, mapped.union(read))) {
+        assertThat(ones.toList()).containsOnly(1.0);
+        assertThat(ones.distinct().toList()).containsExactly(1.0);
+        assertThat(ones.filter(x -> x > 1).count()).isZero();
+        assertThat(ones.reduce(Math::max)).contains(1.0);
+        assertThat(ones.top(8, Ordering.by(x -> x))).containsOnly(1.0);
+        assertThat(ones.<Double>aggregate(part -> part.toList().getFirst(), Math::max)).isOne();
+      }
+      assertThat(zeros(4).collectPartitions((_, _, _) -> ++calls[0])).containsOnly(1.0);
+    }
+  }
+
+  @Test
+  void partitionsThatAreSentInOneBatchHaveTheirOwnCopies() {
+    var calls = new int[1];
+
+    assertThat(zeros(3_000).collectPartitions((_, _, _) -> ++calls[0])).containsOnly(1);
+  }
+
+  @Test
+  void aFunctionWithHandlesIsCopiedButTheirValuesAreNot() {
+    var calls = new double[1_000];
+    try (var value = engine.share(new int[1]);
+        var result = engine.submitShared((n, _) -> n, 10)) {
+      assertThat(zeros(4).collectPartitions((_, _, _) -> result.get() + ++calls[0]))
+          .containsOnly(11.0);
+      List<Integer> identities =
+          zeros(4).collectPartitions((_, _, _) -> System.identityHashCode(value.get()));
+      assertThat(identities).containsOnly(identities.getFirst());
+    }
+  }
+
+  @Test
+  void partitionsTakeTurnsWithAnObjectThatIsTooLargeToCopy() {
+    long budget = ClusterCapacity.ofWorker(Runtime.getRuntime().maxMemory(), THREADS).budget();
+    var table = new int[(int) (budget / Integer.BYTES)];
+    Dataset<Boolean> undisturbed =
+        Dataset.read(engine, List.of(1, 2, 3, 4), (n, _) -> IntStream.range(0, 10).mapToObj(_ -> n))
+            .map(n -> {
+              table[table.length - 1] = n;
+              return Arrays.stream(table).sum() == n;
+            });
+
+    assertThat(undisturbed.reduce(Boolean::logicalAnd)).contains(true);
+    assertThat(zeros(4).collectPartitions((_, _, _) -> ++table[0]))
+        .containsExactlyInAnyOrder(1, 2, 3, 4);
+  }
+}
