@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +41,7 @@ final class KeyTypes {
     private final String path;
     private final int depth;
     private final Map<Object, Place> parts = new HashMap<>();
+    private final Set<Class<?>> classes = new HashSet<>();
     private @Nullable Class<?> latest;
 
     Place(String path, int depth) {
@@ -51,10 +53,13 @@ final class KeyTypes {
       if (value == null) {
         return;
       }
-      if (value.getClass() != latest) {
-        latest = value.getClass();
+      if (value.getClass() != latest && classes.add(value.getClass())) {
         addName(path, typeOf(value).getTypeName());
+        addInterfaces(
+            path,
+            value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
       }
+      latest = value.getClass();
       if (depth < MAX_DEPTH) {
         addParts(value);
       }
@@ -99,6 +104,16 @@ final class KeyTypes {
 
   private void addName(String path, String name) {
     namesByPath.computeIfAbsent(path, _ -> new TreeSet<>()).add(name);
+  }
+
+  /** The program may have declared its keys as any interface of its own, sealed or not. */
+  private void addInterfaces(String path, Class<?> type) {
+    for (Class<?> each : type.getInterfaces()) {
+      if (!each.getName().startsWith("java.")) {
+        addName(path, each.getTypeName());
+        addInterfaces(path, each);
+      }
+    }
   }
 
   private static String nameOf(Object step) {

@@ -21,6 +21,7 @@ import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
 import io.cusinart.testkit.report.LongRuns;
 import java.io.IOException;
+import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -269,6 +270,18 @@ final class DatasetTest {
 
   private record Large(long value) implements Id {}
 
+  private interface Contact {}
+
+  private interface Online extends Contact {}
+
+  private record Email(String address) implements Online, Serializable {}
+
+  private record Street(String name) implements Serializable {}
+
+  private enum Unlisted implements Contact {
+    SECRET {}
+  }
+
   private record Pair<A>(String name, A value) {}
 
   /** Joins one element with one, so that different keys hardly meet in a reducer. */
@@ -309,6 +322,14 @@ final class DatasetTest {
     Mapper<Integer, Object> mixed = x -> x == 0 ? "zero" : x;
     assertThat(range(2, 2).join(range(9, 3), mixed, x -> x, (a, _) -> a).toList())
         .containsExactly(1);
+  }
+
+  @Test
+  void keysWithACommonInterfaceOfTheProgramAreOfOneType() {
+    assertThat(joinOne(_ -> new Email("a"), _ -> Unlisted.SECRET)).isZero();
+    assertThat(joinOne(_ -> List.of(Unlisted.SECRET), _ -> List.of(new Email("a")))).isZero();
+    assertThatThrownBy(() -> joinOne(_ -> new Email("a"), _ -> new Street("a")))
+        .hasMessageContainingAll("cannot be equal", "$Email", "$Street");
   }
 
   @Test
