@@ -139,6 +139,6 @@ final class Aggregations {
                     Math.ceilDiv(entries.bytes(), 1 << 20),
                     InputPosition.shorten(entries.key(), MAX_KEY_CHARS),
                     operation),
-        "use mapGroups, which streams a group of any size");
+        "use mapGroups, which streams a group of any size, and pass data that all elements refer to with ExecutionEngine.share");
   }
 }

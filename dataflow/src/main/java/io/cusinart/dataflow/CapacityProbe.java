@@ -54,6 +54,24 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
     }
   }
 
+  /** Succeeds on a worker that can decode its input. */
+  private record CheckPack() implements DistributedComputation<Pack, Boolean>, NamedComputation {
+    @Override
+    public Boolean execute(Pack unused, TaskContext task) {
+      return true;
+    }
+
+    @Override
+    public ComputationCost estimateCost(Pack unused) {
+      return ComputationCost.LIGHT.asBlocking();
+    }
+
+    @Override
+    public String computationName() {
+      return "check the worker's version for a dataset";
+    }
+  }
+
   private record Known(Target target, Set<NodeInfo> workers, ClusterCapacity capacity) {}
 
   private record Answers<R>(List<R> results, int asked) {
@@ -103,6 +121,14 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
         && Stages.join(engine.submit(new Measure(), true, options).outcome())
             instanceof Outcome.Rejected<ClusterCapacity> rejected
         && rejected.reason() == Outcome.Reason.NO_ELIGIBLE_NODE;
+  }
+
+  /** Tests whether some worker knows a {@link Pack}, or whether there is no worker to ask yet. */
+  static boolean canPack(ExecutionEngine engine, Target target) {
+    Options options = Options.DEFAULT.withTarget(target).withTimeout(TIMEOUT);
+    Answers<Boolean> answers =
+        new CapacityProbe(engine).ask(new CheckPack(), new Pack(List.of()), options);
+    return answers.asked() == 0 || !answers.results().isEmpty();
   }
 
   private <I, R> Answers<R> ask(

@@ -8,6 +8,7 @@ import io.cusinart.api.JobOptions;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskContext;
+import io.cusinart.dataflow.Planner.Visibility;
 import java.io.Serializable;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,12 +32,17 @@ import java.util.stream.Stream;
  * task for each partition. The first failure cancels the rest, and is thrown as by {@link
  * ExecutionEngine#mapAll}.
  *
+ * <p><b>Partitions</b> are visible to {@link #mapPartitions}, {@link #collectPartitions}, {@link
+ * #aggregate} and {@link #cache}, and then do not depend on the cluster. A stage without these may
+ * use other partitions, which are faster.
+ *
  * <p><b>Functions</b> are sent to the workers like computations, and may run more than once. They
  * must be deterministic, because a lost partition is computed again. If it then differs from the
  * one that was read before, the operation fails with {@link RuntimeFailure.ResultLost}.
  *
  * <p>A reader or a function may <b>reuse an object</b> for the next element, because the operations
- * of this class encode or copy what they keep.
+ * of this class encode or copy what they keep. It may have captured that object: no two partitions
+ * use one copy of a function at the same time.
  *
  * <p><b>Keys</b> are compared with {@code equals}, and hashed by their content. A key is a string,
  * a primitive's wrapper, a big number, a {@code UUID}, a value of {@code java.time}, an enum, or a
@@ -205,9 +211,10 @@ public final class Dataset<T> implements AutoCloseable {
 
   /**
    * Returns this dataset with the number of partitions that all <i>later</i> operations by key
-   * produce. By default they keep the number, up to 256, but produce at least one partition for
-   * each thread of the cluster. An operation throws {@link RuntimeFailure.Invalid} if the numbers
-   * of partitions before and after it have a product above 250,000; the default stays below that.
+   * produce. By default they keep the number, up to 256; after a union or in a join, that of the
+   * widest dataset. If the program cannot see the partitions, there is at least one for each thread
+   * of the cluster. An operation throws {@link RuntimeFailure.Invalid} if the numbers of partitions
+   * before and after it have a product above 250,000; the default stays below that.
    *
    * @throws IllegalArgumentException unless {@code count} is 1 to 65,536
    */
@@ -344,13 +351,18 @@ public final class Dataset<T> implements AutoCloseable {
 
   private Dataset<T> cache(DistributedComputation<?, Stream<T>> reader) {
     CallSite site = CallSite.current();
-    var input = new Plan.Cached(Evaluation.store(context, plan, site), plan.input().missingInput());
-    return derive(Plan.of(input, reader, site));
+    return derive(Plan.of(Evaluation.store(context, plan, Visibility.VISIBLE, site), reader, site));
   }
 
   /** Returns the results of a function of each partition, in their order. Blocks. */
   public <R> List<R> collectPartitions(PartitionFunction<T, R> f) {
-    return Evaluation.collect(context, plan, requireNonNull(f, "f"), CallSite.current());
+    return Evaluation.collect(
+        context, plan, requireNonNull(f, "f"), Visibility.VISIBLE, CallSite.current());
+  }
+
+  /** Collects values whose combination does not depend on the partitions. */
+  private <R> List<R> collectHidden(PartitionFunction<T, R> f) {
+    return Evaluation.collect(context, plan, f, Visibility.HIDDEN, CallSite.current());
   }
 
   /**
@@ -368,14 +380,14 @@ public final class Dataset<T> implements AutoCloseable {
 
   /** Combines all elements in their order; empty if there is none. Blocks. */
   public Optional<T> reduce(Combiner<T> f) {
-    return collectPartitions(new Steps.Reducing<>(requireNonNull(f, "f"))).stream()
+    return collectHidden(new Steps.Reducing<>(requireNonNull(f, "f"))).stream()
         .flatMap(Optional::stream)
         .reduce(f);
   }
 
   /** Returns the number of elements. Blocks. */
   public long count() {
-    return collectPartitions(new Steps.Counting<>()).stream().mapToLong(Long::longValue).sum();
+    return collectHidden(new Steps.Counting<>()).stream().mapToLong(Long::longValue).sum();
   }
 
   /**
@@ -390,7 +402,7 @@ public final class Dataset<T> implements AutoCloseable {
       throw new IllegalArgumentException("count must be 0 or more but is " + count);
     }
     var top = new Top<T>(count, requireNonNull(order, "order"));
-    return top.merge(collectPartitions(top));
+    return top.merge(collectHidden(top));
   }
 
   /**
@@ -402,7 +414,7 @@ public final class Dataset<T> implements AutoCloseable {
     Optional<StoredPartitions> cached = cached();
     return cached.isPresent()
         ? PartIterator.stream(cached.get().<T>parts(0))
-        : Evaluation.store(context, plan, CallSite.current()).drain();
+        : Evaluation.store(context, plan, Visibility.HIDDEN, CallSite.current()).stored().drain();
   }
 
   /** Returns all elements in order, as an unmodifiable list that must fit the heap. Blocks. */

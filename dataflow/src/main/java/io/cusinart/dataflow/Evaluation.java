@@ -4,9 +4,8 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Parts;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
-import java.util.ArrayDeque;
+import io.cusinart.dataflow.Planner.Visibility;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +26,6 @@ final class Evaluation implements AutoCloseable {
    */
   private static final class Output {
     final List<StoredPartitions> sides = new ArrayList<>();
-    int reducers;
     int readers;
 
     void close() {
@@ -39,76 +37,85 @@ final class Evaluation implements AutoCloseable {
   private final JobOptions options;
   private final Map<Shuffle, Output> outputs = new LinkedHashMap<>();
   private final ClusterCapacity capacity;
+  private final Planner planner;
 
   /** Asks for the capacity of the cluster only if the plan depends on it. Blocks. */
-  private Evaluation(DatasetContext context, Plan plan) {
+  private Evaluation(DatasetContext context, Plan plan, Visibility visibility) {
     this.engine = context.engine();
     this.options = context.jobOptions();
     this.capacity =
         plan.input().shuffles().isEmpty() && !plan.needsCurrentWorkers()
             ? ClusterCapacity.UNKNOWN
             : context.capacity();
+    this.planner =
+        new Planner(
+            plan,
+            visibility,
+            capacity.threads(),
+            () -> CapacityProbe.canPack(context.engine(), context.jobOptions().tasks().target()));
   }
 
-  /** Applies a function to each partition, and returns the results in order. Blocks. */
+  /**
+   * Applies a function to each partition, and returns the results in order. Blocks.
+   *
+   * @param visibility whether the function or its results show the partitions to the program
+   */
   static <R> List<R> collect(
-      DatasetContext context, Plan plan, PartitionFunction<?, R> f, CallSite site) {
-    try (var evaluation = new Evaluation(context, plan)) {
-      evaluation.submitShuffles(plan);
-      Stage<R> stage = plan.fittedTo(evaluation.capacity).toStage(f, site);
-      return context.engine().mapAll(stage, evaluation.partitionsOf(plan), evaluation.jobOf(stage));
+      DatasetContext context,
+      Plan plan,
+      PartitionFunction<?, R> f,
+      Visibility visibility,
+      CallSite site) {
+    try (var evaluation = new Evaluation(context, plan, visibility)) {
+      evaluation.submitShuffles();
+      Plan chosen = Planner.chooseSources(plan, visibility);
+      Stage<R> stage = chosen.fittedTo(evaluation.capacity).toStage(f, site);
+      JobOptions job = evaluation.jobOf(stage, evaluation.planner.layoutOf(plan, visibility));
+      return context.engine().mapAll(stage, evaluation.partitionsOf(chosen, visibility), job);
     }
   }
 
-  /** Starts to compute the partitions, and returns their handles. */
-  static StoredPartitions store(DatasetContext context, Plan plan, CallSite site) {
-    try (var evaluation = new Evaluation(context, plan)) {
-      evaluation.submitShuffles(plan);
-      return evaluation.submit(plan, new Stage.Whole(), site);
+  /** Starts to compute the partitions, and returns them as the input of later plans. */
+  static Plan.Cached store(
+      DatasetContext context, Plan plan, Visibility visibility, CallSite site) {
+    try (var evaluation = new Evaluation(context, plan, visibility)) {
+      evaluation.submitShuffles();
+      return new Plan.Cached(
+          evaluation.submit(plan, visibility, /* packed= */ false, new Stage.Whole(), site),
+          evaluation.planner.layoutOf(plan, visibility),
+          plan.input().declared(),
+          plan.input().tuned(),
+          plan.input().missingInput());
     }
   }
 
-  /** Submits the mappers of all shuffles before a plan. No recursion, since a loop may add many. */
-  private void submitShuffles(Plan last) {
-    var unvisited = new ArrayDeque<>(List.of(last));
-    while (!unvisited.isEmpty()) {
-      for (Shuffle shuffle : unvisited.remove().input().shuffles()) {
-        if (outputs.computeIfAbsent(shuffle, _ -> new Output()).readers++ == 0) {
-          unvisited.addAll(shuffle.sides());
-        }
-      }
-    }
-    List<Shuffle> inOrder =
-        outputs.keySet().stream().sorted(Comparator.comparingInt(Shuffle::depth)).toList();
-    // A shuffle with too many parts is refused before any task runs.
-    for (Shuffle shuffle : inOrder) {
-      outputOf(shuffle).reducers = shuffle.countReducers(this::countPartitions, capacity.threads());
-    }
-    for (Shuffle shuffle : inOrder) {
-      Output output = outputOf(shuffle);
+  /** Submits the mappers of all shuffles. */
+  private void submitShuffles() {
+    for (Shuffle shuffle : planner.shuffles()) {
+      var output = new Output();
+      output.readers = planner.readersOf(shuffle);
+      outputs.put(shuffle, output);
+      Stage.Store sink = shuffle.sinkFor(planner.reducersOf(shuffle));
+      boolean packed = planner.packsMappersOf(shuffle);
       for (Plan side : shuffle.sides()) {
-        output.sides.add(submit(side, shuffle.sinkFor(output.reducers), shuffle.site()));
+        output.sides.add(submit(side, Visibility.HIDDEN, packed, sink, shuffle.site()));
       }
     }
   }
 
-  private int countPartitions(Plan plan) {
-    int added =
-        plan.input().shuffles().stream()
-            .mapToInt(each -> outputOf(each).reducers - each.partitions())
-            .sum();
-    return plan.partitions() + added;
-  }
-
-  private StoredPartitions submit(Plan plan, Stage.Store sink, CallSite site) {
-    List<Partition> partitions = partitionsOf(plan);
+  private StoredPartitions submit(
+      Plan declared, Visibility visibility, boolean packed, Stage.Store sink, CallSite site) {
+    Plan plan = Planner.chooseSources(declared, visibility);
+    Layout layout = planner.layoutOf(plan, visibility);
+    List<Partition> partitions = partitionsOf(plan, visibility);
     boolean blocks =
         sink instanceof Stage.ByKey
             && partitions.stream()
                 .anyMatch(each -> plan.reader().estimateCost(each.source()).blocking());
     Stage<Parts<Object>> stage =
         plan.fittedTo(blocks ? capacity.forBlockingTasks() : capacity).toStage(sink, site);
-    var stored = new StoredPartitions(engine.mapShared(stage, partitions, jobOf(stage)));
+    List<Partition> tasks = packed ? Pack.group(partitions, layout) : partitions;
+    var stored = new StoredPartitions(engine.mapShared(stage, tasks, jobOf(stage, layout)));
     for (Shuffle read : plan.input().shuffles()) {
       if (--outputOf(read).readers == 0) {
         outputOf(read).close();
@@ -121,30 +128,32 @@ final class Evaluation implements AutoCloseable {
     return Objects.requireNonNull(outputs.get(shuffle));
   }
 
-  private List<Partition> partitionsOf(Plan plan) {
-    List<?> sources = sourcesOf(plan);
+  private List<Partition> partitionsOf(Plan plan, Visibility visibility) {
+    List<?> sources = sourcesOf(plan, visibility);
     return IntStream.range(0, sources.size())
         .mapToObj(index -> Partition.of(index, sources.get(index)))
         .toList();
   }
 
-  private List<?> sourcesOf(Plan plan) {
+  private List<?> sourcesOf(Plan plan, Visibility visibility) {
     return switch (plan.input()) {
       case Plan.Listed listed -> listed.sources();
+      case Plan.Tunable tunable -> tunable.sources();
       case Plan.Cached cached -> cached.stored().parts(0);
-      case Union union -> branchesOf(union);
+      case Union union -> branchesOf(union, visibility.before(plan));
       case Shuffle shuffle ->
-          IntStream.range(0, outputOf(shuffle).reducers)
+          IntStream.range(0, planner.reducersOf(shuffle))
               .mapToObj(reducer -> partsOf(outputOf(shuffle).sides, reducer))
               .toList();
     };
   }
 
-  private List<Union.Branch> branchesOf(Union union) {
+  private List<Union.Branch> branchesOf(Union union, Visibility visibility) {
     var branches = new ArrayList<Union.Branch>();
-    for (Plan member : union.members()) {
+    for (Plan declared : union.members()) {
+      Plan member = Planner.chooseSources(declared, visibility);
       Plan fitted = member.fittedTo(capacity);
-      List<?> sources = sourcesOf(member);
+      List<?> sources = sourcesOf(member, visibility);
       for (int index = 0; index < sources.size(); index++) {
         branches.add(Union.Branch.of(fitted, sources.get(index), index));
       }
@@ -159,14 +168,14 @@ final class Evaluation implements AutoCloseable {
         sides.size() == 1 ? List.of() : sides.getLast().parts(reducer));
   }
 
-  private JobOptions jobOf(Stage<?> stage) {
+  private JobOptions jobOf(Stage<?> stage, Layout layout) {
     String name =
         (options.name().map(each -> each + ": ").orElse("") + stage.computationName())
             .replaceAll("\\p{Cc}", "?");
     JobOptions job =
         JobOptions.named(
                 name.length() <= MAX_JOB_NAME ? name : name.substring(0, MAX_JOB_NAME - 3) + "...")
-            .withTasks(options.tasks());
+            .withTasks(layout.withTimeForPieces(options.tasks()));
     return options.progressBar() ? job.withProgressBar() : job;
   }
 

@@ -2,6 +2,7 @@ package io.cusinart.dataflow;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.TunableReader;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,9 +24,14 @@ record Plan(
     List<String> operations) {
 
   /** The origin of the partitions. */
-  sealed interface Input permits Listed, Cached, Shuffle, Union {
-    /** Returns the number of partitions on a cluster with one thread. */
-    int partitions();
+  sealed interface Input permits Listed, Tunable, Cached, Shuffle, Union {
+    /** Returns the partitions that the program sees, which are the same on every cluster. */
+    Extent declared();
+
+    /** Returns the partitions if the program saw none, on a cluster with one thread. */
+    default Extent tuned() {
+      return declared();
+    }
 
     /** Returns the shuffles whose parts the partitions read, as often as they are read. */
     default List<Shuffle> shuffles() {
@@ -39,18 +45,41 @@ record Plan(
   /** One partition for each source. */
   record Listed(List<?> sources, Optional<CallSite> missingInput) implements Input {
     @Override
-    public int partitions() {
-      return sources.size();
+    public Extent declared() {
+      return Extent.of(sources.size());
     }
   }
 
-  /** Partitions that the workers store. */
-  record Cached(StoredPartitions stored, Optional<CallSite> missingInput) implements Input {
+  /**
+   * One partition for each source, unless the {@link Planner} chooses the alternative.
+   *
+   * @param alternative reads the same elements from the tuned sources
+   */
+  record Tunable(List<?> sources, Layout layout, Plan alternative) implements Input {
     @Override
-    public int partitions() {
-      return stored.count();
+    public Extent declared() {
+      return Extent.of(sources.size());
+    }
+
+    @Override
+    public Extent tuned() {
+      return alternative.input().declared();
+    }
+
+    @Override
+    public Optional<CallSite> missingInput() {
+      return Optional.empty();
     }
   }
+
+  /** Partitions that the workers store as declared, because any later operation may see them. */
+  record Cached(
+      StoredPartitions stored,
+      Layout layout,
+      Extent declared,
+      Extent tuned,
+      Optional<CallSite> missingInput)
+      implements Input {}
 
   /** Returns the plan of {@link Dataset#of}. */
   static Plan ofCollection(Collection<?> elements, int partitions, CallSite site) {
@@ -74,8 +103,18 @@ record Plan(
       var none = new Listed(List.of(new ArrayList<T>()), Optional.of(site));
       return of(none, new PartitionReaders.OfList<>(), site);
     }
+    if ((Object) reader instanceof TunableReader<?, ?, ?> tunable) {
+      return ofTunable(List.copyOf(sources), tunable, site);
+    }
     var listed = new Listed(List.copyOf(sources), Optional.empty());
     return of(listed, new PartitionReaders.OfSource<>(reader), site);
+  }
+
+  private static <U, T> Plan ofTunable(
+      List<?> sources, TunableReader<?, U, T> tunable, CallSite site) {
+    Plan tuned = ofSources(tunable.tunedSources(), tunable.tunedReader(), site);
+    var input = new Tunable(sources, new Layout(tunable.packs(), tunable.maxPieces()), tuned);
+    return of(input, new PartitionReaders.OfSource<>(tunable.reader()), site);
   }
 
   @SuppressWarnings("unchecked") // The caller has matched the reader with the input.
@@ -86,10 +125,6 @@ record Plan(
         (DistributedComputation<Object, Stream<Object>>) reader,
         List.of(),
         List.of(site.operation()));
-  }
-
-  int partitions() {
-    return input.partitions();
   }
 
   /** Returns a copy with one more step. */

@@ -4,7 +4,7 @@ import io.cusinart.api.RuntimeFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 
 /**
  * An exchange of elements: each partition of a side is a mapper, which stores one part for each
@@ -29,7 +29,10 @@ final class Shuffle implements Plan.Input {
   private final Routing routing;
   private final OptionalInt requested;
   private final CallSite site;
-  private final int minReducers;
+  private final Extent declared;
+  private final Extent tuned;
+  private final boolean tooWideAsDeclared;
+  private final int spareMappers;
   private final int depth;
   private final Optional<CallSite> missingInput;
 
@@ -43,7 +46,15 @@ final class Shuffle implements Plan.Input {
     this.routing = routing;
     this.requested = requested;
     this.site = site;
-    this.minReducers = countReducers(Plan::partitions, 1);
+    Extent tunedMappers = extentOfSides(Plan.Input::tuned);
+    this.tuned = Extent.of(countReducers(tunedMappers.partitions(), defaultAfter(tunedMappers)));
+    Extent mappers = extentOfSides(Plan.Input::declared);
+    int reducers = requested.orElse(defaultAfter(mappers));
+    this.tooWideAsDeclared = (long) mappers.partitions() * reducers > MAX_PARTS;
+    this.declared = tooWideAsDeclared ? tuned : Extent.of(reducers);
+    this.spareMappers =
+        MAX_PARTS / declared.partitions()
+            - (tooWideAsDeclared ? tunedMappers : mappers).partitions();
     this.depth =
         1
             + sides.stream()
@@ -55,6 +66,14 @@ final class Shuffle implements Plan.Input {
         sides.stream().flatMap(side -> side.input().missingInput().stream()).findFirst();
   }
 
+  private Extent extentOfSides(Function<Plan.Input, Extent> extentOf) {
+    return sides.stream().map(Plan::input).map(extentOf).reduce(Extent::plus).orElseThrow();
+  }
+
+  private static int defaultAfter(Extent mappers) {
+    return Math.min(mappers.width(), MAX_DEFAULT_REDUCERS);
+  }
+
   /** Returns a number of reducers that a program has chosen, if it is valid. */
   static int checkCount(int count) {
     if (count < 1 || count > MAX_REDUCERS) {
@@ -64,16 +83,13 @@ final class Shuffle implements Plan.Input {
   }
 
   /**
-   * Returns the number of reducers on a cluster with so many threads.
+   * Returns the number of reducers that the program has chosen, or else as many of the wanted ones
+   * as the limit of parts allows.
    *
-   * @param partitionsOf returns the number of partitions of a side on that cluster
    * @throws RuntimeFailure.Invalid if the shuffle would have too many parts
    */
-  int countReducers(ToIntFunction<Plan> partitionsOf, int threads) {
-    int widest = sides.stream().mapToInt(partitionsOf).max().orElseThrow();
-    long mappers = sides.stream().mapToLong(partitionsOf::applyAsInt).sum();
+  int countReducers(long mappers, int wanted) {
     int most = Math.clamp(MAX_PARTS / mappers, 1, MAX_REDUCERS);
-    int wanted = Math.max(Math.min(widest, MAX_DEFAULT_REDUCERS), threads);
     int reducers = requested.orElse(Math.min(wanted, most));
     if (mappers * reducers > MAX_PARTS) {
       String fewer =
@@ -91,6 +107,20 @@ final class Shuffle implements Plan.Input {
                   mappers > MAX_PARTS ? "" : fewer.formatted(most)));
     }
     return reducers;
+  }
+
+  boolean hasRequestedCount() {
+    return requested.isPresent();
+  }
+
+  /** Returns whether a mapper for each declared partition would exceed the limit of parts. */
+  boolean isTooWideAsDeclared() {
+    return tooWideAsDeclared;
+  }
+
+  /** Returns for how many more mappers the declared reducers leave room. */
+  int spareMappers() {
+    return spareMappers;
   }
 
   List<Plan> sides() {
@@ -125,7 +155,12 @@ final class Shuffle implements Plan.Input {
   }
 
   @Override
-  public int partitions() {
-    return minReducers;
+  public Extent declared() {
+    return declared;
+  }
+
+  @Override
+  public Extent tuned() {
+    return tuned;
   }
 }

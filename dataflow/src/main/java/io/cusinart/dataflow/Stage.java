@@ -6,6 +6,7 @@ import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Parts;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ComputationCopier;
+import io.cusinart.api.internal.Concatenation;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,9 @@ record Stage<R>(
   }
 
   private R compute(Partition partition, TaskContext task) throws Exception {
+    if (partition.source() instanceof Pack pack) {
+      return computePack(partition.index(), pack, task);
+    }
     InputPosition position =
         partition.source() instanceof Union.Branch branch
             ? new InputPosition(
@@ -65,6 +69,38 @@ record Stage<R>(
     } catch (Exception | AssertionError | StackOverflowError thrown) {
       position.addTo(thrown);
       throw thrown;
+    }
+  }
+
+  /**
+   * Runs the steps that see partitions once for each. The later ones run once for the pack, because
+   * a mapper combines all its values, and sends one summary of its {@link KeyTypes}.
+   */
+  private R computePack(int index, Pack pack, TaskContext task) throws Exception {
+    int separate = steps.size();
+    while (separate > 0 && !Steps.seesPartition(steps.get(separate - 1))) {
+      separate--;
+    }
+    var first =
+        new Stage<>(computationName, reader, List.copyOf(steps.subList(0, separate)), new Whole());
+    Stream<Object> elements =
+        Concatenation.of(pack.partitions().iterator(), each -> open(first, each, task));
+    for (PartitionFunction<Object, Stream<Object>> step : steps.subList(separate, steps.size())) {
+      elements = step.apply(index, elements, task);
+    }
+    return sink.apply(index, elements, task);
+  }
+
+  /** The partition is copied too, because that of a union has functions. */
+  @SuppressWarnings("unchecked") // A checked exception keeps its class, as without a pack.
+  private static <X extends Exception> Stream<?> open(
+      Stage<Parts<Object>> stage, Partition partition, TaskContext task) throws X {
+    Steps.checkInterrupt();
+    try {
+      Partition own = tryCopy(partition, task).orElse(partition);
+      return tryCopy(stage, task).orElse(stage).compute(own, task).elements();
+    } catch (Exception thrown) {
+      throw (X) thrown;
     }
   }
 
@@ -97,7 +133,9 @@ record Stage<R>(
 
   @Override
   public ComputationCost estimateCost(Partition partition) {
-    return reader.estimateCost(partition.source());
+    return partition.source() instanceof Pack pack
+        ? estimateCost(pack.partitions().getFirst())
+        : reader.estimateCost(partition.source());
   }
 
   /** A sink that keeps the elements on the worker. */

@@ -102,6 +102,11 @@ final class Steps {
     }
   }
 
+  /** Tests whether a step passes a whole partition to a function of the program. */
+  static boolean seesPartition(PartitionFunction<?, ?> step) {
+    return step instanceof PartitionMapping<?, ?> mapping && mapping.f().getClass() != Keying.class;
+  }
+
   /**
    * Returns the step that pairs the elements of a join with their keys, and appends a summary of
    * the {@link KeyTypes}. It has no class of its own, so that workers that know no summaries can

@@ -17,14 +17,16 @@ import java.util.stream.Stream;
 final class Union implements Plan.Input {
 
   private final List<Plan> members;
-  private final int partitions;
+  private final Extent declared;
+  private final Extent tuned;
   private final List<Shuffle> shuffles;
   private final Optional<CallSite> missingInput;
 
   /** Creates the union of two plans. A union that a loop extends stays flat. */
   Union(Plan first, Plan second) {
     this.members = Stream.concat(membersOf(first), membersOf(second)).toList();
-    this.partitions = Math.addExact(first.partitions(), second.partitions());
+    this.declared = first.input().declared().plus(second.input().declared());
+    this.tuned = first.input().tuned().plus(second.input().tuned());
     this.shuffles =
         Stream.of(first, second).flatMap(each -> each.input().shuffles().stream()).toList();
     this.missingInput = first.input().missingInput().or(second.input()::missingInput);
@@ -41,8 +43,13 @@ final class Union implements Plan.Input {
   }
 
   @Override
-  public int partitions() {
-    return partitions;
+  public Extent declared() {
+    return declared;
+  }
+
+  @Override
+  public Extent tuned() {
+    return tuned;
   }
 
   @Override

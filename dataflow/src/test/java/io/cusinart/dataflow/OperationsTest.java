@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Options;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -119,25 +117,48 @@ final class OperationsTest {
     assertThatThrownBy(names.distinct()::count).hasMessageContaining("a key is null");
   }
 
-  @Test
-  void aShuffleHasAPartitionForEachThreadThatMayRunIt() {
-    assertThat(partitionsOf(range(9, 1).distinct())).hasSize(6);
-    assertThat(partitionsOf(range(9, 7).distinct())).hasSize(7);
-    assertThat(partitionsOf(range(9, 1).distinct().withJobOptions(onLastNode()))).hasSize(3);
-    assertThat(partitionsOf(range(9, 1).withShufflePartitions(2).distinct())).hasSize(2);
+  /** Counts the copies of a function that get an element, without looking at the partitions. */
+  private static long countTasks(Dataset<?> dataset) {
+    var calls = new int[1];
+    return dataset.filter(_ -> calls[0]++ == 0).count();
   }
 
   @Test
-  void theDefaultShuffleStaysWithinTheLimitOfParts() {
-    Plan wide = Plan.ofCollection(List.of(), 5_000, CallSite.current());
-    var shuffle =
-        new Shuffle(List.of(wide), Shuffle.Routing.BY_KEY, OptionalInt.empty(), CallSite.current());
+  void aHiddenShuffleHasAPartitionForEachThreadThatMayRunIt() {
+    assertThat(countTasks(range(99, 1).distinct())).isEqualTo(6);
+    assertThat(countTasks(range(99, 7).distinct())).isEqualTo(7);
+    assertThat(countTasks(range(99, 1).distinct().withJobOptions(onLastNode()))).isEqualTo(3);
+    assertThat(countTasks(range(99, 1).withShufflePartitions(2).distinct())).isEqualTo(2);
+  }
 
-    assertThat(shuffle.countReducers(Plan::partitions, 1_000)).isEqualTo(50);
-    // The first shuffle has six partitions only on this cluster.
-    assertThatThrownBy(range(1, 1).distinct().repartition(50_000)::count)
-        .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessageContaining("would shuffle 6 partitions into 50000");
+  @Test
+  void aVisibleShuffleKeepsTheNumberOfPartitions() {
+    Dataset<Integer> keys = range(20, 1).distinct().distinct().map(x -> x);
+    Dataset<Integer> lowest = keys.mapPartitions((_, part, _) -> part.sorted().limit(3));
+
+    assertThat(lowest.toList()).containsExactly(0, 1, 2);
+    assertThat(lowest.distinct().count()).isEqualTo(3);
+    assertThat(keys.union(lowest).count()).isEqualTo(23);
+    assertThat(keys.semiJoin(lowest, x -> x).count()).isEqualTo(3);
+    assertThat(keys.aggregate(_ -> 1, Integer::sum)).isOne();
+    assertThat(partitionsOf(keys.union(keys).filter(_ -> true).union(keys))).hasSize(3);
+    try (Dataset<Integer> cached = keys.cache()) {
+      assertThat(partitionsOf(cached)).hasSize(1);
+    }
+  }
+
+  @Test
+  void aUnionInALoopKeepsItsNumberOfPartitions() {
+    Dataset<Integer> reached = range(8, 2);
+    for (int round = 0; round < 3; round++) {
+      try (Dataset<Integer> old = reached;
+          Dataset<Integer> both = old.map(x -> x + 1).union(old).cache()) {
+        reached = both.distinct().union(old).distinct().cache();
+      }
+      assertThat(partitionsOf(reached)).hasSize(2);
+    }
+    assertThat(reached.count()).isEqualTo(11);
+    reached.close();
   }
 
   @Test

@@ -22,12 +22,12 @@ import java.util.stream.Stream;
 /**
  * The file store as the source and the sink of a {@link Dataset}. Stateless.
  *
- * <p>A split is one partition, which is read where it is stored if possible. If there are many
- * small splits, consecutive ones are packed into partitions of up to 16 MiB. Each partition is
- * written as one object, with the key {@code PREFIXpart-00000}, {@code PREFIXpart-00001} and so on.
- * When all are written, they replace all earlier parts with this prefix in one atomic step. A write
- * that fails therefore changes nothing, a dataset may be written to the prefix that it reads, and
- * of two concurrent writes the one that ends later remains.
+ * <p>Each split is one partition, which is read where it is stored if possible. Only where the
+ * program cannot see the partitions are small splits packed, and large tables divided. A write sees
+ * them. Each partition is written as one object, with the key {@code PREFIXpart-00000}, {@code
+ * PREFIXpart-00001} and so on. When all are written, they replace all earlier parts with this
+ * prefix in one atomic step. A write that fails therefore changes nothing, a dataset may be written
+ * to the prefix that it reads, and of two concurrent writes the one that ends later remains.
  */
 public final class FileDatasets {
 
@@ -40,10 +40,11 @@ public final class FileDatasets {
 
   /** Returns the lines of text, as {@link ObjectStore#lines(Split, Charset)} reads them. */
   public static Dataset<String> lines(ExecutionEngine engine, List<Split> splits, Charset charset) {
+    var reader = new LineReader(charset.name());
     return read(
         engine,
-        PackedInputs.lines(splits, charset, () -> WorkerVersions.readPacks(engine))
-            .orElseGet(() -> new DatasetInput<>(splits, new LineReader(charset.name()))));
+        PackedInputs.lines(splits, reader, charset, () -> WorkerVersions.readPacks(engine))
+            .orElseGet(() -> new DatasetInput<>(splits, reader)));
   }
 
   /** Returns the records of CSV tables with {@link CsvFormat#DEFAULT}. */
@@ -54,10 +55,11 @@ public final class FileDatasets {
   /**
    * Returns the records of CSV tables, as {@link ObjectStore#records(Split, CsvFormat)} reads them.
    *
-   * <p>A table of several splits is read in parallel, unless it is compressed or has a multi-byte
-   * charset other than UTF-8. This method then blocks while a job finds the first record of each
-   * split, so keep its result if the tables are needed several times. The errors of a table are
-   * thrown only when the dataset is computed.
+   * <p>The partition of a table's first split has all its records. Where the program cannot see the
+   * partitions, a table of several splits is read in parallel, unless it is compressed or has a
+   * multi-byte charset other than UTF-8. For such a table, this method blocks while a job finds the
+   * first record of each split, so keep its result if the tables are needed several times. The
+   * errors of a table are thrown only when the dataset is computed.
    */
   public static Dataset<CsvRecord> records(
       ExecutionEngine engine, List<Split> splits, CsvFormat format) {

@@ -11,6 +11,7 @@ import io.cusinart.api.JobOptions;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.dataflow.Dataset;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,7 +69,7 @@ final class FileDatasetsTest {
     store.put("sales", "b", "\uFEFFZoë,10\rBo,20".getBytes(UTF_16LE));
     // tag::totals
     var totals =
-        FileDatasets.lines(engine, store.splits("sales", ""))
+        FileDatasets.lines(engine, store.splits("sales", SplitOptions.ofPrefix("")))
             .map(Sale::parse)
             .reduceByKey(Sale::customer, Sale::cents, Long::sum);
     FileDatasets.write(totals.map(e -> e.getKey() + "," + e.getValue()), "results", "totals/");
@@ -93,7 +94,7 @@ final class FileDatasetsTest {
     store.put("tables", "in/b", "cents,city\n4,Rome".getBytes(UTF_8));
     // tag::csv
     Dataset<List<String>> rows =
-        FileDatasets.records(engine, store.splits("tables", "in/"))
+        FileDatasets.records(engine, store.splits("tables", SplitOptions.ofPrefix("in/")))
             .reduceByKey(row -> row.get("city"), row -> Long.valueOf(row.get("cents")), Long::sum)
             .map(total -> List.of(total.getKey(), total.getValue().toString()));
     FileDatasets.writeRecords(rows, List.of("city", "total"), "tables", "out/");
@@ -110,6 +111,72 @@ final class FileDatasetsTest {
     return dataset.collectPartitions((index, _, _) -> index).size();
   }
 
+  /** Counts the copies of a function that get an element, without looking at the partitions. */
+  private static long countTasks(Dataset<?> dataset) {
+    var calls = new int[1];
+    return dataset.filter(_ -> calls[0]++ == 0).count();
+  }
+
+  /** Returns one small object as if it were many. */
+  private List<Split> copiesOfADay(int count) {
+    store.put("tables", "day", "year\n2026\n1\n".getBytes(UTF_8));
+    return Collections.nCopies(count, store.splits("tables", "day").getFirst());
+  }
+
+  @Test
+  void aProgramSeesOnePartitionForEachSmallObject() {
+    List<Split> splits = copiesOfADay(64);
+    Dataset<String> lines = FileDatasets.lines(engine, splits).filter(line -> !line.equals("year"));
+    Dataset<String> fields = FileDatasets.records(engine, splits).map(row -> row.get(0));
+
+    for (Dataset<String> days : List.of(lines, fields)) {
+      Dataset<Integer> indexes = days.mapPartitions((i, part, _) -> part.skip(1).map(_ -> i));
+      assertThat(indexes.toList()).isEqualTo(IntStream.range(0, 64).boxed().toList());
+      assertThat(days.map(_ -> 0).union(indexes).distinct().count()).isEqualTo(64);
+      assertThat(days.union(days).aggregate(_ -> 1, Integer::sum)).isEqualTo(128);
+      assertThat(countPartitions(days.distinct())).isEqualTo(64);
+      try (Dataset<String> cached = days.cache()) {
+        assertThat(countPartitions(cached)).isEqualTo(64);
+      }
+    }
+    assertThat(FileDatasets.write(lines, "texts", "days/")).hasSize(64);
+  }
+
+  @Test
+  void aMapperOfTooWideAShuffleStillCallsAFunctionForEachObject() {
+    Dataset<String> days = FileDatasets.lines(engine, copiesOfADay(1_000));
+    var calls = new int[1];
+    Dataset<Integer> indexes =
+        days.mapPartitions((i, part, _) -> part.skip(2).map(_ -> i + calls[0]++));
+    List<Integer> all = IntStream.range(0, 1_000).boxed().toList();
+
+    assertThat(
+            indexes
+                .union(numbers(1).map(_ -> 0))
+                .repartition(251)
+                .withShufflePartitions(1)
+                .distinct()
+                .count())
+        .isEqualTo(1_000);
+    try (Dataset<Integer> cached = indexes.cache()) {
+      assertThat(cached.groupBy(_ -> 0).toList().getFirst().getValue()).isEqualTo(all);
+    }
+    // Only the last object has a key of the right type, so all summaries must be awaited.
+    Dataset<Object> last = Dataset.of(engine, List.of(999), 1);
+    assertThat(indexes.semiJoin(last, i -> i == 999 ? i : "other").toList()).containsExactly(999);
+    Dataset<String> failing =
+        days.mapPartitions((i, part, _) -> {
+          if (i == 5) {
+            throw new IOException("bad day");
+          }
+          return part;
+        });
+    assertThatThrownBy(failing.distinct()::count)
+        .hasMessageContainingAll("java.io.IOException at", "bad day (in [tables/day])");
+    assertThatThrownBy(indexes.map(i -> 1 / (i - 5)).distinct()::count)
+        .hasMessageContaining("(at line 3 of [tables/day])");
+  }
+
   @Test
   void smallObjectsArePackedAndFailuresStillNameTheirObjectAndLine() {
     var expected = new ArrayList<String>();
@@ -122,14 +189,14 @@ final class FileDatasetsTest {
     Dataset<String> fields = FileDatasets.records(engine, splits).map(row -> row.get("n"));
 
     for (Dataset<String> numbers : List.of(lines, fields)) {
-      assertThat(countPartitions(numbers)).isEqualTo(32);
+      assertThat(countTasks(numbers)).isEqualTo(32);
       assertThat(numbers.toList()).isEqualTo(expected);
       for (int bad : List.of(104, 106, 107)) {
         assertThatThrownBy(numbers.map(each -> 1 / (Integer.parseInt(each) + bad))::count)
             .hasMessageContaining("(at line 3 of [tables/small/%s])".formatted(bad));
       }
     }
-    assertThat(countPartitions(FileDatasets.lines(engine, splits.subList(0, 20)))).isEqualTo(20);
+    assertThat(countTasks(FileDatasets.lines(engine, splits.subList(0, 20)))).isEqualTo(20);
   }
 
   /** Returns the splits that an object would have if chunks had this size. */
@@ -147,8 +214,9 @@ final class FileDatasetsTest {
     Dataset<CsvRecord> records = FileDatasets.records(engine, splits);
 
     assertThat(records.collectPartitions((_, part, _) -> part.count()))
-        .hasSize(6)
-        .allMatch(count -> count > 0);
+        .containsExactly(2_000L, 0L, 0L, 0L, 0L, 0L);
+    assertThat(records.mapPartitions((_, part, _) -> part.limit(1)).repartition(2).count()).isOne();
+    assertThat(countTasks(records)).isEqualTo(6);
     try (Stream<CsvRecord> sequential = store.records(splits.getFirst())) {
       assertThat(records.toList()).isEqualTo(sequential.toList());
     }

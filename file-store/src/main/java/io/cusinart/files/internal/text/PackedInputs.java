@@ -5,6 +5,7 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.InputNames;
+import io.cusinart.api.internal.TunableReader;
 import io.cusinart.files.CsvRecord;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.Split;
@@ -15,10 +16,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * The inputs of datasets whose partitions have about the size of a full split: small objects are
- * packed, and large tables are divided. Stateless. The methods block, and return empty if a
- * partition for each split is as good, or if a worker has an earlier version that knows nothing
- * else.
+ * The inputs of datasets that have one partition for each split, and offer the planner others of
+ * about the size of a full split: small objects are packed, and large tables are divided.
+ * Stateless. The methods block, and return empty if a partition for each split is as good, or if a
+ * worker has an earlier version that knows nothing else.
  */
 public final class PackedInputs {
 
@@ -28,10 +29,16 @@ public final class PackedInputs {
 
   /** Returns the lines of the splits. */
   public static Optional<DatasetInput<?, String>> lines(
-      List<Split> splits, Charset charset, BooleanSupplier supported) {
+      List<Split> splits,
+      DistributedComputation<Split, Stream<String>> reader,
+      Charset charset,
+      BooleanSupplier supported) {
     List<SplitPack<Split, String>> packs = SplitPack.of(splits, charset.name());
     return packs.size() < splits.size() && supported.getAsBoolean()
-        ? Optional.of(new DatasetInput<>(packs, new PackedLineReader()))
+        ? Optional.of(
+            new DatasetInput<>(
+                splits,
+                new TunableReader<>(reader, sizesOf(packs), 1, packs, new PackedLineReader())))
         : Optional.empty();
   }
 
@@ -43,7 +50,37 @@ public final class PackedInputs {
     }
     List<CsvRange> ranges =
         CsvDivision.divide(splits, dialect, some -> engine.mapAll(new Scan(dialect), some, SCAN));
-    return Optional.of(new DatasetInput<>(SplitPack.of(ranges, dialect), new PackedRecordReader()));
+    var reader = new PackedRecordReader();
+    List<Integer> packs = sizesOf(SplitPack.of(splits, dialect));
+    return Optional.of(
+        new DatasetInput<>(
+            splits.stream().map(each -> undivided(each, dialect)).toList(),
+            new TunableReader<>(
+                reader,
+                packs,
+                maxRangesOfOneTable(ranges),
+                SplitPack.of(ranges, dialect),
+                reader)));
+  }
+
+  /** The first split of a table has all its records, as in {@link ObjectStore#records(Split)}. */
+  private static SplitPack<CsvRange, CsvDialect> undivided(Split split, CsvDialect dialect) {
+    return new SplitPack<>(
+        split.offset() == 0 ? List.of(CsvRange.whole(split)) : List.of(), dialect);
+  }
+
+  private static List<Integer> sizesOf(List<? extends SplitPack<?, ?>> packs) {
+    return packs.stream().map(each -> each.inputs().size()).toList();
+  }
+
+  private static int maxRangesOfOneTable(List<CsvRange> ranges) {
+    int most = 1;
+    int count = 0;
+    for (CsvRange each : ranges) {
+      count = each.start().offset() == 0 ? 1 : count + 1;
+      most = Math.max(most, count);
+    }
+    return most;
   }
 
   static SplitText textOf(Split split, TaskContext task) {

@@ -10,7 +10,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Consecutive small inputs that form one partition. Immutable.
+ * Consecutive small inputs that form one partition; none for a later split of an undivided table.
+ * Immutable.
  *
  * @param <S> type of the inputs
  * @param <F> type of the format
@@ -49,8 +50,8 @@ record SplitPack<S extends Target.Located, F>(List<S> inputs, F format) implemen
   public List<NodeId> holders() {
     return inputs.stream()
         .max(Comparator.comparingLong(Target.Located::bytes))
-        .orElseThrow()
-        .holders();
+        .map(Target.Located::holders)
+        .orElse(List.of());
   }
 
   @Override
@@ -85,6 +86,9 @@ record SplitPack<S extends Target.Located, F>(List<S> inputs, F format) implemen
 
   /** Returns a name for messages. */
   String describe(Function<S, String> nameOf) {
+    if (inputs.isEmpty()) {
+      return "a split without records";
+    }
     String first = nameOf.apply(inputs.getFirst());
     return inputs.size() == 1 ? first : first + " to " + nameOf.apply(inputs.getLast());
   }
