@@ -84,7 +84,7 @@ public final class PackedInputs {
   }
 
   static SplitText textOf(Split split, TaskContext task) {
-    return new SplitText(task.service(ObjectStore.class)::open, split);
+    return SplitText.of(task.service(ObjectStore.class), split);
   }
 
   private record Scan(CsvDialect dialect) implements DistributedComputation<Split, CsvScan> {
