@@ -163,10 +163,15 @@ record Stage<R>(
   record ByKey(int reducers) implements Store {
     @Override
     public Parts<Object> apply(int index, Stream<Object> entries, TaskContext task) {
+      var warnings = new KeyWarnings(task);
       return new Parts<>(
           entries,
           reducers,
-          entry -> KeyHash.partitionOf(((Map.Entry<?, ?>) entry).getKey(), reducers));
+          entry -> {
+            Object key = ((Map.Entry<?, ?>) entry).getKey();
+            warnings.check(key);
+            return KeyHash.partitionOf(key, reducers);
+          });
     }
   }
 }

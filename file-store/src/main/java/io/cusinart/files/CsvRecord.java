@@ -4,17 +4,23 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.internal.ConstantList;
+import io.cusinart.api.internal.DoubtfulKey;
 import io.cusinart.api.internal.IndexedNames;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.files.internal.text.RecordKeyWarning;
 import java.util.List;
 
 /**
  * A record of a CSV table. Immutable.
  *
+ * <p>Equal rows in different lines are different records. To find duplicates, compare their {@link
+ * #fields}. A dataset warns if a record is a key.
+ *
  * @param header the names of the columns, without surrounding spaces; empty if the table has none
  * @param fields the values, without their quotes and otherwise unchanged
  * @param line the line of the object in which the record begins, from 1
  */
+@DoubtfulKey(RecordKeyWarning.class)
 public record CsvRecord(List<String> header, List<String> fields, long line) {
 
   /** Copies the lists, and checks that a header has a name for each field. */

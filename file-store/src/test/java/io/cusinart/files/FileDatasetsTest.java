@@ -10,12 +10,15 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.LogRecorder;
 import io.cusinart.dataflow.Dataset;
+import io.cusinart.files.internal.text.InputWarning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -25,11 +28,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FileDatasetsTest {
+
+  @RegisterExtension final LogRecorder warnings = new LogRecorder(InputWarning.class.getName());
 
   private FilesCluster cluster;
   private ExecutionEngine engine;
@@ -236,9 +242,21 @@ final class FileDatasetsTest {
       assertThat(all.getLast())
           .isEqualTo(new CsvRecord(List.of("a", "b", "c"), List.of("1", "2\"", "3"), 201));
       assertThat(all.getLast().header()).isSameAs(all.get(all.size() - 2).header());
-      assertThat(FileDatasets.records(engine, splits).groupBy(row -> row).count()).isEqualTo(200);
-      assertThat(FileDatasets.records(engine, splits).groupBy(CsvRecord::fields).count()).isOne();
     }
+  }
+
+  @Test
+  void aRecordAsAKeyIncludesItsLineAndIsWarnedOfOnce() {
+    store.put("tables", "twice", "a,b\n1,2\n1,2\n".getBytes(UTF_8));
+    Dataset<CsvRecord> rows = FileDatasets.records(engine, store.splits("tables", "twice"));
+    int earlier = warnings.lines().size();
+
+    assertThat(rows.groupBy(CsvRecord::fields).count()).isOne();
+    assertThat(warnings.lines()).hasSize(earlier);
+    assertThat(rows.groupBy(row -> Map.entry(0, List.of(row))).count()).isEqualTo(2);
+    assertThat(warnings.lines()).last().asString().contains("use CsvRecord::fields");
+    assertThat(rows.union(rows).distinct().count()).isEqualTo(2);
+    assertThat(warnings.lines()).hasSize(earlier + 1);
   }
 
   @Test
