@@ -30,6 +30,8 @@ final class VerifiedBody {
   private static final Set<String> NOT_CHECKSUMS =
       Set.of(CHECKSUM + "algorithm", CHECKSUM + "mode", CHECKSUM + "type");
   private static final Pattern SHA_256 = Pattern.compile("[0-9a-fA-F]{64}");
+  private static final String EMPTY_SHA_256 = Signing.sha256("");
+  private static final String EMPTY_MD5 = "1B2M2Y8AsgTpgAmY7PhCfg==";
   private static final int MAX_XML_BYTES = 4 << 20;
 
   private final S3Request request;
@@ -63,6 +65,12 @@ final class VerifiedBody {
   /** Tests whether the client has announced a body of more than this size. */
   boolean isDeclaredLargerThan(long bytes) {
     return declaredLength("content-length") > bytes;
+  }
+
+  /** Tests whether the signed hash or Content-MD5 shows that the client means an empty body. */
+  boolean hasDigestOfNoBytes() {
+    return payloadHash.equalsIgnoreCase(EMPTY_SHA_256)
+        || request.header("content-md5").equals(EMPTY_MD5);
   }
 
   /** Refuses content in a request that would drop it. */

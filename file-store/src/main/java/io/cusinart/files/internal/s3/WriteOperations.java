@@ -41,7 +41,9 @@ record WriteOperations(FileStore store) {
 
   /** Stores a body, commits it if it passes all checks, and replies with its ETag. */
   static void receive(FileStore store, S3Call call, Consumer<Content> command) {
-    call.reply().requireFramedBody();
+    if (!call.body().hasDigestOfNoBytes()) {
+      call.reply().requireFramedBody();
+    }
     String etag;
     try (ContentWriter writer = store.write(call.bucket())) {
       writer.setBlockBytes(call.reply().blockBytes());

@@ -44,12 +44,16 @@ record RequestText(
 
   /** Returns the request with a signature of version 4. */
   RequestText signed(String accessKey, String secret) {
+    return signed(accessKey, secret, SignatureV4.UNSIGNED);
+  }
+
+  RequestText signed(String accessKey, String secret, String payloadHash) {
     String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replaceAll("[-:]", "");
     String scope = time.substring(0, 8) + "/test/s3/aws4_request";
     var all = new TreeMap<>(headers);
     all.putIfAbsent("host", "127.0.0.1");
     all.put("x-amz-date", time);
-    all.put("x-amz-content-sha256", SignatureV4.UNSIGNED);
+    all.put("x-amz-content-sha256", payloadHash);
     String names = String.join(";", all.keySet());
     var canonical = new StringBuilder(method + "\n" + path + "\n");
     canonical.append(
@@ -57,7 +61,7 @@ record RequestText(
             .map(each -> UriCoding.encode(each.getKey()) + "=" + UriCoding.encode(each.getValue()))
             .collect(Collectors.joining("&", "", "\n")));
     all.forEach((name, value) -> canonical.append(name + ":" + value + "\n"));
-    String hash = Signing.sha256(canonical + "\n" + names + "\n" + SignatureV4.UNSIGNED);
+    String hash = Signing.sha256(canonical + "\n" + names + "\n" + payloadHash);
     byte[] key = ("AWS4" + secret).getBytes(UTF_8);
     for (String each : scope.split("/", -1)) {
       key = Signing.hmac("HmacSHA256", key, each);

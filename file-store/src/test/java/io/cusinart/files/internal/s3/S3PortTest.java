@@ -292,6 +292,29 @@ final class S3PortTest {
     assertThat(send("DELETE /lengths/k?uploadId=" + upload)).startsWith(OK);
   }
 
+  private String sendWithoutLength(String request, String payloadHash) throws IOException {
+    String http = RequestText.parse(request).signed(KEY, SECRET, payloadHash).toHttp();
+    try (Socket socket = open(http.replace("content-length: 0\r\n", ""))) {
+      return new String(socket.getInputStream().readAllBytes(), UTF_8);
+    }
+  }
+
+  @Test
+  void anUploadNeedsNoLengthIfItsDigestIsThatOfNoBytes() throws IOException {
+    store.createBucket("marks");
+
+    assertThat(sendWithoutLength("PUT /marks/sha", Signing.sha256(""))).startsWith(OK);
+    assertThat(
+            sendWithoutLength(
+                "PUT /marks/md5\ncontent-md5:1B2M2Y8AsgTpgAmY7PhCfg==", SignatureV4.UNSIGNED))
+        .startsWith(OK);
+    assertThat(sendWithoutLength("PUT /marks/text", Signing.sha256("x")))
+        .startsWith("HTTP/1.1 411");
+    assertThat(store.list("marks", ""))
+        .map(each -> each.key() + " " + each.size())
+        .containsExactly("md5 0", "sha 0");
+  }
+
   @Test
   void aPreflightRequestIsToldThatThereIsNoCors() throws IOException {
     String head = "\nhost:localhost\norigin:http://localhost:9\naccess-control-request-method:PUT";
