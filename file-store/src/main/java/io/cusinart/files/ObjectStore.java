@@ -85,7 +85,7 @@ public interface ObjectStore {
   /**
    * Divides all objects whose keys begin with a prefix into splits of at most 16 MiB. An object
    * whose key ends in {@code .gz} is one split, and an empty one has none. Logs a warning if there
-   * is no split.
+   * is no split, or if hidden files are included, which {@link SplitOptions#ofPrefix} leaves out.
    */
   List<Split> splits(String bucket, String prefix);
 

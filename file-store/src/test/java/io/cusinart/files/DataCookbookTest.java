@@ -150,7 +150,9 @@ final class DataCookbookTest {
   @Test
   void splitsOfParquetObjectsYieldEachRowOnce() {
     List<Split> splits =
-        store.splits("sales", "2026/").stream().flatMap(DataCookbookTest::halves).toList();
+        store.splits("sales", SplitOptions.ofPrefix("2026/")).stream()
+            .flatMap(DataCookbookTest::halves)
+            .toList();
 
     assertThat(parquet(engine, splits).toList()).isEqualTo(allSales());
     assertThat(parquet(engine, splits).collectPartitions((_, part, _) -> part.count()))

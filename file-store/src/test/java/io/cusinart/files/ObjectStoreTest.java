@@ -138,6 +138,10 @@ final class ObjectStoreTest {
         .containsExactly(expected);
   }
 
+  private List<String> warningsOf(String prefix) {
+    return warnings.lines().stream().filter(line -> line.contains(prefix)).toList();
+  }
+
   @Test
   void eachProgramGetsOneWarningForAllObjectsOfATable() {
     for (int day = 0; day < 6; day++) {
@@ -152,12 +156,12 @@ final class ObjectStoreTest {
         };
 
     assertThat(client.engine().mapAll(count, splits)).containsOnly(1L);
-    assertThat(warnings.lines()).singleElement().asString().contains("withoutTitleCheck");
+    assertThat(warningsOf("doubtful/")).singleElement().asString().contains("withoutTitleCheck");
     // The client would log it now if only a worker had done so.
     assertThat(store.records(splits.getFirst())).hasSize(1);
-    assertThat(warnings.lines()).hasSize(1);
+    assertThat(warningsOf("doubtful/")).hasSize(1);
     assertThat(cluster.node("a").engine().mapAll(count, splits)).containsOnly(1L);
-    assertThat(warnings.lines()).hasSize(2);
+    assertThat(warningsOf("doubtful/")).hasSize(2);
   }
 
   @Test
@@ -193,6 +197,22 @@ final class ObjectStoreTest {
             line -> assertThat(line).contains("[few/*]", "use SplitOptions.ofGlob"),
             line -> assertThat(line).contains("only hidden files match"),
             line -> assertThat(line).contains("keys such as [few/_SUCCESS]"));
+  }
+
+  @Test
+  void onlyAPlainPrefixWarnsOfHiddenFiles() {
+    store.put(B, "edited/may.csv", new byte[1]);
+    store.put(B, "edited/.saved/may.csv", new byte[1]);
+
+    assertThat(store.splits(B, SplitOptions.ofPrefix("edited/"))).hasSize(1);
+    assertThat(store.splits(B, SplitOptions.ofPrefix("edited/").withHiddenFiles())).hasSize(2);
+    assertThat(store.splits(B, "edited/.saved/")).hasSize(1);
+    assertThat(warningsOf("edited/")).isEmpty();
+    assertThat(store.splits(B, "edited/")).hasSize(2).isEqualTo(store.splits(B, "edited/"));
+    assertThat(warningsOf("edited/"))
+        .singleElement()
+        .asString()
+        .contains("[edited/.saved/may.csv]", "SplitOptions.ofPrefix");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectWriter;
 import io.cusinart.files.Split;
+import io.cusinart.files.SplitOptions;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.files.internal.directory.DirectoryCommand.Content;
 import io.cusinart.files.internal.directory.DirectoryCommand.Delete;
@@ -227,6 +228,18 @@ public final class ClusterObjectStore
 
   @Override
   public List<Split> splits(String bucket, String prefix) {
+    List<Split> all = listSplits(bucket, prefix);
+    SplitSelection.checkForHiddenFiles(bucket, prefix, all).ifPresent(warningsOfCaller());
+    return all;
+  }
+
+  @Override
+  public List<Split> splits(String bucket, SplitOptions options) {
+    var selection = new SplitSelection(options);
+    return selection.select(listSplits(bucket, selection.prefix()));
+  }
+
+  private List<Split> listSplits(String bucket, String prefix) {
     var all = new ArrayList<Split>();
     run(() -> forEach(bucket, prefix, true, each -> addSplits(bucket, each, all)));
     if (all.isEmpty()) {
