@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,6 +212,16 @@ final class KvsCommandTest extends CommandFixture {
   void compareAndSetRefusesATimeToLive() {
     assertThat(kvs("cas", "lock", "0", "ada", "--ttl", "30")).isEqualTo(2);
     assertThat(err).contains("cas cannot set --ttl");
+  }
+
+  @Test
+  void backupKeepsThePermissionsOfTheFileThatItReplaces() throws IOException {
+    var mode = PosixFilePermissions.fromString("rw-r-----");
+    Files.setPosixFilePermissions(Files.writeString(file, ""), mode);
+
+    assertThat(kvs("backup", file.toString())).as(err).isZero();
+    assertThat(file).isNotEmptyFile();
+    assertThat(Files.getPosixFilePermissions(file)).isEqualTo(mode);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.AuthorityDirectory.TextFile;
 import io.cusinart.core.configuration.SettingsFile;
 import io.cusinart.core.internal.client.ClusterProfile;
+import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.ClusterToml;
@@ -89,9 +90,10 @@ public final class InviteCommand implements Callable<Integer> {
       certificate.requireNoMachine(id);
     }
     Path file = output == null ? Path.of(name + ".invitation") : output;
-    requireWritable(file);
+    Path resolved = followLinks(file);
+    requireWritable(resolved);
     Invitation invitation = issue(id);
-    AuthorityDirectory.write(List.of(TextFile.secret(file, InvitationFile.format(invitation))));
+    AuthorityDirectory.write(List.of(TextFile.secret(resolved, InvitationFile.format(invitation))));
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
         "%s is secret: it lets its holder act as %s until %s%n",
@@ -102,13 +104,29 @@ public final class InviteCommand implements Callable<Integer> {
     return 0;
   }
 
+  private static Path followLinks(Path file) {
+    try {
+      OutputFile target = OutputFile.of(file);
+      if (target.stream()) {
+        throw notAFile(file);
+      }
+      return Files.isSymbolicLink(file) ? target.path() : file;
+    } catch (IOException _) {
+      throw notAFile(file);
+    }
+  }
+
+  private static IllegalArgumentException notAFile(Path file) {
+    return new IllegalArgumentException(
+        "--output must be a file in an existing directory but is [%s]".formatted(file));
+  }
+
   private void requireWritable(Path file) {
     Path parent = file.toAbsolutePath().getParent();
     if (parent == null
         || !Files.isDirectory(parent)
         || (Files.exists(file) && !Files.isRegularFile(file))) {
-      throw new IllegalArgumentException(
-          "--output must be a file in an existing directory but is [%s]".formatted(file));
+      throw notAFile(file);
     }
     if (Files.exists(file) && !certificate.force()) {
       throw new RuntimeFailure.Invalid("%s already exists; --force replaces it".formatted(file));

@@ -2,14 +2,13 @@ package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.driver.ResultFile;
+import io.cusinart.core.internal.files.OutputFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
@@ -108,10 +107,11 @@ final class ResultFolder {
     // Ctrl-C ends the JVM without running the finally block.
     part.toFile().deleteOnExit();
     try {
-      ResultFile copied = copy(parts, part);
+      var output = new OutputFile(target, false);
+      ResultFile copied = copy(parts, output, part);
       Files.setLastModifiedTime(part, FileTime.fromMillis(copied.modifiedMillis()));
       if (replace) {
-        Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+        output.replaceWith(part);
       } else {
         Files.move(part, target);
       }
@@ -136,10 +136,10 @@ final class ResultFolder {
     }
   }
 
-  private static ResultFile copy(LongFunction<ResultFile.Part> parts, Path target)
-      throws IOException {
+  private static ResultFile copy(
+      LongFunction<ResultFile.Part> parts, OutputFile output, Path temporary) throws IOException {
     try (var out =
-        FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        output.openTemporary(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       ResultFile.Part part = parts.apply(0);
       ResultFile file = part.file();
       while (true) {

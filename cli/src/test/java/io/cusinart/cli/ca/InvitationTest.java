@@ -121,6 +121,16 @@ final class InvitationTest {
   }
 
   @Test
+  void anInvitationIsWrittenThroughASymbolicLink() throws IOException {
+    Path link = invite("ours", "eve", "--user");
+    Path real = Files.writeString(Files.move(link, directory.resolve("real")), "");
+    Files.createSymbolicLink(link, real);
+
+    assertThat(invite("ours", "eve", "--user", "--force")).isSymbolicLink();
+    assertThat(real).isNotEmptyFile();
+  }
+
+  @Test
   void onlyANewInvitationOfTheSameNodeReplacesTheStoredOne() throws IOException {
     Path file = inviteWorker("ours", "di");
     Files.writeString(join(file).settingsFile(), "node.port = 7100");

@@ -10,6 +10,7 @@ import io.cusinart.cli.driver.ResultFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,19 @@ final class ResultFolderTest {
     assertThat(own).hasContent("own");
     new ResultFolder(directory, true).save(FILE, partsOf(FILE));
     assertThat(own).hasContent("012");
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void aReplacedFileKeepsItsPermissions() throws IOException {
+    var mode = PosixFilePermissions.fromString("rwxr-----");
+    Path own = Files.writeString(directory.resolve("outer"), "own");
+    Files.setPosixFilePermissions(own, mode);
+
+    new ResultFolder(directory, true).save(EMPTY, partsOf(EMPTY));
+
+    assertThat(own).isEmptyFile();
+    assertThat(Files.getPosixFilePermissions(own)).isEqualTo(mode);
   }
 
   @Test

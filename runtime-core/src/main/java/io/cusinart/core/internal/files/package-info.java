@@ -1,4 +1,4 @@
-/** Failures of file operations that several modules tell apart. Not part of the API. */
+/** File operations that several modules share. Not part of the API. */
 @NullMarked
 package io.cusinart.core.internal.files;
 
