@@ -172,6 +172,9 @@ final class FilesIT {
                   0, "submit", Path.of("../examples/WordCount.java").toAbsolutePath().toString()))
           .contains("wrote 2 parts to results/words/");
       assertThat(copy("store:results/words words")).contains("copied 2 files (0.0 KiB) to words");
+      Files.writeString(directory.resolve("words/part-00002"), "stale 1\n");
+      assertThat(copy("--delete store:results/words words"))
+          .anyMatch(line -> line.endsWith("2 files unchanged; 1 file deleted"));
       assertThat(shell(0, "cat words/*").lines())
           .containsExactlyInAnyOrder("be 3", "not 1", "or 1", "quick 1", "to 2");
       shell(0, keys + "rclone -q copy sales.csv store:sales");

@@ -20,7 +20,9 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,6 +77,33 @@ final class FileCopyTest {
     new Downloads(StorePath.parse(source), target, false)
         .run(store, new TransferPool(progress, _ -> {}));
     return progress.counts();
+  }
+
+  private long uploadAndDelete(Path source, String target) {
+    var progress = new CopyProgress(notices::add);
+    new Uploads(source, StorePath.parse(target), true)
+        .run(store, new TransferPool(progress, _ -> {}));
+    return progress.deleted();
+  }
+
+  private long downloadAndDelete(String source, Path target) {
+    var progress = new CopyProgress(notices::add);
+    new Downloads(StorePath.parse(source), target, false, true)
+        .run(store, new TransferPool(progress, _ -> {}));
+    return progress.deleted();
+  }
+
+  /** Stores objects that contain their keys. */
+  private void putAll(String bucket, String... keys) {
+    store.createBucket(bucket);
+    Stream.of(keys).forEach(key -> store.put(bucket, key, key.getBytes(UTF_8)));
+  }
+
+  private static void writeAll(Path folder, String... paths) throws IOException {
+    for (String each : paths) {
+      Files.createDirectories(folder.resolve(each).getParent());
+      Files.writeString(folder.resolve(each), "local");
+    }
   }
 
   private List<String> keysOf(String bucket) {
@@ -217,6 +246,137 @@ final class FileCopyTest {
     assertThat(upload(in, "store:links").failed()).isEqualTo(2);
     assertThat(keysOf("links")).containsExactly("file", "folder/a");
     assertThat(String.join("\n", notices)).contains("link to nothing", "link to a folder above");
+  }
+
+  @Test
+  void objectsThatOnlyTheStoreHasAreNamedOrDeleted(@TempDir Path in) throws IOException {
+    putAll("stale", "in", "in/old/may", "in2/may");
+    store.put("stale", "in/marker/", new byte[0]);
+    writeAll(in, "june");
+
+    upload(in.resolve("june"), "store:stale/in/");
+    upload(in, "store:stale/in");
+    assertThat(notices).singleElement().asString().contains("1 file", "[old/may]", "--delete");
+    assertThat(uploadAndDelete(in, "store:stale/in")).isOne();
+    assertThat(keysOf("stale")).containsExactly("in", "in/june", "in/marker/", "in2/may");
+  }
+
+  @Test
+  void filesThatOnlyTheLocalFolderHasAreNamedOrDeleted(@TempDir Path local) throws IOException {
+    putAll("fewer", "part-0");
+    writeAll(local, "out/part-0", "out/part-1", "out/old/part-2", "out2/part-1");
+    Path out = local.resolve("out");
+
+    download("store:fewer/part-0", out);
+    download("store:fewer", out);
+    assertThat(notices).singleElement().asString().contains("2 files", "part-1", "--delete");
+    assertThat(downloadAndDelete("store:fewer", out)).isEqualTo(2);
+    assertThat(filesOf(local)).containsExactlyInAnyOrder("out/part-0", "out2/part-1");
+    assertThat(out.resolve("old")).doesNotExist();
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void nothingIsDeletedAfterAProblemOrForAWrongSource(@TempDir Path local) throws IOException {
+    putAll("careful", "a/remote", "a/folder");
+    writeAll(local, "own");
+    Path empty = Files.createDirectory(local.resolve("folder"));
+    Files.createSymbolicLink(local.resolve("broken"), Path.of("absent"));
+
+    assertThatThrownBy(() -> downloadAndDelete("store:careful/b", local))
+        .hasMessageContaining("neither an object nor a folder");
+    assertThatThrownBy(() -> downloadAndDelete("store:careful/a/remote", local))
+        .hasMessageContaining("--delete needs a folder");
+    assertThatThrownBy(() -> uploadAndDelete(empty, "store:careful"))
+        .hasMessageContaining("has no files");
+    assertThatThrownBy(() -> uploadAndDelete(local.resolve("own"), "store:careful"))
+        .hasMessageContaining("--delete needs a folder");
+    uploadAndDelete(local, "store:careful");
+    downloadAndDelete("store:careful/a", local);
+
+    assertThat(notices).filteredOn(each -> each.contains("nothing was deleted")).hasSize(2);
+    assertThat(keysOf("careful")).containsExactly("a/folder", "a/remote", "own");
+    assertThat(filesOf(local)).containsExactlyInAnyOrder("own", "remote");
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void nothingBehindALinkIsDeleted(@TempDir Path out, @TempDir Path elsewhere) throws IOException {
+    putAll("behind", "used/new", "latest");
+    writeAll(elsewhere, "used/own", "unused/own");
+    writeAll(out, "real");
+    Files.createSymbolicLink(out.resolve("latest"), Path.of("real"));
+    for (String name : List.of("used", "unused")) {
+      Files.createSymbolicLink(out.resolve(name), elsewhere.resolve(name));
+    }
+
+    assertThat(downloadAndDelete("store:behind", out)).isOne();
+    assertThat(out.toFile().list()).containsExactlyInAnyOrder("latest", "real", "used");
+    assertThat(filesOf(elsewhere)).containsExactlyInAnyOrder("used/new", "used/own", "unused/own");
+  }
+
+  @Test
+  void theDataOfAClusterIsCopiedOnlyOnPurposeAndNeverDeleted(@TempDir Path local)
+      throws IOException {
+    writeAll(local, "cusinart-data/up.lock", "cusinart-files/one/node.lock", "running/up.lock");
+    writeAll(local, "backup/node.lock", "cusinart-log/text");
+    Files.writeString(local.resolve("running/up.pid"), "" + ProcessHandle.current().pid());
+
+    upload(local, "store:all");
+    assertThat(keysOf("all")).containsExactly("backup/node.lock", "cusinart-log/text");
+    assertThat(String.join("\n", notices)).contains("data] is left out", "includes private keys");
+    assertThat(upload(local.resolve("cusinart-data"), "store:all/cusinart-data").copied()).isOne();
+    assertThat(uploadAndDelete(local, "store:all")).isZero();
+
+    writeAll(local, "backup/journal", "profile/profile.json", "profile/tls/key.pem");
+    Files.createFile(partialFile(local, "another", "etag"));
+    assertThat(downloadAndDelete("store:all", local)).isZero();
+    assertThatThrownBy(() -> downloadAndDelete("store:all", local.resolve("running")))
+        .hasMessageContaining("has the data or the keys of a cluster");
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void aDownloadKeepsModesAndLinks(@TempDir Path local) throws IOException {
+    putAll("kept", "private", "link", "dangling", "clash", "loop");
+    store.put("kept", "alias", "private".getBytes(UTF_8));
+    writeAll(local, "out/private", "real");
+    Path out = local.resolve("out");
+    var mode = PosixFilePermissions.fromString("r-xr-----");
+    Files.setPosixFilePermissions(out.resolve("private"), mode);
+    Files.createSymbolicLink(out.resolve("link"), Path.of("../real"));
+    Files.createSymbolicLink(out.resolve("dangling"), Path.of("../new"));
+    Files.createSymbolicLink(out.resolve("alias"), Path.of("private"));
+    Files.createSymbolicLink(out.resolve("clash"), Path.of("private"));
+    Files.createSymbolicLink(out.resolve("loop"), Path.of("loop"));
+
+    assertThat(download("store:kept", out).failed()).isEqualTo(2);
+    assertThat(Files.getPosixFilePermissions(out.resolve("private"))).isEqualTo(mode);
+    assertThat(out.resolve("alias")).isSymbolicLink().hasContent("private");
+    assertThat(local.resolve("real")).hasContent("link");
+    assertThat(local.resolve("new")).hasContent("dangling");
+    assertThat(notices)
+        .satisfiesExactly(
+            line -> assertThat(line).contains("kept/loop]", "too many levels"),
+            line -> assertThat(line).contains("kept/clash]", "is also the file for"));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aPipeIsWrittenToIfItIsTheTargetAndIsNeverReplaced(@TempDir Path out)
+      throws IOException, InterruptedException {
+    putAll("piped", "pipe");
+    Path pipe = out.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+    // Linux opens a pipe for both directions without waiting.
+    try (var reader = new RandomAccessFile(pipe.toFile(), "rw")) {
+      assertThat(download("store:piped", out).failed()).isOne();
+      assertThat(download("store:piped/pipe", pipe).copied()).isOne();
+      reader.write('\n');
+      assertThat(reader.readLine()).isEqualTo("pipe");
+    }
+    assertThat(Files.readAttributes(pipe, BasicFileAttributes.class).isOther()).isTrue();
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.ObjectStores;
 import io.cusinart.files.internal.copy.CopyProgress;
@@ -24,6 +25,7 @@ import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -33,11 +35,12 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description =
         "Copies the files of a folder, or one file, into the store or out of it. Unchanged files are"
-            + " skipped, so repeating the command continues an interrupted copy. Nothing is deleted.",
+            + " skipped, so repeating the command continues an interrupted copy."
+            + " Files that only the target has are named, and deleted only with --delete.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  cusinart files copy data store:sales/2026",
-      "  cusinart files copy store:results/totals totals"
+      "  cusinart files copy --delete store:results/totals totals"
     })
 final class FilesCopyCommand implements Callable<Integer> {
 
@@ -53,6 +56,12 @@ final class FilesCopyCommand implements Callable<Integer> {
       description = "store:BUCKET/PATH, or a local folder or file. It is created if necessary.")
   private String target = "";
 
+  @Option(
+      names = "--delete",
+      description =
+          "After a complete copy of a folder, deletes the files that only the target has.")
+  private boolean delete;
+
   @Mixin private Endpoint endpoint = new Endpoint();
   @Spec private CommandSpec spec;
 
@@ -65,10 +74,10 @@ final class FilesCopyCommand implements Callable<Integer> {
     try (ClusterAccess access = endpoint.orPreset(FilesCommand.DEFAULT_NODE).access();
         Cusinart client = connect(access)) {
       Object written = copy.apply(ObjectStores.open(client), pool);
-      return report(progress.counts(), written);
+      return report(progress.counts(), progress.deleted(), written);
     } catch (RuntimeFailure failed) {
       Counts counts = progress.counts();
-      if (counts.copied() == 0 && counts.copiedBytes() == 0) {
+      if (counts.copied() == 0 && counts.copiedBytes() == 0 && progress.deleted() == 0) {
         throw failed;
       }
       throw new RuntimeFailure.Indeterminate(
@@ -93,9 +102,9 @@ final class FilesCopyCommand implements Callable<Integer> {
       throw new IllegalArgumentException("the local path is empty; write . for this folder");
     } else if (fromStore) {
       boolean intoFolder = target.endsWith("/") || target.endsWith(File.separator);
-      return new Downloads(StorePath.parse(source), Path.of(target), intoFolder)::run;
+      return new Downloads(StorePath.parse(source), Path.of(target), intoFolder, delete)::run;
     }
-    return new Uploads(Path.of(source), StorePath.parse(target))::run;
+    return new Uploads(Path.of(source), StorePath.parse(target), delete)::run;
   }
 
   /** A client needs to reach only one worker, which relays its connections to the others. */
@@ -114,15 +123,16 @@ final class FilesCopyCommand implements Callable<Integer> {
             size(counts.bytes()));
   }
 
-  private int report(Counts counts, Object written) {
-    spec.commandLine()
-        .getOut()
-        .printf(
-            "copied %s (%s) to %s%s%n",
-            files(counts.copied()),
-            size(counts.copiedBytes()),
-            written,
-            counts.unchanged() == 0 ? "" : "; %s unchanged".formatted(files(counts.unchanged())));
+  private int report(Counts counts, long deleted, Object written) {
+    boolean outputIsData = written instanceof Path file && OutputFile.isStandardOutput(file);
+    PrintWriter summary = outputIsData ? spec.commandLine().getErr() : spec.commandLine().getOut();
+    summary.printf(
+        "copied %s (%s) to %s%s%s%n",
+        files(counts.copied()),
+        size(counts.copiedBytes()),
+        written,
+        counts.unchanged() == 0 ? "" : "; %s unchanged".formatted(files(counts.unchanged())),
+        deleted == 0 ? "" : "; %s deleted".formatted(files(deleted)));
     if (counts.failed() == 0) {
       return ExitStatus.DONE;
     }

@@ -1,6 +1,7 @@
 package io.cusinart.files.internal.copy;
 
 import io.cusinart.core.services.HealthIssue;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The counts of a copy, and the receiver of its notices. Thread-safe. */
@@ -50,6 +51,8 @@ public final class CopyProgress {
   }
 
   private static final int MAX_PRINTED_PROBLEMS = 20;
+  private static final int MAX_LISTED_NAMES = 10;
+  private static final int MAX_NAME_CHARS = 200;
   private static final int MAX_LINE_CHARS = 3_000;
 
   private final Consumer<String> notices;
@@ -60,6 +63,7 @@ public final class CopyProgress {
   private long failed;
   private long copiedBytes;
   private long keptBytes;
+  private long deleted;
 
   /** Creates the counts of a copy that passes each notice and its first problems on as a line. */
   public CopyProgress(Consumer<String> notices) {
@@ -69,6 +73,25 @@ public final class CopyProgress {
   /** Returns the current counts. */
   public synchronized Counts counts() {
     return new Counts(files, bytes, copied, unchanged, failed, copiedBytes, keptBytes);
+  }
+
+  /** Returns the number of files that were deleted because only the target had them. */
+  public synchronized long deleted() {
+    return deleted;
+  }
+
+  synchronized void countDeleted(String name) {
+    deleted++;
+    printNotice("deleted [%s]".formatted(name));
+  }
+
+  /** Returns the first of some names, for a notice. */
+  static String abbreviate(List<String> names) {
+    return names.stream()
+            .limit(MAX_LISTED_NAMES)
+            .map(each -> HealthIssue.oneLine(each, MAX_NAME_CHARS))
+            .toList()
+        + (names.size() > MAX_LISTED_NAMES ? " and others" : "");
   }
 
   synchronized void expectFile(long size) {

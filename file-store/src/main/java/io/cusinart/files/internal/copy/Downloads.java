@@ -3,6 +3,7 @@ package io.cusinart.files.internal.copy;
 import static java.util.stream.Collectors.toSet;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
@@ -16,16 +17,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The copy of a folder or an object of the store to this machine. Immutable.
  *
  * @param target the folder for the files. For one object it is the file, unless it is an existing
  *     folder or {@code intoFolder} is set
+ * @param delete whether to delete the files that only the target has
  */
-public record Downloads(StorePath source, Path target, boolean intoFolder) {
+public record Downloads(StorePath source, Path target, boolean intoFolder, boolean delete) {
 
   private static final int MAX_SHOWN_CHARS = 200;
+
+  /** Creates a copy that deletes nothing. */
+  public Downloads(StorePath source, Path target, boolean intoFolder) {
+    this(source, target, intoFolder, false);
+  }
 
   /**
    * Copies the objects that this machine does not have yet. Blocks.
@@ -42,8 +50,10 @@ public record Downloads(StorePath source, Path target, boolean intoFolder) {
             .findFirst();
     if (exact.isEmpty()) {
       requireAny(below, listed);
-      copy(select(below, store, pool.progress()), pool);
+      copyFolder(select(below, store, pool.progress()), pool);
       return target;
+    } else if (delete) {
+      throw new RuntimeFailure.Invalid(ExtraFiles.describeSingleSource(source));
     }
     if (!below.isEmpty()) {
       pool.progress()
@@ -55,10 +65,52 @@ public record Downloads(StorePath source, Path target, boolean intoFolder) {
       String name = source.path().substring(source.path().lastIndexOf('/') + 1);
       copy(select(Map.of(name, exact.get()), store, pool.progress()), pool);
     } else {
-      Path file = target.toAbsolutePath();
-      copy(List.of(new FileDownload(store, source.bucket(), exact.get(), file)), pool);
+      copyToTarget(exact.get(), store, pool);
     }
     return target;
+  }
+
+  private void copyFolder(List<FileDownload> named, TransferPool pool) {
+    if (delete && ClusterFolders.hasClusterData(target)) {
+      throw new RuntimeFailure.Invalid(
+          "[%s] has the data or the keys of a cluster; name another folder, or leave --delete out"
+              .formatted(target));
+    }
+    boolean existed = Files.isDirectory(target);
+    List<FileDownload> resolved = copy(named, pool);
+    try {
+      if (existed) {
+        List<FileDownload> all = Stream.concat(named.stream(), resolved.stream()).toList();
+        new ExtraLocalFiles(target.toRealPath(), all, pool.progress())
+            .deleteOrReport(delete, pool.progress());
+      }
+    } catch (IOException failed) {
+      throw unusableTarget(failed);
+    }
+  }
+
+  private void copyToTarget(ObjectInfo object, ObjectStore store, TransferPool pool) {
+    try {
+      OutputFile output = OutputFile.of(target);
+      if (output.stream()) {
+        pool.run(List.of(new StreamDownload(store, source, object.size(), output)));
+      } else {
+        copy(
+            List.of(new FileDownload(store, source.bucket(), object, target.toAbsolutePath())),
+            pool);
+      }
+    } catch (IOException failed) {
+      throw unusableTarget(failed);
+    }
+  }
+
+  private RuntimeFailure unusableTarget(IOException failed) {
+    return new RuntimeFailure.Invalid(
+        "[%s] cannot be used (%s); name another target".formatted(target, failed.getMessage()));
+  }
+
+  static boolean isFolderMarker(ObjectInfo object) {
+    return object.key().endsWith("/") && object.size() == 0;
   }
 
   private void requireBucket(List<String> buckets) {
@@ -74,7 +126,7 @@ public record Downloads(StorePath source, Path target, boolean intoFolder) {
     String prefix = source.asFolder().path();
     var below = new LinkedHashMap<String, ObjectInfo>();
     for (ObjectInfo each : listed) {
-      if (each.key().startsWith(prefix) && !(each.key().endsWith("/") && each.size() == 0)) {
+      if (each.key().startsWith(prefix) && !isFolderMarker(each)) {
         below.put(each.key().substring(prefix.length()), each);
       }
     }
@@ -121,7 +173,9 @@ public record Downloads(StorePath source, Path target, boolean intoFolder) {
     return downloads;
   }
 
-  private static void copy(List<FileDownload> downloads, TransferPool pool) {
+  /** Returns the downloads with the files that their links lead to. */
+  private static List<FileDownload> copy(List<FileDownload> named, TransferPool pool) {
+    List<FileDownload> downloads = DownloadTargets.resolve(named, pool.progress());
     pool.run(downloads);
     Set<String> stems =
         downloads.stream().map(each -> FileDownload.stemOf(each.partialFile())).collect(toSet());
@@ -130,6 +184,7 @@ public record Downloads(StorePath source, Path target, boolean intoFolder) {
         .distinct()
         .filter(Files::isDirectory)
         .forEach(folder -> deletePartialFiles(folder, stems, pool.progress()));
+    return downloads;
   }
 
   /** Deletes what interrupted copies of other versions have left. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.DiskFailure;
+import io.cusinart.core.internal.files.OutputFile;
 import io.cusinart.files.ObjectInfo;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.files.Split;
@@ -17,7 +18,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -32,7 +32,8 @@ import java.util.regex.Pattern;
  * file's name once it is complete. Its name depends on the content, so only a copy of the same
  * content continues it. Immutable.
  *
- * @param file an absolute path
+ * @param file an absolute path. A symbolic link would be replaced, so {@link DownloadTargets}
+ *     follows it first
  */
 record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path file)
     implements Transfer {
@@ -46,7 +47,11 @@ record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path fi
       Pattern.compile("\\.cusinart-[0-9a-f]{16}-[0-9a-f]{16}\\.part");
 
   static boolean isPartialFile(Path path) {
-    return PARTIAL_NAME.matcher(String.valueOf(path.getFileName())).matches();
+    return isPartialName(String.valueOf(path.getFileName()));
+  }
+
+  static boolean isPartialName(String name) {
+    return PARTIAL_NAME.matcher(name).matches();
   }
 
   /** Returns what the paths of all partial files of one file have in common. */
@@ -101,8 +106,9 @@ record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path fi
     }
     Files.createDirectories(folder());
     Path partial = partialFile();
+    var output = new OutputFile(file, false);
     try (FileChannel target =
-        FileChannel.open(
+        output.openTemporary(
             partial,
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
@@ -120,7 +126,7 @@ record FileDownload(ObjectStore store, String bucket, ObjectInfo object, Path fi
       throw new RuntimeFailure.Invalid("it was replaced or deleted meanwhile; repeat the copy");
     }
     Files.setLastModifiedTime(partial, FileTime.from(object.modified()));
-    Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+    output.replaceWith(partial);
   }
 
   private void receive(FileChannel target, CopyProgress.Attempt attempt) throws IOException {

@@ -14,7 +14,9 @@ interface Transfer {
   /** Tests whether the target has the source's content already, and reports the bytes it reads. */
   boolean isUnchanged(LongConsumer compared) throws IOException;
 
-  /** Replaces the target atomically, and uses the bytes that earlier attempts have left. */
+  /**
+   * Replaces a file or an object atomically, and uses the bytes that earlier attempts have left.
+   */
   void copy(CopyProgress.Attempt attempt) throws IOException;
 
   /**

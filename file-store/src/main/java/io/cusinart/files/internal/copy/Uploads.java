@@ -20,8 +20,14 @@ import java.util.Optional;
  *
  * @param target the folder for the files. For one file it is the key, unless it ends with a slash
  *     or has objects below it
+ * @param delete whether to delete the files that only the target has
  */
-public record Uploads(Path source, StorePath target) {
+public record Uploads(Path source, StorePath target, boolean delete) {
+
+  /** Creates a copy that deletes nothing. */
+  public Uploads(Path source, StorePath target) {
+    this(source, target, false);
+  }
 
   /**
    * Checks the arguments.
@@ -32,6 +38,9 @@ public record Uploads(Path source, StorePath target) {
     if (Files.notExists(source, LinkOption.NOFOLLOW_LINKS)) {
       throw new IllegalArgumentException(
           "[%s] does not exist; name a local folder or file".formatted(source.toAbsolutePath()));
+    }
+    if (delete && !Files.isDirectory(source)) {
+      throw new IllegalArgumentException(ExtraFiles.describeSingleSource(source));
     }
     if (!FileNames.isPlainPath(target.resolve("file").path())) {
       throw new IllegalArgumentException(
@@ -47,7 +56,8 @@ public record Uploads(Path source, StorePath target) {
    */
   public StorePath run(ObjectStore store, TransferPool pool) {
     CopyProgress progress = pool.progress();
-    List<LocalFile> files = LocalFiles.list(source, progress);
+    LocalFiles.Listing listing = LocalFiles.list(source, progress);
+    List<LocalFile> files = listing.files();
     if (files.isEmpty()) {
       throw new RuntimeFailure.Invalid("[%s] has no files that can be copied".formatted(source));
     }
@@ -72,6 +82,10 @@ public record Uploads(Path source, StorePath target) {
       uploads.add(new FileUpload(objects, each.path(), each.size(), place, earlier));
     }
     pool.run(uploads);
-    return Files.isDirectory(source) ? folder : uploads.getFirst().target();
+    if (!Files.isDirectory(source)) {
+      return uploads.getFirst().target();
+    }
+    new ExtraObjects(store, folder, existing, listing).deleteOrReport(delete, progress);
+    return folder;
   }
 }
