@@ -8,6 +8,8 @@ import io.cusinart.core.internal.code.BuildServer;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.security.TestAuthority;
 import io.cusinart.core.settings.NodeSettings;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -60,13 +62,40 @@ final class BuildComparisonTest {
     }
   }
 
-  /** Returns the build behind a class loader whose files cannot be listed. */
+  /** Returns the build in a class loader whose files cannot be listed. */
   private static TestBuild opaque(TestBuild build) {
+    return new TestBuild(
+        build.classes(),
+        new ClassLoader(TestBuild.class.getClassLoader()) {
+          @Override
+          protected Class<?> findClass(String name) throws ClassNotFoundException {
+            try {
+              byte[] bytes =
+                  Files.readAllBytes(build.classes().resolve(name.replace('.', '/') + ".class"));
+              return defineClass(name, bytes, 0, bytes.length);
+            } catch (IOException missing) {
+              throw new ClassNotFoundException(name, missing);
+            }
+          }
+        });
+  }
+
+  /** Returns the build as the class path of a source file. */
+  private static TestBuild belowSourceFile(TestBuild build) {
     return new TestBuild(build.classes(), new ClassLoader(build.loader()) {});
   }
 
   @Test
-  void aBuildThatCannotBeReadIsRefusedWithShipping(@TempDir Path directory) throws Exception {
+  void aWorkerWithTheSameFilesRunsABuildThatCannotBeRead(@TempDir Path directory) throws Exception {
+    TestBuild build = opaque(TestBuild.compile(directory, 1));
+    try (Cusinart worker = startWorker(build, NodeSettings.defaults(), SHIPPING);
+        Cusinart client = build.asProgram(() -> Cusinart.connect(worker.self().address()))) {
+      assertThat(client.engine().submit(build.computation(), 0).join()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void onlyClassesThatCannotBeReadAreRefusedWithShipping(@TempDir Path directory) throws Exception {
     TestBuild old = TestBuild.compile(directory, 1);
     TestBuild edited = opaque(TestBuild.compile(directory, 2));
 
@@ -74,6 +103,14 @@ final class BuildComparisonTest {
         Cusinart client = old.asProgram(() -> Cusinart.connect(worker.self().address()))) {
       assertThatThrownBy(() -> run(client, edited))
           .hasMessageContainingAll("is not shipped", "does not load from plain jars");
+      assertThat(client.services().objects().encode(edited.computation())).isNotEmpty();
+
+      assertThat(run(client, belowSourceFile(old))).isEqualTo(1);
+      assertThatThrownBy(
+              () -> client.engine().submit(old.computation(), List.of(edited.computation())).join())
+          .hasMessageContaining("class app.App is not shipped");
+      assertThat(run(client, belowSourceFile(TestBuild.compile(directory, 3)))).isEqualTo(3);
+      assertThat(log.lines()).isEmpty();
     }
   }
 

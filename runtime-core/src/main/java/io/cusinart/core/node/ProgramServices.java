@@ -88,9 +88,10 @@ final class ProgramServices {
       Supplier<Incarnation> current) {
     var traces = new TraceService(services, () -> current.get().components().engine());
     if (!state.settings().worker()) {
-      codec.allowBuildClassesWhen(new ShippingRole(state.nodes())::wasSeen);
+      var role = new ShippingRole(state.nodes());
+      codec.allowBuildClassesWhen(role::wasSeen);
       var _ = services.beforeLeaving(() -> Stages.join(traces.handOver()));
-      var client = new ClientSupport(services, classPath, submitters, shared);
+      var client = new ClientSupport(services, classPath, submitters, shared, role::isOnAllWorkers);
       var _ = services.beforeLeaving(client::announceEnd);
       state.services().provideBuiltIn(ClientSupport.class, client);
       return;

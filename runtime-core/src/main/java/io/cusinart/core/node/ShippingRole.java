@@ -13,10 +13,12 @@ import java.util.ArrayList;
 final class ShippingRole {
   private static final String ROLES = "pekko.cluster.roles";
 
+  private final NodeManager nodes;
   private volatile boolean seen;
 
   /** Looks for the role among the known nodes, now and after each change. */
   ShippingRole(NodeManager nodes) {
+    this.nodes = nodes;
     var _ = nodes.onChange(_ -> seen = seen || nodes.anyHasRole(MemberRoles.SHIPPING));
   }
 
@@ -33,5 +35,13 @@ final class ShippingRole {
    */
   boolean wasSeen() {
     return seen;
+  }
+
+  /** Tests if the role was seen, and no worker is known to lack it. */
+  boolean isOnAllWorkers() {
+    return seen
+        && nodes.snapshot().stream()
+            .filter(each -> each.info().worker())
+            .allMatch(each -> each.roles().contains(MemberRoles.SHIPPING));
   }
 }

@@ -6,6 +6,8 @@ import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -14,6 +16,7 @@ import org.slf4j.LoggerFactory;
 /** The client's side of code shipping, which answers the requests of workers. Thread-safe. */
 public final class BuildServer {
   private static final Logger LOG = LoggerFactory.getLogger(BuildServer.class);
+  private static final long COMPARISON_SECONDS = 10;
 
   private final CodeSettings settings;
   private final PeerClient<CodeMessage, CodeMessage> workers;
@@ -43,6 +46,16 @@ public final class BuildServer {
    */
   public void announce() {
     var _ = workers.broadcast(new CodeMessage.Announce(build.stamp()));
+  }
+
+  /** Completes with whether all workers have the stamp of this build, and so use the same files. */
+  CompletableFuture<Boolean> sharesFilesWithWorkers() {
+    return workers.broadcast(new CodeMessage.GetDigest(build.stamp())).values().stream()
+        .map(each ->
+            each.toCompletableFuture().handle((reply, _) -> reply instanceof CodeMessage.Done))
+        .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
+        .orElseGet(() -> CompletableFuture.completedFuture(false))
+        .completeOnTimeout(false, COMPARISON_SECONDS, TimeUnit.SECONDS);
   }
 
   private CodeMessage answer(PeerId from, CodeMessage request) {
@@ -79,6 +92,13 @@ public final class BuildServer {
       throw new RuntimeFailure.Invalid("the program has replaced this build");
     }
     return current;
+  }
+
+  /** Warns of a class that is sent but is not in the build, unless there has been a warning. */
+  void warnOfUnshippedClass(String reason) {
+    if (!warned.getAndSet(true)) {
+      LOG.warn("Tasks run with the classes of the workers, not with this program's: {}", reason);
+    }
   }
 
   private CodeMessage warnOnce(PeerId worker, CodeMessage.NotShipped notice) {

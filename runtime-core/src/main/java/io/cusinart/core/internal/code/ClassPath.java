@@ -24,6 +24,7 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The jars and folders from which a class loader and its parents load classes. Immutable.
@@ -40,19 +41,8 @@ public record ClassPath(
   /** Lists the entries of a class loader, without reading their contents. Blocks. */
   public static ClassPath of(ClassLoader loader, String host) {
     var entries = new ArrayList<Path>();
-    String problem = "";
-    ClassLoader platform = ClassLoader.getPlatformClassLoader();
-    for (ClassLoader each = loader;
-        each != null && !each.equals(platform);
-        each = each.getParent()) {
-      Optional<List<Path>> own = entriesOf(each);
-      entries.addAll(0, own.orElse(List.of()));
-      if (own.isEmpty()) {
-        problem =
-            "its class loader %s does not load from plain jars and folders; use `cusinart submit` or a class path"
-                .formatted(each.getClass().getName());
-      }
-    }
+    chainOf(loader).forEach(each -> entries.addAll(0, entriesOf(each).orElse(List.of())));
+    String problem = findProblem(loader).orElse("");
     var folders = new HashMap<Path, Long>();
     entries.stream()
         .filter(Files::isDirectory)
@@ -63,6 +53,28 @@ public record ClassPath(
         problem,
         stampOf(host + problem, entries, folders),
         Map.copyOf(folders));
+  }
+
+  /** Returns the reason why the entries of a class loader or of a parent cannot be listed. */
+  static Optional<String> findProblem(@Nullable ClassLoader loader) {
+    return chainOf(loader).reversed().stream()
+        .filter(each -> entriesOf(each).isEmpty())
+        .findFirst()
+        .map(each ->
+            "its class loader %s does not load from plain jars and folders; use `cusinart submit` or a class path"
+                .formatted(each.getClass().getName()));
+  }
+
+  /** Returns a class loader and its parents, without those of the JDK. */
+  private static List<ClassLoader> chainOf(@Nullable ClassLoader loader) {
+    var chain = new ArrayList<ClassLoader>();
+    ClassLoader platform = ClassLoader.getPlatformClassLoader();
+    for (ClassLoader each = loader;
+        each != null && !each.equals(platform);
+        each = each.getParent()) {
+      chain.add(each);
+    }
+    return chain;
   }
 
   private static Optional<List<Path>> entriesOf(ClassLoader loader) {

@@ -81,7 +81,8 @@ final class LocalBuild {
 
   private synchronized BuildScan scan() {
     if (scan == null) {
-      if (!classPath.problem().isEmpty()) {
+      // A client serves the entries that it can read; UnshippedClasses covers its other classes.
+      if (!mayBeShipped && !classPath.problem().isEmpty()) {
         throw new RuntimeFailure.Invalid(classPath.problem());
       }
       if (classPath.hasChanged()

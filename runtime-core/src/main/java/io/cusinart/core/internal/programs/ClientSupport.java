@@ -6,6 +6,7 @@ import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.internal.code.BuildServer;
 import io.cusinart.core.internal.code.ClassPath;
 import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.code.UnshippedClasses;
 import io.cusinart.core.internal.debug.OutputPrinter;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ public final class ClientSupport {
   private final Submitters submitters;
   private final UserObjectCodec codec;
   private final SharedValues shared;
+  private final BooleanSupplier allWorkersShip;
   private final String host;
   private final CodeSettings settings;
   private final BuildServer server;
@@ -38,16 +41,21 @@ public final class ClientSupport {
 
   /** Starts the services, and marks the client's tasks with its build. */
   public ClientSupport(
-      KernelServices kernel, ClassPath classPath, Submitters submitters, SharedValues shared) {
+      KernelServices kernel,
+      ClassPath classPath,
+      Submitters submitters,
+      SharedValues shared,
+      BooleanSupplier allWorkersShip) {
     this.submitters = submitters;
     this.codec = submitters.codecsOf(null).values();
     this.shared = shared;
+    this.allWorkersShip = allWorkersShip;
     this.host = classPath.host();
     this.settings = CodeSettings.from(kernel.config());
     this.server = new BuildServer(kernel, settings, classPath);
     this.workers = kernel.peers().register(ProgramMessage.PROTOCOL, this::onRequest);
     OutputPrinter.start(kernel);
-    submitters.setProgram(codec, originOf(classPath));
+    submitters.setProgram(restrictTo(classPath, codec), originOf(classPath));
   }
 
   private CompletionStage<ProgramMessage> onRequest(PeerId from, ProgramMessage request) {
@@ -86,6 +94,17 @@ public final class ClientSupport {
                 .completeOnTimeout(false, END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
   }
 
+  /** Returns the codec for tasks. State and other data may have any class of the program. */
+  private UserObjectCodec restrictTo(ClassPath classPath, UserObjectCodec ofProgram) {
+    if (classPath.problem().isEmpty()) {
+      return ofProgram;
+    }
+    UserObjectCodec restricted =
+        ofProgram.withRestriction(new UnshippedClasses(server, allWorkersShip)::findRefusal);
+    restricted.useStore(shared.storeOf(ofProgram));
+    return restricted;
+  }
+
   private Origin originOf(ClassPath classPath) {
     return new Origin(0, classPath.stamp(), settings.taskOutput(), null);
   }
@@ -104,6 +123,6 @@ public final class ClientSupport {
     UserObjectCodec next = codec.forLoader(loader);
     next.useStore(shared.storeOf(next));
     server.replace(classPath);
-    submitters.setProgram(next, originOf(classPath));
+    submitters.setProgram(restrictTo(classPath, next), originOf(classPath));
   }
 }
