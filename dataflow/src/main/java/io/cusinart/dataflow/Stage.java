@@ -6,19 +6,19 @@ import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Parts;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ComputationCopier;
+import io.cusinart.api.internal.ComputationCopier.Lease;
 import io.cusinart.api.internal.Concatenation;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The computation that runs all steps between two shuffles on one partition, as one stream. A
- * failure gets the {@link InputPosition}. Each partition has its own copy of the functions, or, if
- * they are too large for that, the partitions take turns. Thread-safe.
+ * failure gets the {@link InputPosition}. No two partitions use one copy of the functions at the
+ * same time. Thread-safe.
  *
  * @param <R> type of a partition's result
  * @param reader opens the source of a partition
@@ -33,26 +33,20 @@ record Stage<R>(
     implements DistributedComputation<Partition, R>, NamedComputation {
 
   @Override
+  @SuppressWarnings("unchecked") // A copy has the class of the original.
   public R execute(Partition partition, TaskContext task) throws Exception {
     if (sink instanceof Store) {
       // Each task of mapShared decodes its own stage.
       return compute(partition, task);
     }
     // The tasks of mapAll share an instance, but functions may modify what they have captured.
-    Optional<Stage<R>> own;
-    synchronized (this) {
-      own = tryCopy(this, task);
-      if (own.isEmpty()) {
-        return compute(partition, task);
-      }
+    try (Lease own = lease(this, task)) {
+      return ((Stage<R>) own.instance()).compute(partition, task);
     }
-    return own.get().compute(partition, task);
   }
 
-  @SuppressWarnings("unchecked") // A copy has the class of the original.
-  private static <V> Optional<V> tryCopy(V value, TaskContext task) {
-    return (Optional<V>)
-        task.service(ComputationCopier.class).tryCopy(value, new SizeEstimator().sizeOf(value));
+  private static Lease lease(Object shared, TaskContext task) throws InterruptedException {
+    return task.service(ComputationCopier.class).lease(shared, new SizeEstimator()::sizeOf);
   }
 
   private R compute(Partition partition, TaskContext task) throws Exception {
@@ -96,9 +90,11 @@ record Stage<R>(
   private static <X extends Exception> Stream<?> open(
       Stage<Parts<Object>> stage, Partition partition, TaskContext task) throws X {
     Steps.checkInterrupt();
-    try {
-      Partition own = tryCopy(partition, task).orElse(partition);
-      return tryCopy(stage, task).orElse(stage).compute(own, task).elements();
+    // The stream may outlive the leases, because no other task has these objects.
+    try (Lease functions = lease(stage, task);
+        Lease input = lease(partition, task)) {
+      var own = (Stage<Parts<Object>>) functions.instance();
+      return own.compute((Partition) input.instance(), task).elements();
     } catch (Exception thrown) {
       throw (X) thrown;
     }

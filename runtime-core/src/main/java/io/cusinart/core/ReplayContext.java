@@ -18,7 +18,6 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ReferenceConf;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The context of a replayed task, which starts a local node when it is needed. Thread-safe. */
@@ -71,7 +70,7 @@ final class ReplayContext implements TaskContext, AutoCloseable {
       return type.cast(values.storeOf(0));
     }
     if (type == ComputationCopier.class) {
-      ComputationCopier unshared = (_, _) -> Optional.empty();
+      ComputationCopier unshared = (own, _) -> new ComputationCopier.Lease(own, () -> {});
       return type.cast(unshared);
     }
     return type == ProgramEnvironment.class

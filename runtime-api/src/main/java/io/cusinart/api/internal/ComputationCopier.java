@@ -1,6 +1,6 @@
 package io.cusinart.api.internal;
 
-import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /**
  * The service of a {@link io.cusinart.api.TaskContext} for a computation that needs an instance of
@@ -9,12 +9,22 @@ import java.util.Optional;
 @FunctionalInterface
 public interface ComputationCopier {
 
+  /** An instance that no other task uses until the lease is closed, which must happen once. */
+  record Lease(Object instance, Runnable release) implements AutoCloseable {
+    @Override
+    public void close() {
+      release.run();
+    }
+  }
+
   /**
-   * Returns a deep copy of a computation or its input, which may hold shared results. Must be
-   * called by the thread of the task. Blocks.
+   * Returns a new copy of a small value. For a large one, it returns the value or a copy that an
+   * earlier task may have used, and waits for one if the heap has no room for more. Must be called
+   * by the thread of the task.
    *
-   * @param bytes the estimated heap that the copy takes
-   * @return empty if the heap has no room for a copy on each thread, or if it cannot be encoded
+   * @param shared a computation or its input, which all tasks use only through leases
+   * @param sizeOf estimates the heap that a copy takes
+   * @throws InterruptedException if the task is cancelled or passes its deadline while it waits
    */
-  Optional<Object> tryCopy(Object value, long bytes);
+  Lease lease(Object shared, ToLongFunction<Object> sizeOf) throws InterruptedException;
 }

@@ -41,22 +41,22 @@ final class WorkerTaskMemory implements TaskMemory, AttemptScoped, Registration 
       HeapReserve reserve,
       Runnable spill) {}
 
-  /** The copies of a computation for all threads take at most this part of the heap. */
-  private static final int COPIES_DIVISOR = 8;
-
-  /** Up to this size, even the copies for hundreds of blocking tasks need no look at the heap. */
-  private static final long SMALL_COPY_BYTES = 64 << 10;
-
   private final Node node;
+  private final ComputationPools pools;
   private final Set<TemporaryValue<?>> open = ConcurrentHashMap.newKeySet();
 
   WorkerTaskMemory(Node node) {
+    this(node, new ComputationPools(Runtime.getRuntime().maxMemory()));
+  }
+
+  private WorkerTaskMemory(Node node, ComputationPools pools) {
     this.node = node;
+    this.pools = pools;
   }
 
   @Override
   public Registration openScope() {
-    return new WorkerTaskMemory(node);
+    return new WorkerTaskMemory(node, pools);
   }
 
   @Override
@@ -66,11 +66,11 @@ final class WorkerTaskMemory implements TaskMemory, AttemptScoped, Registration 
   }
 
   @Override
-  public Optional<Object> tryCopy(Object value, long bytes) {
-    long limit = Runtime.getRuntime().maxMemory() / threads() / COPIES_DIVISOR;
-    if (bytes > SMALL_COPY_BYTES && (bytes > limit || !watchHeap().getAsBoolean())) {
-      return Optional.empty();
-    }
+  public Lease lease(Object shared, ToLongFunction<Object> sizeOf) throws InterruptedException {
+    return pools.lease(shared, sizeOf, this::tryCopy, watchHeap());
+  }
+
+  private Optional<Object> tryCopy(Object value) {
     UserObjectCodec codec = node.codecs().get();
     try {
       return Optional.ofNullable(codec.decode(codec.packForTask(value)));
