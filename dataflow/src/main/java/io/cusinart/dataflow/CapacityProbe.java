@@ -123,11 +123,19 @@ final class CapacityProbe implements Function<Target, ClusterCapacity> {
         && rejected.reason() == Outcome.Reason.NO_ELIGIBLE_NODE;
   }
 
-  /** Tests whether some worker knows a {@link Pack}, or whether there is no worker to ask yet. */
-  static boolean canPack(ExecutionEngine engine, Target target) {
+  /**
+   * Tests whether some worker knows {@link Pack} and {@link Distinct}, or whether there is no
+   * worker to ask yet.
+   */
+  static boolean hasCurrentWorker(ExecutionEngine engine, Target target) {
     Options options = Options.DEFAULT.withTarget(target).withTimeout(TIMEOUT);
-    Answers<Boolean> answers =
-        new CapacityProbe(engine).ask(new CheckPack(), new Pack(List.of()), options);
+    var empty = new Pack(List.of());
+    if (!(Stages.join(engine.submit(new CheckPack(), empty, options).outcome())
+            instanceof Outcome.Rejected<Boolean> rejected)
+        || rejected.reason() != Outcome.Reason.NO_ELIGIBLE_NODE) {
+      return true;
+    }
+    Answers<Boolean> answers = new CapacityProbe(engine).ask(new CheckPack(), empty, options);
     return answers.asked() == 0 || !answers.results().isEmpty();
   }
 

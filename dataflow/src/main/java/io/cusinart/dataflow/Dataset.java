@@ -242,7 +242,10 @@ public final class Dataset<T> implements AutoCloseable {
     return new Dataset<>(context.or(other.context), both);
   }
 
-  /** Returns each element once. The elements must be valid keys. */
+  /**
+   * Returns each element once. The elements must be valid keys. Of CSV records that differ only in
+   * their lines, the first remains.
+   */
   public Dataset<T> distinct() {
     return shuffle(context, ShufflePlans::distinct);
   }

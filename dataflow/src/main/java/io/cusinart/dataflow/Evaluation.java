@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One computation of a plan. It submits each stage as a job without waiting for the earlier ones,
@@ -38,6 +39,7 @@ final class Evaluation implements AutoCloseable {
   private final Map<Shuffle, Output> outputs = new LinkedHashMap<>();
   private final ClusterCapacity capacity;
   private final Planner planner;
+  private @Nullable Boolean hasCurrentWorker;
 
   /** Asks for the capacity of the cluster only if the plan depends on it. Blocks. */
   private Evaluation(DatasetContext context, Plan plan, Visibility visibility) {
@@ -47,12 +49,19 @@ final class Evaluation implements AutoCloseable {
         plan.input().shuffles().isEmpty() && !plan.needsCurrentWorkers()
             ? ClusterCapacity.UNKNOWN
             : context.capacity();
-    this.planner =
-        new Planner(
-            plan,
-            visibility,
-            capacity.threads(),
-            () -> CapacityProbe.canPack(context.engine(), context.jobOptions().tasks().target()));
+    this.planner = new Planner(plan, visibility, capacity.threads(), this::hasCurrentWorker);
+  }
+
+  /** Asks only once, so that all stages agree. Blocks. */
+  private boolean hasCurrentWorker() {
+    if (hasCurrentWorker == null) {
+      hasCurrentWorker = CapacityProbe.hasCurrentWorker(engine, options.tasks().target());
+    }
+    return hasCurrentWorker;
+  }
+
+  private Plan fit(Plan plan, ClusterCapacity available) {
+    return Distinct.fitToWorkers(plan, this::hasCurrentWorker).fittedTo(available);
   }
 
   /**
@@ -69,7 +78,7 @@ final class Evaluation implements AutoCloseable {
     try (var evaluation = new Evaluation(context, plan, visibility)) {
       evaluation.submitShuffles();
       Plan chosen = Planner.chooseSources(plan, visibility);
-      Stage<R> stage = chosen.fittedTo(evaluation.capacity).toStage(f, site);
+      Stage<R> stage = evaluation.fit(chosen, evaluation.capacity).toStage(f, site);
       JobOptions job = evaluation.jobOf(stage, evaluation.planner.layoutOf(plan, visibility));
       return context.engine().mapAll(stage, evaluation.partitionsOf(chosen, visibility), job);
     }
@@ -113,7 +122,7 @@ final class Evaluation implements AutoCloseable {
             && partitions.stream()
                 .anyMatch(each -> plan.reader().estimateCost(each.source()).blocking());
     Stage<Parts<Object>> stage =
-        plan.fittedTo(blocks ? capacity.forBlockingTasks() : capacity).toStage(sink, site);
+        fit(plan, blocks ? capacity.forBlockingTasks() : capacity).toStage(sink, site);
     List<Partition> tasks = packed ? Pack.group(partitions, layout) : partitions;
     var stored = new StoredPartitions(engine.mapShared(stage, tasks, jobOf(stage, layout)));
     for (Shuffle read : plan.input().shuffles()) {
@@ -152,7 +161,7 @@ final class Evaluation implements AutoCloseable {
     var branches = new ArrayList<Union.Branch>();
     for (Plan declared : union.members()) {
       Plan member = Planner.chooseSources(declared, visibility);
-      Plan fitted = member.fittedTo(capacity);
+      Plan fitted = fit(member, capacity);
       List<?> sources = sourcesOf(member, visibility);
       for (int index = 0; index < sources.size(); index++) {
         branches.add(Union.Branch.of(fitted, sources.get(index), index));

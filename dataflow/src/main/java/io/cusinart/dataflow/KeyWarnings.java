@@ -47,9 +47,9 @@ final class KeyWarnings {
     }
     warned = true;
     try {
-      mark.value().getConstructor().newInstance().accept(task);
+      mark.warning().getConstructor().newInstance().accept(task);
     } catch (ReflectiveOperationException failed) {
-      throw new IllegalStateException("cannot create " + mark.value(), failed);
+      throw new IllegalStateException("cannot create " + mark.warning(), failed);
     }
   }
 }

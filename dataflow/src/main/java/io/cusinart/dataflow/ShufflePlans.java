@@ -26,16 +26,12 @@ record ShufflePlans(Plan input, OptionalInt partitions, CallSite site) {
   }
 
   Plan distinct() {
-    Plan entries = byKey(new Aggregations.Reduce<>(new Steps.First<>()), distinctKeysOf(input));
-    Plan keys = entries.then(new Steps.Mapping<>(new Steps.KeyOf<>()), site);
+    Plan entries =
+        byKey(
+            new Aggregations.Reduce<>(new Steps.First<>()), input.then(Distinct.TO_ENTRIES, site));
+    Plan keys = entries.then(Distinct.TO_ELEMENTS, site);
     // The name of the stage mentions the operation only once.
     return new Plan(keys.input(), keys.reader(), keys.steps(), entries.operations());
-  }
-
-  private Plan distinctKeysOf(Plan keys) {
-    return keys.then(
-        new Steps.Combining<>(new Steps.Identity<>(), new Steps.Present<>(), new Steps.First<>()),
-        site);
   }
 
   <T, K> Plan group(Mapper<? super T, ? extends K> key, KeyOperator<K, T, T, ?, ?> operator) {
@@ -61,7 +57,7 @@ record ShufflePlans(Plan input, OptionalInt partitions, CallSite site) {
 
   /** Returns a semi join if the keys are {@code wanted}, and an anti join otherwise. */
   Plan filterByKeys(Plan keys, Mapper<?, ?> key, boolean wanted) {
-    Plan right = distinctKeysOf(keys).then(new Steps.Summarizing<>(), site);
+    Plan right = keys.then(Distinct.TO_KEYS, site).then(new Steps.Summarizing<>(), site);
     return byKey(new Joins.Membership<>(wanted), keyed(input, key), right);
   }
 

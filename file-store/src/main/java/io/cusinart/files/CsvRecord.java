@@ -13,14 +13,14 @@ import java.util.List;
 /**
  * A record of a CSV table. Immutable.
  *
- * <p>Equal rows in different lines are different records. To find duplicates, compare their {@link
- * #fields}. A dataset warns if a record is a key.
+ * <p>Equal rows in different lines are different records. A dataset therefore warns if a record is
+ * a key; use its {@link #fields}. Only {@code Dataset.distinct} ignores the line.
  *
  * @param header the names of the columns, without surrounding spaces; empty if the table has none
  * @param fields the values, without their quotes and otherwise unchanged
  * @param line the line of the object in which the record begins, from 1
  */
-@DoubtfulKey(RecordKeyWarning.class)
+@DoubtfulKey(position = "line", warning = RecordKeyWarning.class)
 public record CsvRecord(List<String> header, List<String> fields, long line) {
 
   /** Copies the lists, and checks that a header has a name for each field. */

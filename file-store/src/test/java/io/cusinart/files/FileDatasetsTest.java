@@ -149,6 +149,7 @@ final class FileDatasetsTest {
   }
 
   @Test
+  @Tag("slow")
   void aMapperOfTooWideAShuffleStillCallsAFunctionForEachObject() {
     Dataset<String> days = FileDatasets.lines(engine, copiesOfADay(1_000));
     var calls = new int[1];
@@ -246,16 +247,25 @@ final class FileDatasetsTest {
   }
 
   @Test
-  void aRecordAsAKeyIncludesItsLineAndIsWarnedOfOnce() {
+  void distinctIgnoresTheLineOfARecordAndOtherKeysAreWarnedOfOnce() {
     store.put("tables", "twice", "a,b\n1,2\n1,2\n".getBytes(UTF_8));
     Dataset<CsvRecord> rows = FileDatasets.records(engine, store.splits("tables", "twice"));
     int earlier = warnings.lines().size();
 
     assertThat(rows.groupBy(CsvRecord::fields).count()).isOne();
+    store.put("tables", "other", "b,a\n0,0\n1,2\n".getBytes(UTF_8));
+    Dataset<CsvRecord> other = FileDatasets.records(engine, store.splits("tables", "other"));
+    assertThat(
+            rows.union(other)
+                .union(rows)
+                .distinct()
+                .map(row -> row.line() + ":" + row.get("a"))
+                .toList())
+        .containsExactlyInAnyOrder("2:1", "2:0", "3:2");
     assertThat(warnings.lines()).hasSize(earlier);
     assertThat(rows.groupBy(row -> Map.entry(0, List.of(row))).count()).isEqualTo(2);
     assertThat(warnings.lines()).last().asString().contains("use CsvRecord::fields");
-    assertThat(rows.union(rows).distinct().count()).isEqualTo(2);
+    assertThat(rows.union(rows).groupBy(row -> row).count()).isEqualTo(2);
     assertThat(warnings.lines()).hasSize(earlier + 1);
   }
 

@@ -15,5 +15,11 @@ public @interface DoubtfulKey {
   /**
    * Returns the class that warns a task's program. It has a public constructor without arguments.
    */
-  Class<? extends Consumer<TaskContext>> value();
+  Class<? extends Consumer<TaskContext>> warning();
+
+  /**
+   * Returns the component that says where the record was read, and that {@code distinct} ignores.
+   * The others must not be null.
+   */
+  String position();
 }

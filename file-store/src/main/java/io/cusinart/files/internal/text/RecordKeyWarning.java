@@ -14,7 +14,7 @@ public record RecordKeyWarning() implements Consumer<TaskContext> {
   private static final InputWarning WARNING =
       new InputWarning(
           "CsvRecord as a key",
-          "A CsvRecord is used as a key or in distinct, so equal rows in different lines count as different; use CsvRecord::fields, and add the line only if it should count");
+          "A CsvRecord is used as a key or within one, so equal rows in different lines count as different; use CsvRecord::fields, and add the line only if it should count");
 
   @Override
   public void accept(TaskContext task) {
