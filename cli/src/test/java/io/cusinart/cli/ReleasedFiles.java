@@ -1,13 +1,19 @@
 package io.cusinart.cli;
 
 import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** The files that earlier versions have written. The archives never change. */
 public final class ReleasedFiles {
@@ -28,5 +34,18 @@ public final class ReleasedFiles {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       }
     }
+  }
+
+  /** Checks that a JSON file has version 1, and that its reader refuses a file of version 2. */
+  public static void assertVersioned(Path file, ThrowingCallable reader) throws IOException {
+    assertThat(new ObjectMapper().readTree(file.toFile()).path("version").intValue()).isOne();
+    assertThatCode(reader).doesNotThrowAnyException();
+
+    Files.writeString(file, "{\"nodes\":7,\"version\":2}");
+    assertThatThrownBy(reader)
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessage(
+            "%s has version 2, but this release reads up to version 1; use the release that wrote it, or a later one",
+            file);
   }
 }

@@ -6,10 +6,14 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.ca.AuthorityDirectory.TextFile;
 import io.cusinart.core.datadir.DataDirectory;
+import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.internal.client.ClusterProfile;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.debug.VersionedJson;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.NodeSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,7 +26,7 @@ import java.util.Set;
  * A worker that has accepted an invitation, which it keeps in its data directory. Immutable.
  *
  * <pre>
- *   DATA/invitation/node.json      {"name":…,"cluster":…,"host":…,"seeds":[…]}
+ *   DATA/invitation/node.json      {"version":1,"name":…,"cluster":…,"host":…,"seeds":[…]}
  *   DATA/invitation/cluster.toml   the settings that the workers share
  *   DATA/invitation/               certificate.pem, key.pem, authority.pem
  * </pre>
@@ -31,6 +35,7 @@ public final class InvitedNode {
 
   private static final String FOLDER = "invitation";
   private static final String NODE_FILE = "node.json";
+  private static final VersionedJson FORMAT = new VersionedJson(1);
   private static final String SETTINGS_FILE = "cluster.toml";
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "[::]");
 
@@ -54,7 +59,7 @@ public final class InvitedNode {
   /**
    * Returns the node of a data directory; empty if it has accepted no invitation.
    *
-   * @throws RuntimeFailure.Invalid if its files are damaged
+   * @throws RuntimeFailure.Invalid if its files are damaged, or have a later version
    */
   public static Optional<InvitedNode> in(Path data) {
     Path file = data.resolve(FOLDER).resolve(NODE_FILE);
@@ -62,9 +67,13 @@ public final class InvitedNode {
       return Optional.empty();
     }
     try {
-      return Optional.of(
-          new InvitedNode(data, CommandJson.read(AuthorityDirectory.read(file), Content.class)));
-    } catch (RuntimeFailure.Invalid damaged) {
+      return Optional.of(new InvitedNode(data, FORMAT.read(file, Content.class)));
+    } catch (FileSystemException unreadable) {
+      throw new UncheckedIOException(
+          "%s cannot be read: %s"
+              .formatted(file, DiskFailure.of(unreadable, file.toAbsolutePath()).text()),
+          unreadable);
+    } catch (IOException damaged) {
       throw new RuntimeFailure.Invalid(
           "%s is damaged (%s); correct it, or delete it and join with an invitation again"
               .formatted(file, damaged.getMessage()));
@@ -120,7 +129,7 @@ public final class InvitedNode {
     try (var _ = DataDirectory.open(data, content.cluster(), new NodeId(name()))) {
       var files = new ArrayList<TextFile>();
       files.add(TextFile.secret(settingsFile(), settings));
-      files.add(TextFile.secret(folder().resolve(NODE_FILE), CommandJson.write(content) + "\n"));
+      files.add(TextFile.secret(folder().resolve(NODE_FILE), FORMAT.write(content) + "\n"));
       files.addAll(invitation.filesIn(folder()));
       AuthorityDirectory.createDirectory(folder());
       AuthorityDirectory.write(files);

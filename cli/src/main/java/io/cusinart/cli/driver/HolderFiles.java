@@ -6,10 +6,9 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.datadir.TemporaryDirectory;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.debug.VersionedJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,6 +23,7 @@ record HolderFiles<T>(Path directory, Class<T> type) {
 
   private static final Logger LOG = LoggerFactory.getLogger(HolderFiles.class);
   private static final String SUFFIX = ".json";
+  private static final VersionedJson FORMAT = new VersionedJson(1);
 
   /** Reads all files, and deletes the incomplete ones that a crash has left. */
   Map<ProgramName, T> recover() {
@@ -37,8 +37,10 @@ record HolderFiles<T>(Path directory, Class<T> type) {
       try {
         values.put(
             ProgramName.parse(name.substring(0, name.length() - SUFFIX.length())),
-            CommandJson.read(Files.readString(file), type));
-      } catch (IOException | RuntimeFailure.Invalid | IllegalArgumentException _) {
+            FORMAT.read(file, type));
+      } catch (RuntimeFailure.Invalid laterVersion) {
+        LOG.warn("This worker does not restart a program: {}", laterVersion.getMessage());
+      } catch (IOException | IllegalArgumentException _) {
         // The reason is not logged, because it may quote a secret.
         LOG.warn("The file [{}] cannot be read, so this worker does not restart its program", file);
       }
@@ -53,8 +55,7 @@ record HolderFiles<T>(Path directory, Class<T> type) {
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    new AtomicFile(directory.resolve(name + SUFFIX))
-        .replace(CommandJson.write(value).getBytes(UTF_8));
+    new AtomicFile(directory.resolve(name + SUFFIX)).replace(FORMAT.write(value).getBytes(UTF_8));
   }
 
   void delete(ProgramName name) {

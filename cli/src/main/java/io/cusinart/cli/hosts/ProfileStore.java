@@ -6,7 +6,7 @@ import io.cusinart.cli.ca.ClusterAuthority;
 import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.client.ClusterProfile;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.debug.VersionedJson;
 import io.cusinart.core.security.Role;
 import io.cusinart.core.security.TlsIdentity;
 import java.io.IOException;
@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 final class ProfileStore implements AutoCloseable {
 
   private static final String INVENTORY = "hosts.json";
+  private static final VersionedJson FORMAT = new VersionedJson(1);
 
   /** Nodes run the programs of users as clients that ship code. */
   private static final Set<Role> ROLES = Set.of(Role.NODE, Role.DEPLOY);
@@ -117,9 +118,8 @@ final class ProfileStore implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return Optional.of(
-          CommandJson.read(Files.readString(file).replace("\uFEFF", ""), HostInventory.class));
-    } catch (IOException | RuntimeFailure.Invalid damaged) {
+      return Optional.of(FORMAT.read(file, HostInventory.class));
+    } catch (IOException damaged) {
       throw new RuntimeFailure.Invalid(
           "%s cannot be read (%s); correct or restore it".formatted(file, damaged.getMessage()));
     }
@@ -146,7 +146,7 @@ final class ProfileStore implements AutoCloseable {
 
   /** Saves an inventory whose members and options have not changed. */
   void saveInventory(HostInventory inventory) {
-    write(INVENTORY, CommandJson.write(inventory) + "\n");
+    write(INVENTORY, FORMAT.write(inventory) + "\n");
   }
 
   ClusterProfile profileOf(List<SshHost> hosts, HostedSettings settings, boolean stopped) {

@@ -1,9 +1,10 @@
 package io.cusinart.cli.up;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.client.UpClusters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,8 +34,7 @@ public record ClusterFile(
 
   private static final String TEMPORARY = NAME + ".tmp";
 
-  private static final ObjectMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+  private static final ObjectMapper JSON = JsonMapper.builder().build();
 
   /** Copies the list. */
   public ClusterFile {
@@ -50,10 +50,11 @@ public record ClusterFile(
    * Reads the file in this directory.
    *
    * @throws UncheckedIOException if it is missing or damaged
+   * @throws RuntimeFailure.Invalid if it has a later version
    */
   public static ClusterFile read(Path directory) {
     try {
-      return JSON.readValue(Files.readString(directory.resolve(NAME)), ClusterFile.class);
+      return UpClusters.FORMAT.read(directory.resolve(NAME), ClusterFile.class);
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot read %s: is `up` running with --dir %s?"
@@ -65,7 +66,9 @@ public record ClusterFile(
   void write(Path directory) {
     Path temporary = directory.resolve(TEMPORARY);
     try {
-      String text = JSON.writerWithDefaultPrettyPrinter().writeValueAsString(this);
+      String text =
+          JSON.writerWithDefaultPrettyPrinter()
+              .writeValueAsString(UpClusters.FORMAT.addVersion(this));
       Files.writeString(temporary, text + "\n");
       Files.move(
           temporary,

@@ -87,6 +87,14 @@ final class InvitationCompatibilityTest {
   }
 
   @Test
+  void acceptedInvitationIsStoredWithAVersion() throws IOException {
+    Path data = directory.resolve("fay");
+    InvitedNode.join(directory.resolve("fay.invitation"), data, NOW);
+
+    ReleasedFiles.assertVersioned(data.resolve("invitation/node.json"), () -> InvitedNode.in(data));
+  }
+
+  @Test
   void userAndWorkerThatHadAcceptedAnInvitationKeepTheirIdentities() {
     assertUser(directory.resolve("guest"), "eve");
     assertWorker(InvitedNode.in(directory.resolve("di")).orElseThrow(), "di");

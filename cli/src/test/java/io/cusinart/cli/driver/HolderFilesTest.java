@@ -27,7 +27,13 @@ final class HolderFilesTest {
     var files = new HolderFiles<>(directory, type);
     assertThat(files.recover()).isEqualTo(Map.of(NAME, value));
     files.write(NAME, value);
-    assertThat(file).hasContent(sample);
+    assertThat(file).hasContent("{\"version\":1," + sample.substring(1));
+    assertThat(files.recover()).isEqualTo(Map.of(NAME, value));
+
+    String later = "{\"version\":2," + sample.substring(1);
+    Files.writeString(file, later);
+    assertThat(files.recover()).isEmpty();
+    assertThat(file).hasContent(later);
   }
 
   @Test

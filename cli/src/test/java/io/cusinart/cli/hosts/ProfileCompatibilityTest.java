@@ -57,4 +57,21 @@ final class ProfileCompatibilityTest {
               Map.of("node.port", "23450", "cluster.name", "\"sample\"", "kvs.port", "23470"));
     }
   }
+
+  @Test
+  void savedProfileGetsVersions(@TempDir Path directory) throws IOException {
+    ReleasedFiles.unpack("profiles-a5481d3d", directory);
+    Path owner = directory.resolve("owner");
+
+    try (var store = ProfileStore.open(owner)) {
+      HostInventory inventory = store.inventory().orElseThrow();
+      ClusterProfile profile = store.save(inventory, new HostedSettings(inventory.options()), true);
+
+      assertThat(store.inventory()).contains(inventory);
+      assertThat(ClusterProfile.read(owner)).contains(profile);
+      ReleasedFiles.assertVersioned(owner.resolve("hosts.json"), store::inventory);
+      ReleasedFiles.assertVersioned(
+          owner.resolve("profile.json"), () -> ClusterProfile.read(owner));
+    }
+  }
 }

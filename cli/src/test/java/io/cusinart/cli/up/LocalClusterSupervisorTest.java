@@ -108,7 +108,8 @@ final class LocalClusterSupervisorTest {
       assertThat(Files.readString(directory.resolve("cluster.json")))
           .isEqualToIgnoringWhitespace(
               """
-              {"pid": %d, "nodes": [{"name": "node-1", "pid": %d, "endpoints": {"node": "%s"},
+              {"version": 1, "pid": %d,
+              "nodes": [{"name": "node-1", "pid": %d, "endpoints": {"node": "%s"},
               "state": "up", "consoleSocket": "%s", "restarts": 0, "services": {}}]}
               """
                   .formatted(

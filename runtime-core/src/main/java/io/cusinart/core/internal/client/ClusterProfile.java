@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.AtomicFile;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.debug.VersionedJson;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * to it. Immutable.
  *
  * <pre>
- *   DIRECTORY/profile.json   {"nodes":[{"name":"ada","address":"10.0.0.1:7000","ssh":"me@ada"}]}
+ *   DIRECTORY/profile.json   {"version":1,"nodes":[{"name":…,"address":…,"ssh":…}]}
  *   DIRECTORY/tls/           certificate.pem, key.pem, authority.pem
  * </pre>
  *
@@ -35,6 +35,7 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
   public static final String VARIABLE = "CUSINART_PROFILE";
 
   private static final String FILE = "profile.json";
+  private static final VersionedJson FORMAT = new VersionedJson(1);
   private static final int MAX_REPORTED = 3;
 
   /**
@@ -100,7 +101,7 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
   /**
    * Returns the profile in a directory, if there is one.
    *
-   * @throws RuntimeFailure.Invalid if it is damaged
+   * @throws RuntimeFailure.Invalid if it is damaged, or has a later version
    */
   public static Optional<ClusterProfile> read(Path directory) {
     Path file = directory.resolve(FILE);
@@ -108,14 +109,13 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
       return Optional.empty();
     }
     try {
-      Content content =
-          CommandJson.read(Files.readString(file).replace("\uFEFF", ""), Content.class);
+      Content content = FORMAT.read(file, Content.class);
       List<Node> nodes = content.nodes();
       if (nodes == null || nodes.isEmpty() || nodes.stream().anyMatch(node -> node == null)) {
-        throw new RuntimeFailure.Invalid("it lists no nodes");
+        throw new IOException("it lists no nodes");
       }
       return Optional.of(new ClusterProfile(directory, nodes, content.stopped()));
-    } catch (IOException | RuntimeFailure.Invalid damaged) {
+    } catch (IOException damaged) {
       throw new RuntimeFailure.Invalid(
           "the profile %s cannot be read (%s); correct it, or run `cusinart up --hosts` again"
               .formatted(file, damaged.getMessage()));
@@ -136,7 +136,7 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
       throw new UncheckedIOException(
           "%s cannot be created: %s".formatted(directory, failed), failed);
     }
-    String json = CommandJson.write(new Content(nodes, stopped)) + "\n";
+    String json = FORMAT.write(new Content(nodes, stopped)) + "\n";
     new AtomicFile(directory.resolve(FILE)).replace(json.getBytes(UTF_8));
   }
 

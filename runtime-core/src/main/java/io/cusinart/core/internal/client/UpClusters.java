@@ -1,7 +1,7 @@
 package io.cusinart.core.internal.client;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.internal.debug.VersionedJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param registry the directory of these files
  */
 public record UpClusters(Path registry) implements ClusterFinder.Ups {
+
+  /** The format of {@code cluster.json}. */
+  public static final VersionedJson FORMAT = new VersionedJson(1);
+
   private static final String DEFAULT_DIRECTORY = "cusinart-data";
   private static final String CLUSTER_FILE = "cluster.json";
 
@@ -75,7 +79,12 @@ public record UpClusters(Path registry) implements ClusterFinder.Ups {
 
   @Override
   public boolean runsIn(Path directory) {
-    return read(directory).filter(cluster -> isAlive(cluster.pid())).isPresent();
+    try {
+      return read(directory).filter(cluster -> isAlive(cluster.pid())).isPresent();
+    } catch (RuntimeFailure.Invalid _) {
+      // A later version is reported only to a command that chooses this cluster.
+      return true;
+    }
   }
 
   @Override
@@ -102,9 +111,8 @@ public record UpClusters(Path registry) implements ClusterFinder.Ups {
 
   private static Optional<Cluster> read(Path directory) {
     try {
-      return Optional.of(
-          CommandJson.read(Files.readString(directory.resolve(CLUSTER_FILE)), Cluster.class));
-    } catch (IOException | RuntimeFailure.Invalid _) {
+      return Optional.of(FORMAT.read(directory.resolve(CLUSTER_FILE), Cluster.class));
+    } catch (IOException _) {
       return Optional.empty();
     }
   }
@@ -136,6 +144,7 @@ public record UpClusters(Path registry) implements ClusterFinder.Ups {
    * Returns the addresses of the nodes that are up; empty if the directory's file cannot be read.
    *
    * @throws RuntimeFailure.Unavailable if its {@code up} was killed
+   * @throws RuntimeFailure.Invalid if the file has a later version
    */
   public static Optional<List<String>> readAddresses(Path directory) {
     requireNotKilled(directory, true);
