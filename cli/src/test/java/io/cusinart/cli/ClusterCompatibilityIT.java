@@ -2,28 +2,17 @@ package io.cusinart.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.cusinart.testkit.process.FreePorts;
-import io.cusinart.testkit.process.JavaCommand;
-import io.cusinart.testkit.process.JavaProcess;
-import io.cusinart.testkit.process.ProcessGroup;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -32,7 +21,6 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,11 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(300)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClusterCompatibilityIT {
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** The archive's {@code Stored.java}, as that release has compiled and shipped it. */
@@ -65,110 +51,24 @@ final class ClusterCompatibilityIT {
           "tills-0", "10 14 1024 4096 0 {late=1}",
           "tills-1", "0 0 67108864 0 3153600000000 {}");
 
-  private final ProcessGroup processes = ProcessGroup.open();
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-  /** The node ports of the three workers, and the port of the first one's logs. */
-  private final List<Integer> ports = FreePorts.pick(4);
-
-  private Path directory = Path.of("");
+  private static Path directory;
+  private static ReleasedCluster cluster;
 
   @BeforeAll
-  void startWorkers(@TempDir Path temporary) throws IOException {
+  static void startWorkers(@TempDir Path temporary) throws IOException {
     directory = temporary;
-    ReleasedFiles.unpack("cluster-a5481d3d", directory);
-    renewPrograms();
-    startWorker("a", ports.get(0), ports.get(3));
-    startWorker("b", ports.get(1), 0);
-    startWorker("c", ports.get(2), 0);
-    await()
-        .atMost(TIMEOUT)
-        .ignoreExceptions()
-        .untilAsserted(() ->
-            assertThat(send("GET", "/logs", "").statusCode())
-                .as("%s", processes.processes().stream().map(JavaProcess::lines).toList())
-                .isEqualTo(200));
+    cluster = new ReleasedCluster("cluster-a5481d3d", directory);
+    cluster.startWorkers(worker -> worker);
   }
 
   @AfterAll
-  void stopWorkers() {
-    processes.close();
-    http.close();
-  }
-
-  /** A worker deletes the records of old programs, so they get a recent start. */
-  private void renewPrograms() throws IOException {
-    long startedMillis = System.currentTimeMillis() - Duration.ofMinutes(10).toMillis();
-    try (Stream<Path> programs = Files.list(directory.resolve("a/drivers/programs"))) {
-      for (Path file : programs.map(each -> each.resolve("status.json")).toList()) {
-        Files.writeString(
-            file,
-            Files.readString(file).replaceFirst("(?<=\"startedMillis\":)\\d+", "" + startedMillis));
-      }
-    }
-  }
-
-  /** Moves the worker and the members that it remembers to free ports, and starts it. */
-  private void startWorker(String name, int port, int logPort) throws IOException {
-    Path members = directory.resolve(name).resolve("members");
-    Files.writeString(
-        members,
-        Pattern.compile("2343([123])")
-            .matcher(Files.readString(members))
-            .replaceAll(old -> "" + ports.get(Integer.parseInt(old.group(1)) - 1)));
-    var _ =
-        processes.start(
-            command("node", "--name", name, "--port", "" + port, "--data", name, "--service=log")
-                .plusJvmArgs(
-                    "-Dcusinart.cluster.size=3", "-Dcusinart.log-service.port=" + logPort));
-  }
-
-  private JavaCommand command(String... arguments) {
-    return JavaCommand.of(Main.class)
-        .quickJvm()
-        .plusJvmArgs("-Xmx256m", "-Dcusinart.code.shipping=on")
-        .withAotCache()
-        .withDirectory(directory)
-        .withArgs(arguments);
-  }
-
-  private String at() {
-    return "--at=127.0.0.1:" + ports.getFirst();
-  }
-
-  private String run(String... arguments) {
-    CliResult result = CliResult.of(arguments);
-    assertThat(result.status()).as(result.err()).isZero();
-    return result.out();
-  }
-
-  private HttpResponse<String> send(String method, String path, String body) {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(3) + path))
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .timeout(TIMEOUT)
-            .build();
-    return http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-  }
-
-  /** Repeats a request while its shard has no leader, which may happen on a busy machine. */
-  private HttpResponse<String> call(String method, String path, String body) {
-    return await()
-        .atMost(TIMEOUT)
-        .pollDelay(Duration.ZERO)
-        .until(() -> send(method, path, body), reply -> reply.statusCode() < 500);
-  }
-
-  private JsonNode get(String path) throws IOException {
-    HttpResponse<String> reply = call("GET", path, "");
-    assertThat(reply.statusCode()).as(reply.body()).isEqualTo(200);
-    return JSON.readTree(reply.body());
+  static void stopWorkers() {
+    cluster.close();
   }
 
   private Map<String, String> describeLogs() throws IOException {
     var logs = new TreeMap<String, String>();
-    for (JsonNode log : get("/logs").path("logs")) {
+    for (JsonNode log : cluster.get("/logs").path("logs")) {
       var groups = new TreeMap<String, String>();
       log.path("groups")
           .forEach(each -> groups.put(each.path("name").asText(), each.path("offset").asText()));
@@ -185,9 +85,9 @@ final class ClusterCompatibilityIT {
   private List<String> read(String log) throws IOException {
     var records = new ArrayList<String>();
     String path = "/logs/" + log + "/records?from=";
-    for (JsonNode page = get(path);
+    for (JsonNode page = cluster.get(path);
         !page.path("records").isEmpty();
-        page = get(path + page.path("next").asText())) {
+        page = cluster.get(path + page.path("next").asText())) {
       page.path("records").forEach(each -> records.add(describe(each)));
     }
     return records;
@@ -266,7 +166,8 @@ final class ClusterCompatibilityIT {
       String append =
           "{\"producer\":\"new\",\"sequence\":0,\"records\":[{\"value\":\"%s\"}]}"
               .formatted(padded(log + " 300", 60_000));
-      assertThat(call("POST", "/logs/" + log + "/records", append).statusCode()).isEqualTo(200);
+      assertThat(cluster.call("POST", "/logs/" + log + "/records", append).statusCode())
+          .isEqualTo(200);
       assertNumbered(log, 0, 301, 60_000);
     }
   }
@@ -291,14 +192,14 @@ final class ClusterCompatibilityIT {
                 phase,
                 padded(word + " " + phase + " 0", 1_100),
                 padded(word + " " + phase + " 1", 1_100));
-    return call("POST", "/logs/tills-" + phase + "/records", request);
+    return cluster.call("POST", "/logs/tills-" + phase + "/records", request);
   }
 
   @Test
   @Order(3)
   void logKeepsItsIdentityAndThatOfADeletedLogOfItsNameIsRefused() {
-    assertThat(call("GET", "/logs/again/records?logId=3", "").statusCode()).isEqualTo(200);
-    assertThat(call("GET", "/logs/again/records?logId=2", "").statusCode()).isEqualTo(404);
+    assertThat(cluster.call("GET", "/logs/again/records?logId=3", "").statusCode()).isEqualTo(200);
+    assertThat(cluster.call("GET", "/logs/again/records?logId=2", "").statusCode()).isEqualTo(404);
   }
 
   /** Runs after the other tests of logs, because it deletes them. */
@@ -307,16 +208,17 @@ final class ClusterCompatibilityIT {
   void backupsOfLogsAreRestoredWhole() throws IOException {
     for (String log : describeLogs().keySet()) {
       if (!log.equals("default")) {
-        var _ = call("DELETE", "/logs/" + log, "");
+        var _ = cluster.call("DELETE", "/logs/" + log, "");
       }
     }
     assertThat(describeLogs()).containsOnlyKeys("default");
 
-    run("log", "restore", at(), "" + directory.resolve("logs.backup"));
+    cluster.run("log", "restore", cluster.at(), "" + directory.resolve("logs.backup"));
     assertThat(describeLogs()).isEqualTo(LOGS_OF_BACKUP);
     assertRecordsOfBackup();
 
-    run("log", "restore", at(), "--log", "copy", "" + directory.resolve("late.backup"));
+    cluster.run(
+        "log", "restore", cluster.at(), "--log", "copy", "" + directory.resolve("late.backup"));
     assertThat(describeLogs().get("copy")).isEqualTo(LOGS_OF_BACKUP.get("late-0"));
     assertThat(read("copy")).isEqualTo(variedRecords(5_000_000_000L));
   }
@@ -330,24 +232,19 @@ final class ClusterCompatibilityIT {
   }
 
   private void assertProgram(String name, String state, String argument, int status) {
-    assertThat(run("jobs", at(), "--programs"))
+    assertThat(cluster.run("jobs", cluster.at(), "--programs"))
         .containsPattern("(?m)^%s .* dev +%s\\b".formatted(state, name));
 
-    JavaProcess attach =
-        processes.start(command("attach", at(), name).plusJvmArgs("-Dstdout.encoding=UTF-8"));
-    assertThat(attach.awaitExit(TIMEOUT)).as("%s", attach.lines()).isEqualTo(status);
-    assertThat(attach.lines()).contains("out größe " + argument, "err " + argument);
+    assertThat(cluster.runProcess(status, "attach", cluster.at(), name))
+        .contains("out größe " + argument, "err " + argument);
   }
 
   /** A result that says {@code new} was computed again, because the stored one had been deleted. */
   @Test
   void releasedProgramFindsItsResultsStateAndEntitiesAndTheBackupRestoresThose() {
-    JavaProcess program =
-        processes.start(
-            command("submit", at(), "--local", "--main=Stored", PROGRAM, "read", "new"));
-
-    assertThat(program.awaitExit(TIMEOUT)).as("%s", program.lines()).isZero();
-    assertThat(program.lines())
+    assertThat(
+            cluster.runProcess(
+                0, "submit", cluster.at(), "--local", "--main=Stored", PROGRAM, "read", "new"))
         .filteredOn(line -> line.startsWith("= "))
         .containsExactly(
             "= kept/graph [written, true, true, true, Colour, {GREEN=3}, 12, 70, 5, north]",
@@ -361,9 +258,11 @@ final class ClusterCompatibilityIT {
             "= lease-a refused",
             "= lease-b refused");
 
-    String stored = run("entities", at(), "show", "lease-a", "one");
-    run("entities", at(), "delete", "lease-a", "one");
-    run("entities", at(), "restore", "" + directory.resolve("entities.backup"));
-    assertThat(run("entities", at(), "show", "lease-a", "one")).contains("30000").isEqualTo(stored);
+    String stored = cluster.run("entities", cluster.at(), "show", "lease-a", "one");
+    cluster.run("entities", cluster.at(), "delete", "lease-a", "one");
+    cluster.run("entities", cluster.at(), "restore", "" + directory.resolve("entities.backup"));
+    assertThat(cluster.run("entities", cluster.at(), "show", "lease-a", "one"))
+        .contains("30000")
+        .isEqualTo(stored);
   }
 }

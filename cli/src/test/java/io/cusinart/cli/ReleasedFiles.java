@@ -1,5 +1,6 @@
 package io.cusinart.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -8,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.api.RuntimeFailure;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,12 +31,18 @@ public final class ReleasedFiles {
     try (var archive =
         new ZipInputStream(requireNonNull(ReleasedFiles.class.getResourceAsStream(resource)))) {
       for (ZipEntry entry; (entry = archive.getNextEntry()) != null; ) {
-        Path file = directory.resolve(entry.getName());
+        Path file = resolve(directory, entry.getName());
         Files.createDirectories(requireNonNull(file.getParent()), folderMode);
         Files.copy(archive, file);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       }
     }
+  }
+
+  /** Resolves a name as UTF-8, which {@link Path#resolve} refuses in a locale with ASCII. */
+  static Path resolve(Path directory, String name) {
+    String encoded = URLEncoder.encode(name, UTF_8).replace("+", "%20").replace("%2F", "/");
+    return Path.of(URI.create(directory.toUri().toString().replaceFirst("/?$", "/") + encoded));
   }
 
   /** Checks that a JSON file has version 1, and that its reader refuses a file of version 2. */
