@@ -49,13 +49,11 @@ public final class DriverPlugin implements NodePlugin {
   @Override
   public void start(KernelServices node) {
     DataSettings data = worker.kernel().data();
-    Optional<Path> dataDirectory =
-        data.isKept() ? Optional.of(Path.of(data.directory())) : Optional.empty();
     Path directory =
-        dataDirectory
-            .map(each -> each.resolve("drivers"))
-            .orElseGet(TemporaryDirectory::newPath)
+        (data.isKept() ? Path.of(data.directory(), "drivers") : TemporaryDirectory.newPath())
             .toAbsolutePath();
+    Optional<Path> dataDirectory =
+        Optional.ofNullable(directory.getParent()).filter(_ -> data.isKept());
     var host =
         new DriverHost(
             directory,
