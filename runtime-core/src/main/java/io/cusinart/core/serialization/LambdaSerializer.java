@@ -11,6 +11,10 @@ import java.lang.invoke.MethodType;
 import java.lang.invoke.SerializedLambda;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +42,7 @@ final class LambdaSerializer extends Serializer<Object> {
   private final ObjectPath path;
   private final WireClasses classes;
   private final ClassPolicy policy;
+  private final Map<Class<?>, List<ComponentSerializer>> variablesByClass = new HashMap<>();
 
   LambdaSerializer(ObjectPath path, WireClasses classes, ClassPolicy policy) {
     this.path = path;
@@ -64,13 +69,20 @@ final class LambdaSerializer extends Serializer<Object> {
   }
 
   private void writeCapturedValues(Kryo kryo, Output output, Object lambda, SerializedLambda form) {
-    // The class of a lambda has one constructor, which takes the captured variables.
-    Class<?>[] types = lambda.getClass().getDeclaredConstructors()[0].getParameterTypes();
+    List<ComponentSerializer> variables =
+        variablesByClass.computeIfAbsent(lambda.getClass(), LambdaSerializer::variablesOf);
     for (int i = 0; i < form.getCapturedArgCount(); i++) {
       path.enter("captured", i);
-      new ComponentSerializer(types[i]).write(kryo, output, form.getCapturedArg(i));
+      variables.get(i).write(kryo, output, form.getCapturedArg(i));
       path.leave();
     }
+  }
+
+  /** The class of a lambda has one constructor, which takes the captured variables. */
+  private static List<ComponentSerializer> variablesOf(Class<?> type) {
+    return Arrays.stream(type.getDeclaredConstructors()[0].getParameterTypes())
+        .map(ComponentSerializer::new)
+        .toList();
   }
 
   /** Writes the method as the compiler has named it, because its class recognizes no other. */

@@ -29,7 +29,7 @@ final class RecordSerializer extends Serializer<Object> {
    * @param inGraph true if the record may be the serialization proxy of an ordinary object
    */
   RecordSerializer(WireClasses classes, ObjectPath path, Class<?> type, boolean inGraph) {
-    this.readResolve = inGraph ? SerialReflection.method(type, "readResolve") : null;
+    this.readResolve = inGraph ? readResolveOfProxy(type) : null;
     this.path = path;
     RecordComponent[] components = type.getRecordComponents();
     this.serializers = new ComponentSerializer[components.length];
@@ -48,6 +48,17 @@ final class RecordSerializer extends Serializer<Object> {
           "record %s has no canonical constructor".formatted(type.getName()), e);
     }
     constructor.setAccessible(true);
+  }
+
+  /** Returns null unless the record is nested in a class that replaces its objects. */
+  private static @Nullable MethodHandle readResolveOfProxy(Class<?> type) {
+    MethodHandle method = SerialReflection.method(type, "readResolve");
+    Class<?> owner = method == null ? null : type.getEnclosingClass();
+    return owner == null
+            || owner.isRecord()
+            || SerialReflection.method(owner, "writeReplace") == null
+        ? null
+        : method;
   }
 
   @Override

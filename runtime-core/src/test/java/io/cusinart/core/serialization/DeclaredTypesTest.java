@@ -8,6 +8,7 @@ import com.acme.Replaced;
 import com.acme.Replaced.Money;
 import com.acme.Replaced.Range;
 import com.acme.Replaced.Ranges;
+import java.io.Serializable;
 import java.time.Month;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -22,6 +23,12 @@ final class DeclaredTypesTest {
   private final UserObjectCodec graphs = trees.forLoader(getClass().getClassLoader());
 
   record Totals(EnumMap<Month, Integer> byMonth) {}
+
+  record Resolving(Object content) implements Serializable {
+    private Object readResolve() {
+      return new Resolving("resolved");
+    }
+  }
 
   record Index(ConcurrentMap<Integer, Integer> entries) {}
 
@@ -62,6 +69,11 @@ final class DeclaredTypesTest {
   void aRecordMayBeASerializationProxy() {
     assertThat(copy(new Money(5)).cents).isEqualTo(5);
     assertThat(copy(new Money[] {new Money(5)})[0].cents).isEqualTo(5);
+  }
+
+  @Test
+  void otherRecordsArriveInAGraphAsInATree() {
+    assertThat(copy(new Resolving(new Range(2)))).isEqualTo(new Resolving(new Range(2)));
   }
 
   @Test
