@@ -1,5 +1,7 @@
 package io.cusinart.core.serialization;
 
+import java.text.Format;
+import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Map;
@@ -30,6 +32,12 @@ final class AllowListHint {
     }
     if (CharSequence.class.isAssignableFrom(type)) {
       return "send its toString()";
+    }
+    if (type == DateTimeFormatter.class) {
+      return "send a value it can be made from, or keep it in a static final field, which is not sent";
+    }
+    if (Format.class.isAssignableFrom(type)) {
+      return "send a value it can be made from, or create it inside the function, because it is not thread-safe";
     }
     return type == Class.class ? "send its name" : "send a value it can be made from";
   }

@@ -6,7 +6,12 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +26,9 @@ final class FieldsSerializer extends Serializer<Object> {
   private final ComponentSerializer[] serializers;
   private final Constructor<?> constructor;
 
+  /** The concrete superclass of the JDK, whose transient fields may have content; usually null. */
+  private final @Nullable Class<?> contentClass;
+
   FieldsSerializer(WireClasses classes, ObjectPath path, Class<?> type) {
     this.path = path;
     try {
@@ -30,6 +38,12 @@ final class FieldsSerializer extends Serializer<Object> {
           "class %s has no no-argument constructor; add one (private will do) or make it a record"
               .formatted(type.getName()));
     }
+    Class<?> parent = type;
+    while (!BuildClasses.isPlatform(parent)) {
+      parent = parent.getSuperclass();
+    }
+    this.contentClass =
+        parent != Object.class && !Modifier.isAbstract(parent.getModifiers()) ? parent : null;
     List<Field> encodedFields = ClassFingerprint.fields(type);
     this.fields = encodedFields.toArray(Field[]::new);
     this.serializers = new ComponentSerializer[fields.length];
@@ -47,11 +61,35 @@ final class FieldsSerializer extends Serializer<Object> {
 
   @Override
   public void write(Kryo kryo, Output output, Object value) {
+    if (contentClass != null && !hasInitialContent(value)) {
+      throw new UnsupportedTypeException(
+          "class %s inherits its content from %s, whose fields cannot be copied; send a %s, or keep one in a field"
+              .formatted(
+                  value.getClass().getName(),
+                  contentClass.getName(),
+                  contentClass.getSimpleName()));
+    }
     for (int i = 0; i < fields.length; i++) {
       path.enter(serializers[i].name());
       serializers[i].write(kryo, output, get(fields[i], value));
       path.leave();
     }
+  }
+
+  /** Tests if the constructor and the copied fields restore what the value inherits. */
+  @SuppressWarnings("JavaUtilDate") // Applications may extend it.
+  private boolean hasInitialContent(Object value) {
+    Object copy = SerialReflection.construct(constructor, value.getClass());
+    for (Field field : fields) {
+      set(field, copy, get(field, value));
+    }
+    return switch (value) {
+      case Collection<?> elements ->
+          Arrays.equals(elements.toArray(), ((Collection<?>) copy).toArray());
+      case Map<?, ?> map -> map.entrySet().equals(((Map<?, ?>) copy).entrySet());
+      case Date date -> date.getTime() == ((Date) copy).getTime();
+      default -> true;
+    };
   }
 
   @Override

@@ -30,6 +30,7 @@ final class GuardedMapSerializer extends Serializer<Object> {
 
   @Override
   public void write(Kryo kryo, Output output, Object value) {
+    JdkViews.checkDistinctKeys(value);
     Map<?, ?> map = toEntries.apply(value);
     int size = map.size();
     output.writeVarInt(size, true);

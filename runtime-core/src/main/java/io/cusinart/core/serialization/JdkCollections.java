@@ -61,7 +61,11 @@ final class JdkCollections {
   private void addLists() {
     addSequence(50, ArrayList.class, JdkRegistry::arrayList);
     addSequence(51, LinkedList.class, elements -> new LinkedList<>(Arrays.asList(elements)));
-    addSequence(52, ArrayDeque.class, elements -> new ArrayDeque<>(Arrays.asList(elements)));
+    registry.addSequence(
+        52,
+        ArrayDeque.class,
+        JdkViews::elementsOfQueue,
+        elements -> new ArrayDeque<>(Arrays.asList(elements)));
     addSequence(53, List.of(1).getClass(), JdkCollections::immutableList);
     addSequence(54, List.of().getClass(), JdkCollections::immutableList);
     addSequence(55, List.of(1, 2, 3).subList(0, 2).getClass(), JdkCollections::immutableList);

@@ -48,7 +48,10 @@ record JdkRegistry(Kryo kryo, ObjectPath path) {
     addSequence(
         id,
         type,
-        toElements,
+        value -> {
+          JdkViews.checkDistinctKeys(value);
+          return toElements.apply(value);
+        },
         elements -> {
           HashCollisionLimit.check(elements);
           return factory.apply(elements);

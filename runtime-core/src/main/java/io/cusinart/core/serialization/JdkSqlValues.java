@@ -9,7 +9,9 @@ import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.DateTimeException;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.util.List;
 
 /**
  * The serializers of JDBC's dates and times. All three classes hold an instant, but a {@link Date}
@@ -79,17 +81,36 @@ final class JdkSqlValues {
   }
 
   private static final class TimestampSerializer extends Serializer<Timestamp> {
+    /** Usual open ends of a range. They overflow into a state that no other factory can make. */
+    private static final List<LocalDateTime> LIMITS =
+        List.of(LocalDateTime.MIN, LocalDateTime.MAX, LocalDate.MAX.atStartOfDay());
+
     @Override
     public void write(Kryo kryo, Output output, Timestamp timestamp) {
+      if (restore(timestamp.getTime(), timestamp.getNanos()).getTime() != timestamp.getTime()) {
+        throw new UnsupportedTypeException(
+            "is a Timestamp that has overflowed, more than 292 million years from 1970; send a LocalDateTime");
+      }
       output.writeVarLong(timestamp.getTime(), false);
       output.writeVarInt(timestamp.getNanos(), true);
     }
 
     @Override
     public Timestamp read(Kryo kryo, Input input, Class<? extends Timestamp> type) {
-      var timestamp = new Timestamp(input.readVarLong(false));
-      timestamp.setNanos(input.readVarInt(true));
-      return timestamp;
+      return restore(input.readVarLong(false), input.readVarInt(true));
+    }
+
+    private static Timestamp restore(long millis, int nanos) {
+      var timestamp = new Timestamp(millis);
+      timestamp.setNanos(nanos);
+      if (timestamp.getTime() == millis) {
+        return timestamp;
+      }
+      return LIMITS.stream()
+          .map(Timestamp::valueOf)
+          .filter(limit -> limit.getTime() == millis && limit.getNanos() == nanos)
+          .findFirst()
+          .orElse(timestamp);
     }
   }
 }

@@ -37,11 +37,21 @@ final class JdkStatistics {
         DoubleSummaryStatistics.class,
         value -> ofDoubles((DoubleSummaryStatistics) value),
         row ->
-            new DoubleSummaryStatistics(
+            toDoubles(
                 number(row[0]).longValue(),
                 number(row[1]).doubleValue(),
                 number(row[2]).doubleValue(),
                 number(row[3]).doubleValue()));
+  }
+
+  private static DoubleSummaryStatistics toDoubles(long count, double min, double max, double sum) {
+    if (count < 2 || !Double.isNaN(sum) || Double.isNaN(min)) {
+      return new DoubleSummaryStatistics(count, min, max, sum);
+    }
+    // The constructor rejects the sum of both infinities, so they are added again.
+    var all = new DoubleSummaryStatistics(count - 1, min, max, Double.POSITIVE_INFINITY);
+    all.combine(new DoubleSummaryStatistics(1, min, max, Double.NEGATIVE_INFINITY));
+    return all;
   }
 
   private static List<Object> ofInts(IntSummaryStatistics all) {

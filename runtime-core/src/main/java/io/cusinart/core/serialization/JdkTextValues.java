@@ -4,18 +4,25 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import com.esotericsoftware.kryo.serializers.DefaultSerializers;
+import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The serializers of {@link Path}, {@link Pattern} and {@link Charset}, which are sent as text. */
+/**
+ * The serializers of {@link URI}, {@link Path}, {@link Pattern} and {@link Charset}, which are sent
+ * as text.
+ */
 final class JdkTextValues {
   private JdkTextValues() {}
 
   static void register(Kryo kryo) {
+    kryo.register(URI.class, new UriSerializer(), 23);
     kryo.register(Path.class, new PathSerializer(), 115);
     kryo.register(Pattern.class, new PatternSerializer(), 116);
     kryo.register(Charset.class, new CharsetSerializer(), 117);
@@ -28,12 +35,38 @@ final class JdkTextValues {
         .findFirst();
   }
 
+  private static final class UriSerializer extends DefaultSerializers.URISerializer {
+    @Override
+    public void write(Kryo kryo, Output output, URI uri) {
+      // relativize may return a path such as a:b, whose text begins like a scheme.
+      if (uri.getRawAuthority() == null && !isParsedFromItsText(uri, URI::create)) {
+        throw new UnsupportedTypeException(
+            "the URI [%s] cannot be parsed from its own text; send its getPath(), or an absolute URI"
+                .formatted(UnsupportedTypeException.oneLine(uri.toString())));
+      }
+      super.write(kryo, output, uri);
+    }
+  }
+
+  private static boolean isParsedFromItsText(Object value, Function<String, Object> parser) {
+    try {
+      return parser.apply(value.toString()).equals(value);
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
   private static final class PathSerializer extends Serializer<Path> {
     @Override
     public void write(Kryo kryo, Output output, Path path) {
       if (!path.getFileSystem().equals(FileSystems.getDefault())) {
         throw new UnsupportedTypeException(
             "is a path outside the default file system; send its toUri()");
+      }
+      if (!isParsedFromItsText(path, Path::of)) {
+        throw new UnsupportedTypeException(
+            "the path [%s] has bytes that are not text in this JVM's encoding; send its toUri()"
+                .formatted(UnsupportedTypeException.oneLine(path.toString())));
       }
       output.writeString(path.toString());
     }

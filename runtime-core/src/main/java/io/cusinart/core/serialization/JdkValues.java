@@ -9,7 +9,6 @@ import com.esotericsoftware.kryo.serializers.TimeSerializers;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
-import java.net.URI;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +50,6 @@ final class JdkValues {
     kryo.register(BigInteger.class, new DefaultSerializers.BigIntegerSerializer(), 20);
     kryo.register(BigDecimal.class, new DefaultSerializers.BigDecimalSerializer(), 21);
     kryo.register(UUID.class, new DefaultSerializers.UUIDSerializer(), 22);
-    kryo.register(URI.class, new DefaultSerializers.URISerializer(), 23);
     kryo.register(OptionalInt.class, new OptionalSerializers.OptionalIntSerializer(), 24);
     kryo.register(OptionalLong.class, new OptionalSerializers.OptionalLongSerializer(), 25);
     kryo.register(OptionalDouble.class, new OptionalSerializers.OptionalDoubleSerializer(), 26);
@@ -92,7 +90,7 @@ final class JdkValues {
     kryo.register(ZoneId.class, new TimeSerializers.ZoneIdSerializer(), 36);
     kryo.register(OffsetTime.class, new TimeSerializers.OffsetTimeSerializer(), 37);
     kryo.register(OffsetDateTime.class, new TimeSerializers.OffsetDateTimeSerializer(), 38);
-    kryo.register(ZonedDateTime.class, new TimeSerializers.ZonedDateTimeSerializer(), 39);
+    kryo.register(ZonedDateTime.class, new ZonedTimeSerializer(), 39);
     kryo.register(Year.class, new TimeSerializers.YearSerializer(), 40);
     kryo.register(YearMonth.class, new TimeSerializers.YearMonthSerializer(), 41);
     kryo.register(MonthDay.class, new TimeSerializers.MonthDaySerializer(), 42);

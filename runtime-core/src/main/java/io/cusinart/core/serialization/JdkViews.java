@@ -5,11 +5,14 @@ import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -53,6 +56,35 @@ final class JdkViews {
         .filter(each -> each.getKey().isAssignableFrom(type))
         .findFirst()
         .map(Map.Entry::getValue);
+  }
+
+  /**
+   * Checks that a set or map does not wrap an identity map with equal keys, which its substitute
+   * would merge.
+   */
+  static void checkDistinctKeys(Object value) {
+    if (value.getClass().getNestHost() != Collections.class) {
+      return;
+    }
+    Collection<?> keys = value instanceof Map<?, ?> map ? map.keySet() : (Collection<?>) value;
+    // A wrapper shows what it wraps only by returning its spliterator.
+    if (keys.spliterator().getClass().getNestHost() == IdentityHashMap.class) {
+      List<?> all = new ArrayList<>(keys);
+      if (new HashSet<>(all).size() < all.size()) {
+        throw new UnsupportedTypeException(
+            "is a view of an identity map with equal keys, which a copy would merge; send a list");
+      }
+    }
+  }
+
+  /** Returns the elements of a queue that will arrive as an {@link ArrayDeque}. */
+  static Collection<?> elementsOfQueue(Object value) {
+    var queue = (Collection<?>) value;
+    if (!(queue instanceof ArrayDeque) && queue.stream().anyMatch(Objects::isNull)) {
+      throw new UnsupportedTypeException(
+          "is a view of a queue that contains null; send a LinkedList");
+    }
+    return queue;
   }
 
   /**
