@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class LeafValues {
       case ZonedDateTime _, OffsetDateTime _ -> value.toString();
       case Instant instant when instant.isBefore(Instant.EPOCH) -> value.toString();
       case Duration duration when duration.isNegative() -> value.toString();
+      case Pattern pattern -> Patterns.write(pattern);
       case BitSet bits -> bits.toByteArray();
       default -> TypeNames.isJdk(value.getClass()) ? value : new TypedLeaf(value, declared);
     };
@@ -64,6 +66,7 @@ final class LeafValues {
             case String text when target == ZonedDateTime.class -> ZonedDateTime.parse(text);
             case String text when target == OffsetDateTime.class -> OffsetDateTime.parse(text);
             case byte[] bytes when target == BitSet.class -> BitSet.valueOf(bytes);
+            case Object _ when target == Pattern.class -> Patterns.read(node);
             default ->
                 CBOR.convertValue(node, type.isPrimitive() ? TYPES.constructType(target) : type);
           };

@@ -43,6 +43,8 @@ final class RoundTripCheck {
       case Collection<?> one when copy instanceof Collection<?> other ->
           inOrder(one, other, path)
               .filter(_ -> one instanceof SequencedCollection || !value.equals(copy));
+      case Pattern one when copy instanceof Pattern other ->
+          unless(one.pattern().equals(other.pattern()) && one.flags() == other.flags(), path);
       default -> ofObjects(value, copy, path);
     };
   }
@@ -81,11 +83,10 @@ final class RoundTripCheck {
       return Optional.of(path);
     }
     if (TypeNames.isJdk(type)) {
-      // AtomicLong, StringBuilder and Pattern have no equals method.
+      // AtomicLong and StringBuilder have no equals method.
       boolean textual =
           value instanceof Number
               || value instanceof CharSequence
-              || value instanceof Pattern
               || value instanceof AtomicBoolean;
       return unless(textual && value.toString().equals(copy.toString()), path);
     }
