@@ -75,12 +75,15 @@ final class ComponentTypes {
   }
 
   /** Checks that a scalar is read with the type that it was stored with, or a compatible one. */
-  void requireFits(Object value, ValuePath path) {
+  void requireFits(Object node, Object value, ValuePath path) {
     Set<String> stored = byName.get(path.componentName());
     if (stored == null && path.kind() == ValuePath.Kind.KEY) {
       stored = byName.get(String.valueOf(path.step())); // The map may have been a record.
     }
-    if (stored != null && stored.stream().noneMatch(each -> fits(each, value))) {
+    // The digits of a date or a duration are not its text.
+    boolean printed = node instanceof Number && value instanceof String;
+    if (stored != null
+        && stored.stream().noneMatch(each -> printed ? each.equals(NUMBER) : fits(each, value))) {
       throw new RecordMappingException(
           path,
           "a stored %s does not fit the type %s"

@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TimeZone;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,9 @@ final class Conversions {
 
   /** The scale of the seconds as which instants and durations are written. */
   private static final int SECONDS_SCALE = 9;
+
+  /** A number without the leading zeros, plus sign or spaces that a code may have. */
+  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?");
 
   private Conversions() {}
 
@@ -50,9 +54,13 @@ final class Conversions {
       return ComponentTypes.isConvertible(node, value)
           && written != null
           && isScalarOrList(written)
+          && !(written instanceof Number && value instanceof String)
           && isLossless(written, value, type);
     }
     return switch (value) {
+      case Number _, Boolean _ when node instanceof String text -> isPrintedAs(value, text);
+      case String text when node instanceof Number || node instanceof Boolean ->
+          !isSeconds(node) && text.equals(node.toString());
       case Number number -> node instanceof Number stored && isSameNumber(stored, number);
       case OptionalInt one -> one.isPresent() && isLossless(node, one.getAsInt(), type);
       case OptionalLong one -> one.isPresent() && isLossless(node, one.getAsLong(), type);
@@ -75,6 +83,15 @@ final class Conversions {
 
   private static boolean isSeconds(Object node) {
     return node instanceof BigDecimal number && number.scale() == SECONDS_SCALE;
+  }
+
+  /** Tests if a text is what a number or boolean prints, or is the same number in decimal. */
+  private static boolean isPrintedAs(Object value, String text) {
+    return value.toString().equals(text)
+        || (value instanceof Number number
+            && !isSpecial(number)
+            && DECIMAL.matcher(text).matches()
+            && new BigDecimal(text).compareTo(decimalOf(number, true)) == 0);
   }
 
   private static boolean isTextOf(Object node, Object value) {
@@ -167,6 +184,13 @@ final class Conversions {
       return isSeconds(before) != isSeconds(after)
           ? before.doubleValue() != 0 || after.doubleValue() != 0
           : before.getClass() != after.getClass() && !isSameNumber(before, after);
+    }
+    if (stored instanceof String text
+        && (written instanceof Number || written instanceof Boolean)) {
+      return isSeconds(written) || !isPrintedAs(written, text);
+    }
+    if (written instanceof String text && (stored instanceof Number || stored instanceof Boolean)) {
+      return isSeconds(stored) || !text.equals(stored.toString());
     }
     return stored.getClass() != written.getClass();
   }

@@ -145,7 +145,7 @@ final class TreeReader {
   private Object readLeaf(Object node, JavaType type, ValuePath path) {
     Object value = LeafValues.read(node, type, path);
     if (unknown != null) {
-      unknown.storedTypes().requireFits(value, path);
+      unknown.storedTypes().requireFits(node, value, path);
       if (!TypeNames.isJdk(value.getClass()) && !value.getClass().isInstance(node)) {
         unknown.onReadByJackson(new TypedLeaf(value, type), node, path);
       }

@@ -174,11 +174,13 @@ final class ConversionsTest {
     if (stored.isPresent() && read.isPresent()) {
       return digitsOf(stored.get()).anyMatch(digitsOf(read.get()).toList()::contains);
     }
-    boolean textual = (isText(from) || isText(to)) && stored.isEmpty() && read.isEmpty();
+    if (isText(from) && read.isPresent()) {
+      return Stream.concat(digitsOf(read.get()), Stream.of(read.get().toString()))
+          .anyMatch(from.toString()::equals);
+    }
     return Objects.deepEquals(from, to)
-        || (textual
-            && !(from instanceof Boolean || to instanceof Boolean)
-            && from.toString().equals(to.toString()));
+        || ((isText(from) || isText(to))
+            && numberOf(from).map(Object::toString).orElse(from.toString()).equals(to.toString()));
   }
 
   @Test
@@ -268,6 +270,25 @@ final class ConversionsTest {
       assertThat(convert(URI.create("a:b"), String.class, storage)).contains("a:b");
     }
     assertThat(convert("1970-01-01", LocalDate.class, Storage.STATE)).contains(LocalDate.EPOCH);
+  }
+
+  @Test
+  void numbersAndBooleansAreConvertedFromAndToTheirTexts() throws IOException {
+    for (Storage storage : Storage.values()) {
+      assertThat(convert("-1234", Long.class, storage)).contains(-1234L);
+      assertThat(convert("12", Double.class, storage)).contains(12.0);
+      assertThat(convert("19.90", Double.class, storage)).contains(19.9);
+      assertThat(convert("19.90", BigDecimal.class, storage)).contains(new BigDecimal("19.90"));
+      assertThat(convert("true", Boolean.class, storage)).contains(true);
+      assertThat(convert(1234, String.class, storage)).contains("1234");
+      assertThat(convert(false, String.class, storage)).contains("false");
+      for (String text : List.of("+49", " 7", "007", "200", "1.5")) {
+        assertThat(convert(text, Byte.class, storage)).as(text).isEmpty();
+      }
+      assertThat(convert("30", Duration.class, storage)).isEmpty();
+      assertThat(convert(Duration.ofSeconds(30), String.class, storage)).isEmpty();
+    }
+    assertThat(convert(new Date(5), String.class, Storage.STATE)).isEmpty();
   }
 
   @Test
