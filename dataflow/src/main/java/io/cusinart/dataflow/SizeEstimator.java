@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Estimates the heap that a value takes with all objects that it refers to. Not thread-safe.
  *
  * <p>The estimate decides when a task spills, so it must be the same on every worker. It assumes
- * headers of 12 bytes and references of 4 bytes, whatever the JVM uses. It ignores transient fields
- * and the capacities of collections, and knows the JDK's classes only by their public methods.
+ * headers of 12 bytes and references of 4 bytes, whatever the JVM uses. It knows the JDK's classes
+ * only by their public methods, and so ignores the capacities of their collections. {@link
+ * TransientData} decides which transient fields count.
  */
 final class SizeEstimator {
 
@@ -46,9 +47,16 @@ final class SizeEstimator {
    * The fields of a class.
    *
    * @param references the fields to follow
+   * @param transients the transient fields that may hold data
+   * @param samples see {@link TransientData#samplesOf}
    * @param inheritsContent whether the class is or extends a concrete class of the JDK
    */
-  private record Layout(long bytes, List<Field> references, boolean inheritsContent) {}
+  private record Layout(
+      long bytes,
+      List<Field> references,
+      List<Field> transients,
+      int samples,
+      boolean inheritsContent) {}
 
   private static final ClassValue<Layout> LAYOUTS =
       new ClassValue<>() {
@@ -59,14 +67,26 @@ final class SizeEstimator {
       };
 
   private final ArrayDeque<Object> unvisited = new ArrayDeque<>();
+  private final TransientData transientData = new TransientData();
+  private boolean metTransients;
 
   /** Returns the estimate in bytes. */
   long sizeOf(@Nullable Object value) {
+    transientData.startValue();
+    metTransients = false;
+    long bytes = traverse(value, false);
+    // The hash tables and cached views of libraries refer to the same data several times.
+    return metTransients ? traverse(value, true) : bytes;
+  }
+
+  /** Without {@code transients}, stops at the first object that may have data in such fields. */
+  private long traverse(@Nullable Object value, boolean transients) {
+    unvisited.clear();
     long bytes = reach(value);
     Set<Object> visited = null;
-    for (int count = 1; !unvisited.isEmpty(); count++) {
+    for (int count = 1; !unvisited.isEmpty() && metTransients == transients; count++) {
       Object next = unvisited.removeLast();
-      if (count == MAX_UNTRACKED_OBJECTS) {
+      if (count == (transients ? 1 : MAX_UNTRACKED_OBJECTS)) {
         visited = Collections.newSetFromMap(new IdentityHashMap<>());
       }
       if (visited == null || visited.add(next)) {
@@ -106,11 +126,31 @@ final class SizeEstimator {
     // The CSV reader may give equal fields either class of list, so both get the same estimate.
     boolean asList = value instanceof ConstantList<?> && !(value instanceof IndexedNames);
     Layout layout = LAYOUTS.get(asList ? ArrayList.class : value.getClass());
-    long bytes = layout.bytes();
+    // Whether a library has cached a view depends on earlier calls, so only its content counts.
+    boolean mayBeView =
+        metTransients
+            && !layout.inheritsContent()
+            && (value instanceof Collection || value instanceof Map);
+    long bytes = mayBeView ? 0 : layout.bytes();
+    if (layout.samples() > 0) {
+      bytes += visitTransients(value, layout);
+    }
     for (Field each : layout.references()) {
       bytes += reach(read(each, value));
     }
     return layout.inheritsContent() ? bytes + visitContent(value) : bytes;
+  }
+
+  private long visitTransients(Object value, Layout layout) {
+    metTransients = true;
+    long bytes = 0;
+    for (Field each : layout.transients()) {
+      Object content = read(each, value);
+      if (content != null && transientData.isData(each, content, layout.samples())) {
+        bytes += reach(content);
+      }
+    }
+    return bytes;
   }
 
   private long visitArray(Object array) {
@@ -150,23 +190,23 @@ final class SizeEstimator {
   private static Layout layoutOf(Class<?> type) {
     long bytes = HEADER_BYTES;
     var references = new ArrayList<Field>();
+    var transients = new ArrayList<Field>();
     Class<?> owner = type;
     for (; !isOfJdk(owner); owner = owner.getSuperclass()) {
       for (Field field : owner.getDeclaredFields()) {
         int modifiers = field.getModifiers();
         if (!Modifier.isStatic(modifiers)) {
           bytes += slotOf(field.getType());
-          if (!field.getType().isPrimitive()
-              && !Modifier.isTransient(modifiers)
-              && field.trySetAccessible()) {
-            references.add(field);
+          if (!field.getType().isPrimitive() && field.trySetAccessible()) {
+            (Modifier.isTransient(modifiers) ? transients : references).add(field);
           }
         }
       }
     }
     boolean inherits = owner != Object.class && !Modifier.isAbstract(owner.getModifiers());
     long padded = Math.ceilDiv(inherits ? bytes + HEADER_BYTES : bytes, Long.BYTES) * Long.BYTES;
-    return new Layout(padded, List.copyOf(references), inherits);
+    int samples = transients.isEmpty() ? 0 : TransientData.samplesOf(type);
+    return new Layout(padded, List.copyOf(references), List.copyOf(transients), samples, inherits);
   }
 
   private static boolean isOfJdk(Class<?> type) {

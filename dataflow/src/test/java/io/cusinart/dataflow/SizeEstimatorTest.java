@@ -3,13 +3,23 @@ package io.cusinart.dataflow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.internal.ConstantList;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +74,98 @@ final class SizeEstimatorTest {
     last.next = first;
 
     assertThat(sizes.sizeOf(first)).isBetween(240_000L, 241_000L);
+  }
+
+  /** Like the maps of libraries, keeps its data and a cached view in transient fields. */
+  private static final class LibraryMap extends AbstractMap<Integer, Object> {
+    private final transient Object[] table = {new long[1_000]};
+    private transient @Nullable Set<Entry<Integer, Object>> view;
+
+    @Override
+    public Set<Entry<Integer, Object>> entrySet() {
+      if (view == null) {
+        view =
+            new AbstractSet<>() {
+              @Override
+              public Iterator<Entry<Integer, Object>> iterator() {
+                throw new AssertionError("a lazy collection would run the program's functions");
+              }
+
+              @Override
+              public int size() {
+                return table.length;
+              }
+            };
+      }
+      return view;
+    }
+  }
+
+  @SuppressWarnings("UnusedVariable") // The estimator reads the fields.
+  private static class Restored implements Serializable {
+    private static final long serialVersionUID = 1L;
+    transient long[] own = new long[1_000];
+    final transient long[] table;
+
+    Restored(long[] table) {
+      this.table = table;
+    }
+
+    private void readObject(ObjectInputStream input) {
+      own = new long[1_000];
+    }
+  }
+
+  private static final class Written extends Restored {
+    private static final long serialVersionUID = 1L;
+
+    Written(long[] table) {
+      super(table);
+    }
+
+    private void writeObject(ObjectOutputStream output) throws IOException {
+      output.writeObject(own);
+    }
+  }
+
+  private List<Long> sizesAfter(int samples, IntFunction<Object> values) {
+    return IntStream.range(0, 40)
+        .mapToObj(i -> sizes.sizeOf(new Box(i, values.apply(i))))
+        .toList()
+        .subList(samples, 40);
+  }
+
+  @Test
+  void aMapOfALibraryCountsOnceWithOrWithoutItsViews() {
+    List<Long> estimates =
+        sizesAfter(
+            1,
+            i -> {
+              var map = new LibraryMap();
+              if (i % 2 == 0) {
+                assertThat(map.entrySet().size()).isOne();
+              }
+              return map;
+            });
+
+    assertThat(estimates).containsOnly(estimates.getFirst());
+    assertThat(estimates.getFirst()).isBetween(8_000L, 8_300L);
+  }
+
+  @Test
+  void mostMapsOfAWholePartitionCount() {
+    assertThat(sizes.sizeOf(Stream.generate(LibraryMap::new).limit(1_000).toList()))
+        .isBetween(7_400_000L, 8_300_000L);
+  }
+
+  @Test
+  void transientDataCountsUnlessValuesShareIt() {
+    var tables = new long[3][10_000];
+
+    assertThat(sizesAfter(1, _ -> new Written(tables[0])))
+        .allSatisfy(each -> assertThat(each).isBetween(8_000L, 8_300L));
+    assertThat(sizesAfter(16, i -> new Restored(tables[i % 3])))
+        .allSatisfy(each -> assertThat(each).isBetween(8_000L, 8_300L));
   }
 
   private static final class Letters extends ConstantList<String> {
