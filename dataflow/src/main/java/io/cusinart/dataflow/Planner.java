@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class Planner {
 
-  /** Whether the program can tell how the elements of a dataset are partitioned. */
+  /** The visibility of the partitions of a dataset to the program. */
   enum Visibility {
     VISIBLE,
     HIDDEN;

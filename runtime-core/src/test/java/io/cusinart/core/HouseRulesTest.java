@@ -82,6 +82,9 @@ final class HouseRulesTest {
           "NestedTasks.awaitRoom",
           "KeyedComputation.withRetries",
           "WorkerPool.awaitReclaim",
+          // On the thread of a task, which its deadline interrupts, while running tasks use all
+          // copies.
+          "ComputationPools.leaseFrom",
           // On a pool's own thread while its queue is empty.
           "IdleThreads.awaitTask",
           "IdleThreads.awaitAndCheckBodies",
