@@ -131,8 +131,8 @@ public interface ObjectStore {
    * names the line and the option that reads such a table.
    *
    * <p>Whether a line break is quoted depends on all text before it. So the first split of an
-   * object yields all of its records, and the other splits none. {@link FileDatasets#records} reads
-   * such an object in parallel.
+   * object yields all of its records, and the other splits none. {@link FileDatasets#records} can
+   * read such an object in parallel.
    */
   default Stream<CsvRecord> records(Split split, CsvFormat format) {
     return SplitText.of(this, split).records(format.dialect());

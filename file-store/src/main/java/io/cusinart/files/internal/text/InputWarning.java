@@ -1,7 +1,9 @@
 package io.cusinart.files.internal.text;
 
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /**
  * A warning that an input, although it is valid, may be read otherwise than it was meant.
@@ -17,8 +19,13 @@ public record InputWarning(String topic, String text) {
     Consumer<InputWarning> warningsOfCaller();
   }
 
-  /** Logs the warning in this process. */
+  /** Logs the warning in this process, also if the program has no provider for SLF4J. */
   public void log() {
-    LoggerFactory.getLogger(InputWarning.class).warn("{}", text);
+    Logger log = LoggerFactory.getLogger(InputWarning.class);
+    if (log instanceof NOPLogger) {
+      System.getLogger(InputWarning.class.getName()).log(System.Logger.Level.WARNING, text);
+    } else {
+      log.warn("{}", text);
+    }
   }
 }
