@@ -215,13 +215,14 @@ final class KvsCommandTest extends CommandFixture {
   }
 
   @Test
-  void backupKeepsThePermissionsOfTheFileThatItReplaces() throws IOException {
-    var mode = PosixFilePermissions.fromString("rw-r-----");
+  void backupIsPrivateAlsoIfItReplacesAPublicFile() throws IOException {
+    var mode = PosixFilePermissions.fromString("rw-r--r--");
     Files.setPosixFilePermissions(Files.writeString(file, ""), mode);
 
     assertThat(kvs("backup", file.toString())).as(err).isZero();
     assertThat(file).isNotEmptyFile();
-    assertThat(Files.getPosixFilePermissions(file)).isEqualTo(mode);
+    assertThat(Files.getPosixFilePermissions(file))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
 
   @Test

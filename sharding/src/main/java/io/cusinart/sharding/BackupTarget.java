@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Set;
 
 /** The destination of a backup. Immutable; methods block. */
@@ -44,7 +45,8 @@ record BackupTarget(OutputFile output) {
       }
     } else {
       force(finished);
-      output.replaceWith(finished);
+      // A backup stays private, whatever permissions the earlier file had.
+      Files.move(finished, output.path(), StandardCopyOption.ATOMIC_MOVE);
       force(directory());
     }
   }
