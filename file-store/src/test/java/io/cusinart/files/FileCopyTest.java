@@ -316,6 +316,20 @@ final class FileCopyTest {
   }
 
   @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void furtherLinksToACopiedFileAreNamedAndKept(@TempDir Path out) throws IOException {
+    putAll("aliases", "part");
+    download("store:aliases", out);
+    Files.createLink(out.resolve("hard"), out.resolve("part"));
+    Files.createSymbolicLink(out.resolve("soft"), Path.of("part"));
+
+    download("store:aliases", out);
+    assertThat(notices).singleElement().asString().contains("[hard, soft]");
+    assertThat(downloadAndDelete("store:aliases", out)).isZero();
+    assertThat(notices).filteredOn(each -> each.contains("is kept")).hasSize(2);
+  }
+
+  @Test
   void theDataOfAClusterIsCopiedOnlyOnPurposeAndNeverDeleted(@TempDir Path local)
       throws IOException {
     writeAll(local, "cusinart-data/up.lock", "cusinart-files/one/node.lock", "running/up.lock");

@@ -12,8 +12,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExtraLocalFiles implements ExtraFiles {
 
+  /** A name in a folder, in a form that is equal also on file systems that ignore case. */
+  private record Entry(Object folder, String name) {
+    static Entry of(Path file) {
+      String name = Normalizer.normalize(String.valueOf(file.getFileName()), Normalizer.Form.NFC);
+      return new Entry(identityOf(file.resolveSibling(".")), name.toLowerCase(Locale.ROOT));
+    }
+  }
+
   private final Path root;
   private final CopyProgress progress;
   private final SecretFiles secrets;
@@ -32,6 +42,8 @@ final class ExtraLocalFiles implements ExtraFiles {
 
   /** Names do not suffice, because of links and of file systems that ignore case. */
   private final Set<Object> neededIdentities = new HashSet<>();
+
+  private final Set<Entry> neededEntries = new HashSet<>();
 
   /**
    * Prepares a search after a download.
@@ -47,6 +59,7 @@ final class ExtraLocalFiles implements ExtraFiles {
     for (FileDownload download : downloads) {
       for (Path each = download.file(); each != null && seen.add(each); each = each.getParent()) {
         neededIdentities.add(identityOf(each));
+        neededEntries.add(Entry.of(each));
       }
     }
   }
@@ -80,6 +93,13 @@ final class ExtraLocalFiles implements ExtraFiles {
   @Override
   public boolean delete(String path) {
     Path file = requireNonNull(found.get(path));
+    if (neededIdentities.contains(identityOf(file))) {
+      // Another link may lead through this one.
+      progress.printNotice(
+          "[%s] is kept, because it is a link to a copied file or folder; remove it if it must not count twice"
+              .formatted(path));
+      return false;
+    }
     try {
       if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && secrets.find(file).isPresent()) {
         progress.printNotice(
@@ -120,7 +140,8 @@ final class ExtraLocalFiles implements ExtraFiles {
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
       if (!attributes.isOther()
           && !FileDownload.isPartialFile(file)
-          && !neededIdentities.contains(identityOf(file))) {
+          && !(neededIdentities.contains(identityOf(file))
+              && neededEntries.contains(Entry.of(file)))) {
         found.put(root.relativize(file).toString(), file);
       }
       return found.size() < max ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
