@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Functions of .ci/run and .ci/long, which call them in the project's directory.
+# Functions of the scripts in .ci, which call them in the project's directory.
 
 feature_version() {
   sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null
@@ -14,6 +14,13 @@ find_jdk_25() {
     fi
   done
   return 1
+}
+
+require_jdk_25() {
+  find_jdk_25 || {
+    echo "needs a JDK 25: install one under /usr/lib/jvm or set JAVA_HOME" >&2
+    return 1
+  }
 }
 
 install() {
@@ -33,10 +40,8 @@ install_tools() {
   # Tests look for mkfs.ext4 and nft on the PATH.
   PATH=$PATH:/usr/sbin:/sbin
   command -v mvn >/dev/null || install maven
-  jdk=$(find_jdk_25) || { install openjdk-25-jdk-headless && jdk=$(find_jdk_25); } || {
-    echo "needs a JDK 25: install one under /usr/lib/jvm or set JAVA_HOME" >&2
-    exit 1
-  }
+  find_jdk_25 >/dev/null || install openjdk-25-jdk-headless || true
+  jdk=$(require_jdk_25) || exit 1
   local package
   for package in redis-server redis-tools python3-redis node-redis prometheus \
     rclone awscli s3cmd python3-boto3 curl protobuf-compiler python3-grpcio python3-protobuf \
@@ -84,7 +89,7 @@ build() { # ARGUMENT...
   done
   # The muted logger warns once per module that the toolchains plugin is not marked as thread-safe.
   JAVA_HOME=$jdk MAVEN_OPTS="${options[*]} ${MAVEN_OPTS:-}" maven -T2 -DskipTests \
-    -Dmaven.compiler.fork=false "$@" package \
+    -Dmaven.compiler.fork=false package "$@" \
     -Dorg.slf4j.simpleLogger.log.org.apache.maven.lifecycle.internal.builder.BuilderCommon=error
 }
 
