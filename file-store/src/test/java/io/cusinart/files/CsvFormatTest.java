@@ -123,8 +123,7 @@ final class CsvFormatTest {
     for (CsvFormat format : formats) {
       for (CsvFormat each :
           List.of(format, format.withoutHeader(), format.withInvalidRecordsSkipped(9))) {
-        // Quotes around the whole text make it one value, which has no separator.
-        if ((separator == '\t' || separator == '|') && close - open < cells.size() - 1) {
+        if (separator == '\t' || separator == '|') {
           assertRefused(table.toString(), each, open / width + 1, "withoutQuotes");
         } else {
           assertThat(messagesOf(table.toString(), each))

@@ -18,7 +18,7 @@ record HeaderCandidate(List<String> fields, List<List<String>> below) {
 
   private static final Pattern YEAR = Pattern.compile("(?:19|20)\\d\\d");
 
-  /** What stands for a missing or special value in a column of numbers. */
+  /** The text of a missing or special value in a column of numbers. */
   private static final Pattern PLACEHOLDER =
       Pattern.compile("(?i)[-+?.#\\\\ ]*+(?:n/?a|nan|null|none|unknown|inf|infinity)? *|\\\\N");
 

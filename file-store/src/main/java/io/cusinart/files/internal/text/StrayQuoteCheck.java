@@ -69,16 +69,22 @@ final class StrayQuoteCheck {
       char each = candidates.charAt(i);
       int width = CsvInput.countFields(row.firstLine(), each);
       if (width > 1 && looksMerged(row, each, width)) {
-        // Otherwise the table has one column, whose values are quoted if they have the character.
-        boolean separates =
-            separatorKnown
-                || below.get().stream()
-                    .anyMatch(
-                        next -> next.quoted().isEmpty() && next.firstLine().indexOf(each) >= 0);
+        boolean separates = separatorKnown || hidesSeparator(row, each, below.get());
         report(describeMerged(row), separates && isOftenUnquoted(each));
       }
     }
     checkValid(row);
+  }
+
+  /**
+   * Tells a hidden separator from a character in the quoted values of a single column. A lone value
+   * is accepted only with CRLF, as {@link CsvOutput} writes it.
+   */
+  private static boolean hidesSeparator(CsvRow first, char separator, List<CsvRow> below) {
+    return below.isEmpty()
+        ? !first.laterLines().endsWith("\r\n")
+        : below.stream()
+            .anyMatch(row -> row.quoted().isEmpty() && row.firstLine().indexOf(separator) >= 0);
   }
 
   /** Checks a record that has the right number of fields. */
