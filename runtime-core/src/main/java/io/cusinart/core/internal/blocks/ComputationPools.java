@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -27,6 +28,12 @@ final class ComputationPools {
   /** A value above this part of the heap is not copied, because encoding needs a multiple of it. */
   private static final int VALUE_DIVISOR = 8;
 
+  /** The assumed heap for each encoded byte of a value whose estimate has missed its content. */
+  private static final int DECODED_FACTOR = 8;
+
+  /** The size of an encoded value, with the means to decode a copy. */
+  record Encoded(long bytes, Supplier<Object> decoder) {}
+
   /** A value with its instances that are not leased, and a permit for each further copy. */
   private record Pool(Object original, BlockingQueue<Object> idle, Semaphore copies) {}
 
@@ -37,11 +44,11 @@ final class ComputationPools {
     this.heapBytes = heapBytes;
   }
 
-  /** Leases an instance. {@code copier} returns empty for a value that cannot be encoded. */
+  /** Leases an instance. {@code encoder} returns empty for a value that cannot be encoded. */
   Lease lease(
       Object shared,
       ToLongFunction<Object> sizeOf,
-      Function<Object, Optional<Object>> copier,
+      Function<Object, Optional<Encoded>> encoder,
       BooleanSupplier hasRoom)
       throws InterruptedException {
     Pool pool;
@@ -50,25 +57,27 @@ final class ComputationPools {
       pool = findPool(shared).orElse(null);
       if (pool == null) {
         long bytes = sizeOf.applyAsLong(shared);
-        Optional<Object> own = bytes <= SMALL_BYTES ? copier.apply(shared) : Optional.empty();
-        if (own.isPresent()) {
-          return new Lease(own.get(), () -> {});
+        Encoded encoded = isTooLarge(bytes) ? null : encoder.apply(shared).orElse(null);
+        if (encoded != null && encoded.bytes() > Math.max(2 * bytes, SMALL_BYTES)) {
+          bytes = DECODED_FACTOR * encoded.bytes();
+        } else if (encoded != null && bytes <= SMALL_BYTES) {
+          return new Lease(encoded.decoder().get(), () -> {});
         }
         pool = addPool(shared, bytes);
       }
     }
-    return leaseFrom(pool, copier, hasRoom);
+    return leaseFrom(pool, encoder, hasRoom);
   }
 
   /** An instance cannot be copied while it is in use, so whoever takes the last leaves a copy. */
   private static Lease leaseFrom(
-      Pool pool, Function<Object, Optional<Object>> copier, BooleanSupplier hasRoom)
+      Pool pool, Function<Object, Optional<Encoded>> encoder, BooleanSupplier hasRoom)
       throws InterruptedException {
     Object own = pool.idle().take();
     var lease = new Lease(own, () -> pool.idle().add(own));
     try {
       if (pool.idle().isEmpty() && pool.copies().tryAcquire() && hasRoom.getAsBoolean()) {
-        copier.apply(own).ifPresent(pool.idle()::add);
+        encoder.apply(own).ifPresent(each -> pool.idle().add(each.decoder().get()));
       }
       return lease;
     } catch (RuntimeException | Error failed) { // other tasks may wait for the instance
@@ -89,11 +98,13 @@ final class ComputationPools {
     return Optional.empty();
   }
 
+  private boolean isTooLarge(long bytes) {
+    return bytes > heapBytes / VALUE_DIVISOR;
+  }
+
   private synchronized Pool addPool(Object shared, long bytes) {
     int copies =
-        bytes > heapBytes / VALUE_DIVISOR
-            ? 0
-            : (int) (heapBytes / POOL_DIVISOR / Math.max(bytes, SMALL_BYTES));
+        isTooLarge(bytes) ? 0 : (int) (heapBytes / POOL_DIVISOR / Math.max(bytes, SMALL_BYTES));
     var pool = new Pool(shared, new LinkedBlockingQueue<>(copies + 1), new Semaphore(copies));
     pool.idle().add(shared);
     pools.add(new WeakReference<>(pool));

@@ -67,13 +67,15 @@ final class WorkerTaskMemory implements TaskMemory, AttemptScoped, Registration 
 
   @Override
   public Lease lease(Object shared, ToLongFunction<Object> sizeOf) throws InterruptedException {
-    return pools.lease(shared, sizeOf, this::tryCopy, watchHeap());
+    return pools.lease(shared, sizeOf, this::tryEncode, watchHeap());
   }
 
-  private Optional<Object> tryCopy(Object value) {
+  private Optional<ComputationPools.Encoded> tryEncode(Object value) {
     UserObjectCodec codec = node.codecs().get();
     try {
-      return Optional.ofNullable(codec.decode(codec.packForTask(value)));
+      var bytes = codec.packForTask(value);
+      return Optional.of(
+          new ComputationPools.Encoded(bytes.size(), () -> requireNonNull(codec.decode(bytes))));
     } catch (RuntimeFailure.Invalid _) {
       return Optional.empty();
     }

@@ -15,7 +15,20 @@ final class ComputationPoolsTest {
   private final AtomicInteger copies = new AtomicInteger();
 
   private Lease lease(long bytes) throws InterruptedException {
-    return pools.lease(shared, _ -> bytes, _ -> Optional.of(copies.incrementAndGet()), () -> true);
+    return lease(bytes, bytes);
+  }
+
+  private Lease lease(long estimate, long encodedBytes) throws InterruptedException {
+    var encoded = new ComputationPools.Encoded(encodedBytes, copies::incrementAndGet);
+    return pools.lease(shared, _ -> estimate, _ -> Optional.of(encoded), () -> true);
+  }
+
+  @Test
+  void theEncodedSizeCountsIfTheEstimateMissesTheContent() throws InterruptedException {
+    try (Lease lease = lease(100, 5 << 20)) {
+      assertThat(lease.instance()).isSameAs(shared);
+    }
+    assertThat(copies).hasValue(0);
   }
 
   @Test
