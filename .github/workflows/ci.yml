@@ -18,7 +18,8 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The version names the last commit that changed the product.
+          # The version names the last commit that changed the product, and a long test builds the
+          # previous release.
           fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
