@@ -126,7 +126,7 @@ final class SizeEstimator {
     // The CSV reader may give equal fields either class of list, so both get the same estimate.
     boolean asList = value instanceof ConstantList<?> && !(value instanceof IndexedNames);
     Layout layout = LAYOUTS.get(asList ? ArrayList.class : value.getClass());
-    // Whether a library has cached a view depends on earlier calls, so only its content counts.
+    // A library may have cached a view in an earlier call, so only the content of one counts.
     boolean mayBeView =
         metTransients
             && !layout.inheritsContent()

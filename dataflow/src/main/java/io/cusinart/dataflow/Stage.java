@@ -95,7 +95,7 @@ record Stage<R>(
         Lease input = lease(partition, task)) {
       var own = (Stage<Parts<Object>>) functions.instance();
       return own.compute((Partition) input.instance(), task).elements();
-    } catch (Exception thrown) {
+    } catch (Exception thrown) { // from the program's reader
       throw (X) thrown;
     }
   }

@@ -69,7 +69,7 @@ final class ComputationPools {
     return leaseFrom(pool, encoder, hasRoom);
   }
 
-  /** An instance cannot be copied while it is in use, so whoever takes the last leaves a copy. */
+  /** An instance in use cannot be copied, so the task that takes the last one leaves a copy. */
   private static Lease leaseFrom(
       Pool pool, Function<Object, Optional<Encoded>> encoder, BooleanSupplier hasRoom)
       throws InterruptedException {
