@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.ContextPropagator;
 import io.cusinart.core.internal.context.Propagators;
+import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
 import io.cusinart.core.services.Metrics;
 import java.util.List;
@@ -69,10 +70,11 @@ public final class NodeHooks {
     return Propagators.of(propagators).withProvidersOf(loader);
   }
 
-  /** Creates a node's registry of services, in which tasks also find the node's propagators. */
+  /** Creates a node's registry of services, with its propagators and its state session. */
   ServiceRegistry createRegistry(CompletionStage<?> programReady, Propagators ofNode) {
     var registry = new ServiceRegistry(programReady, serviceLookup);
     registry.provideBuiltIn(Propagators.class, ofNode);
+    registry.provideBuiltIn(StateSession.class, new StateSession());
     return registry;
   }
 

@@ -1,0 +1,133 @@
+package io.cusinart.core.internal.context;
+
+import io.cusinart.core.services.Registration;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes to replicated state that a node and its tasks must see: its own, and those of the
+ * tasks whose replies it has received. A node has one session through all its incarnations.
+ * Thread-safe; only {@link #awaitHeldCalls} blocks.
+ *
+ * <p>The session forgets the write of another node after one to two minutes. By then each worker
+ * has the write, or has a health issue.
+ */
+public final class StateSession {
+
+  /** The replica of a worker on which replicated state runs. Thread-safe. */
+  public interface LocalReplica {
+    /** Returns the changes that were made on this worker. Must not block. */
+    StateToken writes();
+
+    /**
+     * Completes when the replica has these changes, or has given up their writers. Must neither
+     * block nor fail.
+     */
+    CompletableFuture<Void> catchUp(StateToken token);
+
+    /** Waits for the calls that the replica holds while it starts. */
+    void awaitHeldCalls();
+  }
+
+  private static final long RETENTION_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final int MAX_KNOWN_WRITERS = 1_024;
+
+  private final CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+  private final LongSupplier clock;
+  private volatile @Nullable LocalReplica replica;
+  private volatile StateToken received = StateToken.NONE;
+  private volatile CompletableFuture<Void> visible = done;
+  private volatile long periodStartNanos;
+
+  /** The writes that were received before the current period, and are forgotten after it. */
+  private StateToken expiring = StateToken.NONE;
+
+  /** Keeps workers that run each other's tasks from renewing a forgotten write forever. */
+  private StateToken forgotten = StateToken.NONE;
+
+  /** Creates a session without writes. */
+  public StateSession() {
+    this(System::nanoTime);
+  }
+
+  StateSession(LongSupplier clock) {
+    this.clock = clock;
+    this.periodStartNanos = clock.getAsLong();
+  }
+
+  /** Sets the replica of this node, which starts to catch up with the received writes. */
+  public synchronized Registration attach(LocalReplica local) {
+    replica = local;
+    visible = local.catchUp(received());
+    return () -> detach(local);
+  }
+
+  private synchronized void detach(LocalReplica local) {
+    if (local.equals(replica)) {
+      replica = null;
+    }
+  }
+
+  /** Adds the writes that a reply has named. */
+  public synchronized void observe(StateToken token) {
+    forgetExpired();
+    StateToken news = token.newerThan(received).newerThan(forgotten);
+    if (!news.isEmpty()) {
+      received = received.merge(news);
+      visible = catchUp(received);
+    }
+  }
+
+  /** Returns the writes that recent replies have named. */
+  public StateToken received() {
+    if (!received.isEmpty() && clock.getAsLong() - periodStartNanos >= RETENTION_NANOS) {
+      forgetExpired();
+    }
+    return received;
+  }
+
+  private synchronized void forgetExpired() {
+    long now = clock.getAsLong();
+    long periods = (now - periodStartNanos) / RETENTION_NANOS;
+    if (periods > 0) {
+      StateToken expired = periods == 1 ? expiring : received;
+      forgotten =
+          forgotten.numbers().size() < MAX_KNOWN_WRITERS ? forgotten.merge(expired) : expired;
+      received = received.newerThan(expired);
+      expiring = received;
+      periodStartNanos += periods * RETENTION_NANOS;
+    }
+  }
+
+  /** Returns the changes that were made on this node's replica; empty if it has none. */
+  public StateToken writes() {
+    LocalReplica local = replica;
+    return local == null ? StateToken.NONE : local.writes();
+  }
+
+  /** Returns the writes that a task or call which this node sends now must see. */
+  public StateToken token() {
+    return received().merge(writes());
+  }
+
+  /** See {@link LocalReplica#catchUp}. Completes at once if this node has no replica. */
+  public CompletableFuture<Void> catchUp(StateToken token) {
+    LocalReplica local = replica;
+    return local == null || token.isEmpty() ? done : local.catchUp(token);
+  }
+
+  /** Completes when this node has caught up with the writes that it has received so far. */
+  public CompletableFuture<Void> whenVisible() {
+    return visible;
+  }
+
+  /** See {@link LocalReplica#awaitHeldCalls}. */
+  public void awaitHeldCalls() {
+    LocalReplica local = replica;
+    if (local != null) {
+      local.awaitHeldCalls();
+    }
+  }
+}
