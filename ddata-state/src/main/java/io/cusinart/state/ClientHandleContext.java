@@ -63,7 +63,7 @@ record ClientHandleContext(
     return state.inOrder(
         name(),
         () -> {
-          ClientState.Answer before = fetch(Level.LOCAL);
+          ClientState.Answer before = fetch(level);
           var author =
               new DeltaBuilder.Author(
                   DeltaBuilder.CLIENT, 0, before.worker().id().value(), state.nowMillis(), 0);
@@ -82,7 +82,7 @@ record ClientHandleContext(
     return state.inOrder(
         name(),
         () -> {
-          state.call(state.describe(name()).worker(), new Delete(descriptor(level)), level);
+          state.call(state.catchUp(descriptor(level)), new Delete(descriptor(level)), level);
           return true;
         });
   }

@@ -108,6 +108,18 @@ final class ClientState extends StateContext {
                 .findFirst());
   }
 
+  /** Returns a worker that has fetched a name at the level of a handle. Blocks. */
+  PeerId catchUp(StateClientProtocol.Descriptor handle) {
+    if (!handle.level().equals(Level.LOCAL)) {
+      try {
+        return read(new StateClientProtocol.Read(handle), handle.level()).worker();
+      } catch (RuntimeFailure.Invalid unreadable) {
+        LOG.debug("[{}] is deleted without a read: [{}]", handle.name(), unreadable.getMessage());
+      }
+    }
+    return describe(handle.name()).worker();
+  }
+
   /** Runs a blocking call on a virtual thread, after the earlier ones to the same name. */
   @SuppressWarnings("CollectionUndefinedEquality") // A future equals itself alone.
   <R> CompletionStage<R> inOrder(String name, Supplier<R> call) {

@@ -152,6 +152,25 @@ final class ClientStateTest {
   }
 
   @Test
+  void removesAndUpdatesActOnWhatTheirLevelHasSeen() {
+    for (int i = 0; i < 6; i++) {
+      StateManager writer = workers.get(i % 2);
+      var set = client.<Integer>orSet("seen-set").at(ALL).blocking();
+      var counter = client.pnCounter("seen-counter").at(ALL).blocking();
+
+      writer.<Integer>orSet("seen-set").blocking().add(i);
+      set.remove(i);
+      writer.pnCounter("seen-counter").blocking().increment(3);
+
+      assertThat(counter.update(count -> count * 2)).isEqualTo(6);
+      assertThat(set.get()).isEmpty();
+      writer.pnCounter("seen-counter").blocking().increment();
+      counter.delete();
+      assertThat(counter.get()).isZero();
+    }
+  }
+
+  @Test
   void expiredCounterBeginsAgainAtZero() {
     var counter =
         client
