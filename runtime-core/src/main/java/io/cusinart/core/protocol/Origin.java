@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.StateHeader;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,15 @@ public record Origin(
   /** Returns a copy with these headers. */
   public Origin withHeaders(Map<String, String> other) {
     return new Origin(program, build, output, parent, inputs, recomputation, other, exceptions);
+  }
+
+  /** Returns the origin, or null for none, of a task that must also see these writes. */
+  public static @Nullable Origin withWrites(@Nullable Origin origin, StateToken writes) {
+    if (writes.isEmpty()) {
+      return origin;
+    }
+    Origin base = requireNonNullElse(origin, NONE);
+    return base.withHeaders(StateHeader.add(base.headers, writes));
   }
 
   /** Returns a copy with these exception classes. */

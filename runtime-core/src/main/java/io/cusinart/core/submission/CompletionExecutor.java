@@ -1,6 +1,8 @@
 package io.cusinart.core.submission;
 
+import io.cusinart.core.internal.context.StateSession;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +31,7 @@ final class CompletionExecutor implements Executor {
   private static final int MAX_THREADS = 65_536;
 
   private final int coreThreads;
+  private final StateSession session;
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final AtomicInteger threads = new AtomicInteger();
   private final AtomicInteger openBatches = new AtomicInteger();
@@ -44,16 +47,33 @@ final class CompletionExecutor implements Executor {
 
   /** Creates an executor that uses this many threads as long as none of them blocks. */
   CompletionExecutor(int coreThreads) {
+    this(coreThreads, new StateSession());
+  }
+
+  /** Creates an executor whose completions see the writes that the session had received. */
+  CompletionExecutor(int coreThreads, StateSession session) {
+    this.session = session;
     this.coreThreads = coreThreads;
   }
 
   @Override
   public void execute(Runnable completion) {
     submitted.increment();
-    queue.add(completion);
+    queue.add(afterWrites(completion));
     if (openBatches.get() == 0) {
       addCoreThread();
     }
+  }
+
+  private Runnable afterWrites(Runnable completion) {
+    CompletableFuture<Void> visible = session.whenVisible();
+    if (visible.isDone()) {
+      return completion;
+    }
+    return () -> {
+      visible.join();
+      completion.run();
+    };
   }
 
   /**

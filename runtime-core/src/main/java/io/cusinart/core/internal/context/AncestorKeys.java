@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 
@@ -35,14 +34,9 @@ public final class AncestorKeys {
     return hashes != null && hashes.contains(hashOf(key));
   }
 
-  /** Returns the headers of the propagators. */
+  /** Returns the other headers. */
   public static Map<String, String> removeFrom(Map<String, String> headers) {
-    if (!headers.containsKey(HEADER)) {
-      return headers;
-    }
-    var others = new HashMap<>(headers);
-    others.remove(HEADER);
-    return Map.copyOf(others);
+    return ContextHeaders.remove(headers, HEADER);
   }
 
   private static String hashOf(String key) {

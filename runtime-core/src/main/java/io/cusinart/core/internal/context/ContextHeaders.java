@@ -22,6 +22,21 @@ public final class ContextHeaders {
     return bytes;
   }
 
+  /** Returns the headers without the one of this name. */
+  static Map<String, String> remove(Map<String, String> headers, String name) {
+    if (!headers.containsKey(name)) {
+      return headers;
+    }
+    var others = new HashMap<>(headers);
+    others.remove(name);
+    return Map.copyOf(others);
+  }
+
+  /** Returns the headers of the propagators, without those of the runtime. */
+  public static Map<String, String> ofPropagators(Map<String, String> headers) {
+    return StateHeader.removeFrom(AncestorKeys.removeFrom(headers));
+  }
+
   /**
    * Returns an unmodifiable map of the headers of both maps, in which the added ones take
    * precedence. A header without a name or value is omitted, since an MDC may contain nulls.

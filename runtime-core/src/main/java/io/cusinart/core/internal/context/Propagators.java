@@ -89,7 +89,7 @@ public final class Propagators {
       return headers;
     }
     Map<String, String> merged = ContextHeaders.merge(headers, captured);
-    int bytes = ContextHeaders.sizeOf(AncestorKeys.removeFrom(merged));
+    int bytes = ContextHeaders.sizeOf(ContextHeaders.ofPropagators(merged));
     if (bytes <= ContextHeaders.MAX_BYTES) {
       return merged;
     }
