@@ -2,6 +2,7 @@ package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.JobScenario;
+import io.cusinart.benchmarks.harness.SlowLink;
 import io.cusinart.benchmarks.placement.JobSimulation;
 import io.cusinart.benchmarks.placement.SimulatedJob;
 import java.io.IOException;
@@ -30,8 +31,9 @@ final class JobsBenchCommand implements Callable<Integer> {
       names = "--scenarios",
       paramLabel = "A,B",
       description =
-          "Any of equal, slow, slowdown, undeclared, declared, submitters, noop, long, join, kill."
-              + " Default: all except long, which takes six minutes per system.")
+          "Any of equal, slow, slowdown, undeclared, declared, submitters, noop, long, fail,"
+              + " fail_retry, hang, hang_retry, far, join, kill. Default: all except long, which"
+              + " takes six minutes per system, and far, which needs a network namespace.")
   private @Nullable String scenarios;
 
   @Option(
@@ -52,6 +54,9 @@ final class JobsBenchCommand implements Callable<Integer> {
     }
     List<JobScenario> selected =
         scenarios == null ? JobScenario.defaults() : JobScenario.parse(scenarios);
+    if (selected.contains(JobScenario.FAR)) {
+      SlowLink.requirePrivateNetwork();
+    }
     return options.run(BenchmarkSuite.JOBS, selected, spec);
   }
 

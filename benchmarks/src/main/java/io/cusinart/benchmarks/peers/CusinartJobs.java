@@ -2,6 +2,10 @@ package io.cusinart.benchmarks.peers;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.DistributedComputation;
+import io.cusinart.api.InputOutcome;
+import io.cusinart.api.JobOptions;
+import io.cusinart.api.Options;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskContext;
 import io.cusinart.benchmarks.cluster.ClusterConfig;
 import io.cusinart.benchmarks.harness.Job;
@@ -29,7 +33,8 @@ public final class CusinartJobs implements JobPeer {
   @Override
   public List<String> settings() {
     return List.of(
-        "a submitter is a client node; a job is one ExecutionEngine.mapAll with default options",
+        "a submitter is the thin client of Cusinart.connect; a job is one ExecutionEngine.mapAll with default options",
+        "with a broken worker, a job is one ExecutionEngine.stream, which continues after a failure; retries are withRetryOfFailures and withHedging",
         "estimateCost returns UNKNOWN unless the scenario declares costs",
         THREADS + " = " + JobScenario.THREADS + "; all workers are seeds; otherwise the defaults");
   }
@@ -41,7 +46,7 @@ public final class CusinartJobs implements JobPeer {
 
   @Override
   public Submitter startSubmitter(MemberAddress address, String name) {
-    return new Client(Cusinart.start(nodeSettings(address, name).asClient()));
+    return new Client(Cusinart.connect(nodeSettings(address, name)));
   }
 
   private static NodeSettings nodeSettings(MemberAddress address, String name) {
@@ -59,8 +64,24 @@ public final class CusinartJobs implements JobPeer {
 
     @Override
     public List<int[]> run(Job job) {
-      List<Input> inputs = job.indexes().mapToObj(i -> new Input(i, job.millis().get(i))).toList();
-      return node.engine().mapAll(new Task(job.declared(), job.slowFrom()), inputs);
+      List<Input> inputs =
+          job.indexes().mapToObj(i -> new Input(i, job.millis().get(i), job.payload(i))).toList();
+      var task = new Task(job.declared(), job.slowFrom(), job.failsAt());
+      if (job.failsAt() == Job.NEVER) {
+        return node.engine().mapAll(task, inputs);
+      }
+      Options options =
+          job.retried() ? Options.DEFAULT.withRetryOfFailures().withHedging() : Options.DEFAULT;
+      try (var outcomes =
+          node.engine().stream(task, inputs, JobOptions.DEFAULT.withTasks(options))) {
+        return outcomes.map(Client::resultOf).toList();
+      }
+    }
+
+    private static int[] resultOf(InputOutcome<Input, int[]> ended) {
+      return ended.outcome() instanceof Outcome.Completed<int[]> completed
+          ? completed.value()
+          : new int[] {ended.input().index(), Job.FAILED};
     }
 
     @Override
@@ -69,14 +90,16 @@ public final class CusinartJobs implements JobPeer {
     }
   }
 
-  record Input(int index, int millis) {}
+  @SuppressWarnings("ArrayRecordComponent") // inputs are never compared
+  record Input(int index, int millis, byte[] payload) {}
 
-  record Task(boolean declared, long slowFrom) implements DistributedComputation<Input, int[]> {
+  record Task(boolean declared, long slowFrom, long failsAt)
+      implements DistributedComputation<Input, int[]> {
 
     @Override
     public int[] execute(Input input, TaskContext context)
         throws IOException, InterruptedException {
-      return Job.runTask(input.index(), input.millis(), slowFrom);
+      return Job.runTask(input.index(), input.millis(), slowFrom, failsAt);
     }
 
     @Override

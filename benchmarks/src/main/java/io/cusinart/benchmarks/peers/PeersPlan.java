@@ -53,7 +53,7 @@ public record PeersPlan(
   /** Returns the rows of the results. */
   List<Metric> metrics() {
     return suite == BenchmarkSuite.JOBS
-        ? scenarios.stream().map(JobScenario::metric).toList()
+        ? scenarios.stream().flatMap(scenario -> scenario.metrics().stream()).toList()
         : List.copyOf(suite.metrics());
   }
 

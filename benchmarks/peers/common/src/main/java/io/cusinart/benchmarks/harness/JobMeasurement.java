@@ -31,7 +31,7 @@ final class JobMeasurement {
   private static final int POLL_MILLIS = 5;
 
   /** The figure of the scenario's metric, and one line with the measurements behind it. */
-  record Result(double figure, String details) {}
+  record Result(double figure, int failedInputs, String details) {}
 
   private record Completion(long start, long end, List<Integer> workers) {}
 
@@ -61,6 +61,16 @@ final class JobMeasurement {
 
   /** Runs the scenario. Blocks. */
   Result run() throws IOException, InterruptedException {
+    if (scenario != JobScenario.FAR) {
+      return measure();
+    }
+    try (var link = new SlowLink()) {
+      link.limitTrafficTo(plan.victimPid());
+      return measure();
+    }
+  }
+
+  private Result measure() throws IOException, InterruptedException {
     startNanos = System.nanoTime();
     List<Future<Completion>> jobs = submitJobs();
     MILLISECONDS.sleep(eventTime - now());
@@ -76,19 +86,30 @@ final class JobMeasurement {
     if (scenario == JobScenario.NOOP) {
       List<Long> waits =
           await(noOps).stream().map(each -> each.end() - each.start()).sorted().toList();
-      return new Result(waits.get(NO_OPS / 2).doubleValue(), details + ", no-ops " + waits + " ms");
+      return new Result(
+          waits.get(NO_OPS / 2).doubleValue(), 0, details + ", no-ops " + waits + " ms");
     }
-    return new Result((double) makespan / ideal(tasks), details);
+    int failed = Collections.frequency(completions.getFirst().workers(), Job.FAILED);
+    return new Result((double) makespan / ideal(tasks), failed, details);
   }
 
   private List<Future<Completion>> submitJobs() {
     long slowFrom = slowTime == NEVER ? NEVER : System.currentTimeMillis() + slowTime;
+    long failsAt =
+        switch (scenario) {
+          case FAIL, FAIL_RETRY -> 0;
+          case HANG, HANG_RETRY -> System.currentTimeMillis() + 10 * eventTime;
+          default -> NEVER;
+        };
+    boolean retried = scenario == JobScenario.FAIL_RETRY || scenario == JobScenario.HANG_RETRY;
+    int inputBytes = scenario == JobScenario.FAR ? 1 << 20 : 0;
     int parts = scenario == JobScenario.SUBMITTERS ? submitters.size() : 1;
     var jobs = new ArrayList<Future<Completion>>();
     for (int i = 0; i < parts; i++) {
       List<Integer> part = tasks.subList(i * tasks.size() / parts, (i + 1) * tasks.size() / parts);
-      jobs.add(
-          submit(submitters.get(i), new Job(part, scenario == JobScenario.DECLARED, slowFrom)));
+      var job =
+          new Job(part, scenario == JobScenario.DECLARED, slowFrom, failsAt, retried, inputBytes);
+      jobs.add(submit(submitters.get(i), job));
     }
     return jobs;
   }
@@ -155,7 +176,9 @@ final class JobMeasurement {
     for (int i = 0; i < WORKERS - 1; i++) {
       cluster.add(new IdealQueue.Worker(joinTimes[i], NEVER, NEVER));
     }
-    cluster.add(new IdealQueue.Worker(joinTimes[WORKERS - 1], slowTime, killTime));
+    if (scenario.failedInputs().isEmpty() && scenario != JobScenario.FAR) {
+      cluster.add(new IdealQueue.Worker(joinTimes[WORKERS - 1], slowTime, killTime));
+    }
     return IdealQueue.makespan(order, cluster, THREADS);
   }
 

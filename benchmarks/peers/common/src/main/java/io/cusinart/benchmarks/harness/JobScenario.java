@@ -3,10 +3,12 @@ package io.cusinart.benchmarks.harness;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job and the events during it, as its {@link Metric} describes. Scenarios share one cluster and
@@ -21,6 +23,11 @@ public enum JobScenario {
   SUBMITTERS(Metric.JOB_SUBMITTERS),
   NOOP(Metric.JOB_NOOP),
   LONG(Metric.JOB_LONG),
+  FAIL(Metric.JOB_FAIL, Metric.JOB_FAIL_INPUTS),
+  FAIL_RETRY(Metric.JOB_FAIL_RETRY, Metric.JOB_FAIL_RETRY_INPUTS),
+  HANG(Metric.JOB_HANG, Metric.JOB_HANG_INPUTS),
+  HANG_RETRY(Metric.JOB_HANG_RETRY, Metric.JOB_HANG_RETRY_INPUTS),
+  FAR(Metric.JOB_FAR),
   JOIN(Metric.JOB_JOIN),
   KILL(Metric.JOB_KILL);
 
@@ -40,12 +47,28 @@ public enum JobScenario {
   private static final long SEED = 4;
 
   private final Metric metric;
+  private final @Nullable Metric failedInputs;
 
   JobScenario(Metric metric) {
-    this.metric = metric;
+    this(metric, null);
   }
 
-  /** Returns the row of the results. */
+  JobScenario(Metric metric, @Nullable Metric failedInputs) {
+    this.metric = metric;
+    this.failedInputs = failedInputs;
+  }
+
+  /** Returns the row for the number of failed inputs, if the last worker is broken. */
+  Optional<Metric> failedInputs() {
+    return Optional.ofNullable(failedInputs);
+  }
+
+  /** Returns all rows of the results. */
+  public List<Metric> metrics() {
+    return failedInputs == null ? List.of(metric) : List.of(metric, failedInputs);
+  }
+
+  /** Returns the main row of the results. */
   public Metric metric() {
     return metric;
   }
@@ -55,9 +78,9 @@ public enum JobScenario {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns all scenarios except the long one. */
+  /** Returns all scenarios except the long one, and the one that needs a network namespace. */
   public static List<JobScenario> defaults() {
-    return Stream.of(values()).filter(each -> each != LONG).toList();
+    return Stream.of(values()).filter(each -> each != LONG && each != FAR).toList();
   }
 
   /**
@@ -95,6 +118,7 @@ public enum JobScenario {
       case UNDECLARED, DECLARED ->
           draw(30, length, () -> (int) Math.ceil(150 * Math.exp(random.nextGaussian())));
       case LONG -> draw(288, length, () -> 750 + random.nextInt(501));
+      case FAR -> draw(10, length, () -> 150 + random.nextInt(101));
       default -> draw(40, length, () -> 150 + random.nextInt(101));
     };
   }

@@ -50,7 +50,8 @@ final class JobsRun {
       results.runStep("warm-up", () -> submitter.run(WARM_UP));
     }
     for (JobScenario scenario : plan.scenarios()) {
-      results.runStep(scenario.word(), () -> measure(scenario), scenario.metric());
+      results.runStep(
+          scenario.word(), () -> measure(scenario), scenario.metrics().toArray(Metric[]::new));
     }
   }
 
@@ -69,6 +70,7 @@ final class JobsRun {
           () -> submitters.stream().allMatch(each -> each.workers() == size));
       JobMeasurement.Result result = new JobMeasurement(scenario, plan, workers, submitters).run();
       results.put(scenario.metric(), result.figure());
+      scenario.failedInputs().ifPresent(metric -> results.put(metric, result.failedInputs()));
       listener.accept(new DriverMessage.Note(scenario.word() + ": " + result.details()));
     } finally {
       workers.grow();

@@ -117,6 +117,32 @@ public enum Metric {
       "ms",
       "the median latency of five empty tasks that a second submitter sends during the job"),
   JOB_LONG("long job", Metric.RATIO, "a job 36 times as long, of tasks of 750 to 1,250 ms"),
+  JOB_FAIL(
+      "one worker fails",
+      Metric.RATIO,
+      "every task on the last worker throws at once; the ideal queue runs all tasks on the other workers, so a job that loses inputs can be below 1"),
+  JOB_FAIL_INPUTS("one worker fails: failed", "inputs", "the inputs of that job without a result"),
+  JOB_FAIL_RETRY(
+      "one worker fails, with retries", Metric.RATIO, "the same, with each system's retries"),
+  JOB_FAIL_RETRY_INPUTS(
+      "one worker fails, with retries: failed",
+      "inputs",
+      "the inputs of that job without a result"),
+  JOB_HANG(
+      "one worker hangs",
+      Metric.RATIO,
+      "tasks on the last worker wait until ten times the event time, and then throw; the ideal queue uses the other workers"),
+  JOB_HANG_INPUTS("one worker hangs: failed", "inputs", "the inputs of that job without a result"),
+  JOB_HANG_RETRY(
+      "one worker hangs, with retries", Metric.RATIO, "the same, with each system's retries"),
+  JOB_HANG_RETRY_INPUTS(
+      "one worker hangs, with retries: failed",
+      "inputs",
+      "the inputs of that job without a result"),
+  JOB_FAR(
+      "one worker is far",
+      Metric.RATIO,
+      "a quarter as many tasks, with inputs of 1 MiB; the last worker receives 10 Mbit/s; the ideal queue uses the other workers; no input may fail"),
   JOB_JOIN(
       "one worker, three more join",
       Metric.RATIO,

@@ -17,6 +17,15 @@ final class JobTest {
   }
 
   @Test
+  void aTaskMayFailOnlyIfAWorkerIsBroken() {
+    List<int[]> results = List.of(new int[] {0, Job.FAILED}, new int[] {1, 3});
+
+    assertThat(new Job(job.millis(), false, Job.NEVER, 0, false, 0).workersOf(results))
+        .containsExactly(Job.FAILED, 3);
+    assertThatThrownBy(() -> job.workersOf(results)).hasMessageContaining("no worker is broken");
+  }
+
+  @Test
   void aDuplicateDoesNotReplaceAMissingResult() {
     assertThatThrownBy(() -> job.workersOf(List.of(new int[] {1, 3}, new int[] {1, 4})))
         .hasMessage("2 tasks returned 2 results, 1 of them distinct");
@@ -24,7 +33,7 @@ final class JobTest {
 
   @Test
   void aTaskThatRanOutsideTheWorkersFailsTheMeasurement() throws Exception {
-    List<int[]> results = List.of(Job.runTask(0, 0, Job.NEVER), new int[] {1, 4});
+    List<int[]> results = List.of(Job.runTask(0, 0, Job.NEVER, Job.NEVER), new int[] {1, 4});
     assertThatThrownBy(() -> job.workersOf(results)).hasMessage("a task ran on the submitter");
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a job on Hazelcast's executor service. */
 public final class HazelcastJobs implements JobPeer {
@@ -35,6 +36,7 @@ public final class HazelcastJobs implements JobPeer {
         "a submitter is a lite member; a job calls IExecutorService.submitToMember for all tasks,"
             + " round robin, because submit would pick members at random",
         "the submitter resubmits the tasks of a member that has left",
+        "retries: the submitter resubmits a failed task to another member",
         "executor pool size " + JobScenario.THREADS + "; no cost estimates",
         "TCP/IP join on the loopback; multicast, phone home and metrics off;"
             + " hazelcast.wait.seconds.before.join=0; default failure detection");
@@ -71,20 +73,30 @@ public final class HazelcastJobs implements JobPeer {
     public List<int[]> run(Job job) {
       List<CompletableFuture<int[]>> results =
           job.indexes()
-              .mapToObj(i -> submit(new Task(i, job.millis().get(i), job.slowFrom())))
+              .mapToObj(i ->
+                  new Task(i, job.millis().get(i), job.slowFrom(), job.failsAt(), job.payload(i)))
+              .map(task -> submit(task, null, job.retried()))
               .toList();
       return results.stream().map(CompletableFuture::join).toList();
     }
 
-    private CompletableFuture<int[]> submit(Task task) {
-      List<Member> members = members();
+    private CompletableFuture<int[]> submit(
+        Task task, @Nullable Member failedOn, boolean mayRetry) {
+      List<Member> members = members().stream().filter(each -> !each.equals(failedOn)).toList();
       Member member = members.get(turn.getAndIncrement() % members.size());
       var result = new CompletableFuture<int[]>();
       instance.getExecutorService(EXECUTOR).submitToMember(task, member, new Callback(result));
-      return result.exceptionallyCompose(cause ->
-          cause instanceof MemberLeftException || cause instanceof TargetNotMemberException
-              ? submit(task)
-              : CompletableFuture.failedFuture(cause));
+      return result.exceptionallyCompose(cause -> {
+        if (cause instanceof MemberLeftException || cause instanceof TargetNotMemberException) {
+          return submit(task, failedOn, mayRetry);
+        }
+        if (task.failsAt() == Job.NEVER) {
+          return CompletableFuture.failedFuture(cause);
+        }
+        return mayRetry
+            ? submit(task, member, false)
+            : CompletableFuture.completedFuture(new int[] {task.index(), Job.FAILED});
+      });
     }
 
     @Override
@@ -106,12 +118,13 @@ public final class HazelcastJobs implements JobPeer {
     }
   }
 
-  private record Task(int index, int millis, long slowFrom)
+  @SuppressWarnings("ArrayRecordComponent") // tasks are never compared
+  private record Task(int index, int millis, long slowFrom, long failsAt, byte[] payload)
       implements Callable<int[]>, Serializable {
 
     @Override
     public int[] call() throws IOException, InterruptedException {
-      return Job.runTask(index, millis, slowFrom);
+      return Job.runTask(index, millis, slowFrom, failsAt);
     }
   }
 }

@@ -12,6 +12,7 @@ import org.apache.ignite.IgniteException;
 import org.apache.ignite.Ignition;
 import org.apache.ignite.compute.ComputeJobAdapter;
 import org.apache.ignite.compute.ComputeJobResult;
+import org.apache.ignite.compute.ComputeJobResultPolicy;
 import org.apache.ignite.compute.ComputeTaskSplitAdapter;
 import org.apache.ignite.configuration.IgniteConfiguration;
 import org.apache.ignite.spi.collision.jobstealing.JobStealingCollisionSpi;
@@ -39,6 +40,7 @@ public final class IgniteJobs implements JobPeer {
         "JobStealingCollisionSpi with activeJobsThreshold "
             + JobScenario.THREADS
             + " and waitJobsThreshold 0; JobStealingFailoverSpi",
+        "retries: the compute task answers an exception with ComputeJobResultPolicy.FAILOVER",
         "metricsUpdateFrequency "
             + METRICS_MILLIS
             + " ms and messageExpireTime "
@@ -98,12 +100,30 @@ public final class IgniteJobs implements JobPeer {
 
     @Override
     protected List<Task> split(int nodes, Job job) {
-      return job.indexes().mapToObj(i -> new Task(i, job.millis().get(i), job.slowFrom())).toList();
+      return job.indexes().mapToObj(i -> new Task(i, job)).toList();
+    }
+
+    @Override
+    public ComputeJobResultPolicy result(ComputeJobResult result, List<ComputeJobResult> received) {
+      IgniteException failure = result.getException();
+      if (failure == null
+          || !failure.hasCause(IOException.class)
+          || result.<Task>getJob().failsAt == Job.NEVER) {
+        return super.result(result, received);
+      }
+      return result.<Task>getJob().retried
+          ? ComputeJobResultPolicy.FAILOVER
+          : ComputeJobResultPolicy.WAIT;
     }
 
     @Override
     public List<int[]> reduce(List<ComputeJobResult> results) {
-      return results.stream().map(result -> result.<int[]>getData()).toList();
+      return results.stream()
+          .map(result ->
+              result.getException() == null
+                  ? result.<int[]>getData()
+                  : new int[] {result.<Task>getJob().index, Job.FAILED})
+          .toList();
     }
   }
 
@@ -113,17 +133,22 @@ public final class IgniteJobs implements JobPeer {
     private final int index;
     private final int millis;
     private final long slowFrom;
+    private final long failsAt;
+    private final boolean retried;
 
-    Task(int index, int millis, long slowFrom) {
+    Task(int index, Job job) {
+      super(job.payload(index));
       this.index = index;
-      this.millis = millis;
-      this.slowFrom = slowFrom;
+      this.millis = job.millis().get(index);
+      this.slowFrom = job.slowFrom();
+      this.failsAt = job.failsAt();
+      this.retried = job.retried();
     }
 
     @Override
     public int[] execute() {
       try {
-        return Job.runTask(index, millis, slowFrom);
+        return Job.runTask(index, millis, slowFrom, failsAt);
       } catch (IOException failed) {
         throw new IgniteException(failed);
       } catch (InterruptedException cancelled) {
