@@ -26,6 +26,9 @@ public final class MemberRoles {
   /** Role of workers that grant leases to thin clients, unlike earlier releases. */
   public static final String LEASES = "cusinart-leases";
 
+  /** Role of members that support the second version of replicated state. */
+  public static final String STATE_2 = "cusinart-state-2";
+
   private static final String NAME = "cusinart-name-";
   private static final String LABEL = "cusinart-label-";
   private static final String PORT = "cusinart-port-";

@@ -37,6 +37,11 @@ public interface ActorAccess {
     return true;
   }
 
+  /** Returns whether an incarnation is known and has announced a member role. */
+  default boolean hasRole(long incarnation, String role) {
+    return false;
+  }
+
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */
   Registration onIncarnation(IncarnationListener listener);
 

@@ -67,6 +67,7 @@ final class NodeConfig {
   private static List<String> roles(NodeSettings settings, int port) {
     var roles = new ArrayList<>(MemberRoles.of(settings, port));
     roles.add(NodeVersion.ownRole());
+    roles.add(MemberRoles.STATE_2);
     if (settings.kernel().transport().enabled()) {
       roles.add(MemberRoles.HEALTH_CALLS);
       roles.add(profile(settings).toRole());
