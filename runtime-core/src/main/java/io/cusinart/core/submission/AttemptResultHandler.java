@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
@@ -16,6 +17,7 @@ import io.cusinart.core.task.AttemptResult;
 import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskAction;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -28,6 +30,7 @@ import java.util.function.Consumer;
 final class AttemptResultHandler {
 
   private final PendingTasks.Dependencies dependencies;
+  private final Map<TaskId, PendingTask> entries;
   private final TaskDriver driver;
   private final WaitTimes waits;
   private final WorkerWindows windows;
@@ -37,12 +40,14 @@ final class AttemptResultHandler {
 
   AttemptResultHandler(
       PendingTasks.Dependencies dependencies,
+      Map<TaskId, PendingTask> entries,
       TaskDriver driver,
       WaitTimes waits,
       AttemptPlacer placer) {
     this.windows = placer.windows;
     this.resultSizes = placer.resultSizes;
     this.dependencies = dependencies;
+    this.entries = entries;
     this.driver = driver;
     this.waits = waits;
     this.costs = new CostRecorder(dependencies.costs(), System.nanoTime());
@@ -61,9 +66,9 @@ final class AttemptResultHandler {
    *
    * @param result the encoded result; empty unless the body returned
    */
-  void attemptEnded(
-      PendingTask entry, AttemptKey key, AttemptResult outcome, Timing timing, Payload result) {
-    if (entry.batch != null && outcome instanceof AttemptResult.Returned) {
+  void attemptEnded(AttemptKey key, AttemptResult outcome, Timing timing, Payload result) {
+    PendingTask entry = entries.get(key.task());
+    if (entry == null || (entry.batch != null && outcome instanceof AttemptResult.Returned)) {
       driver.countDropped(1);
       return;
     }
@@ -112,12 +117,16 @@ final class AttemptResultHandler {
 
   /** Handles results of elements of a batch; see {@link PendingTasks#elementsEnded}. */
   void elementsEnded(
-      PendingTask entry,
       AttemptKey key,
       Results results,
       Timing timing,
       boolean last,
       Consumer<Reply.Missing> onLostResults) {
+    PendingTask entry = entries.get(key.task());
+    if (entry == null) {
+      driver.countDropped(results.count());
+      return;
+    }
     synchronized (entry) {
       recordReply(entry, key, timing);
       TaskBatch batch = entry.batch;
@@ -170,7 +179,7 @@ final class AttemptResultHandler {
     TaskBatch batch = requireNonNull(entry.batch);
     Optional<AttemptResult> failed =
         batch.deferred().resultOf(key.number(), batch.pending().pendingIndexes());
-    failed.ifPresent(result -> attemptEnded(entry, key, result, timing, Payload.EMPTY));
+    failed.ifPresent(result -> attemptEnded(key, result, timing, Payload.EMPTY));
     return failed.isPresent();
   }
 
@@ -197,10 +206,33 @@ final class AttemptResultHandler {
     }
   }
 
+  /** Handles the reply of a node that does not have the attempt and has not sent its result. */
+  void attemptMissing(AttemptKey key) {
+    PendingTask entry = entries.get(key.task());
+    if (entry != null) {
+      synchronized (entry) {
+        entry.releaseCharge(key.number(), dependencies.outstanding());
+        driver.applyEvent(
+            entry, machine -> machine.attemptMissing(key.number(), key.incarnation()));
+      }
+    }
+  }
+
+  void progressReported(AttemptKey key, double fraction, String note, NodeId node) {
+    PendingTask entry = entries.get(key.task());
+    if (entry != null) {
+      entry.recordProgress(key, fraction, note, node);
+    }
+  }
+
   /** Handles work that a worker has returned. Returns the new batches that must be submitted. */
-  List<PendingTask> attemptRecalled(PendingTask entry, Reply.Recalled reply) {
+  List<PendingTask> attemptRecalled(Reply.Recalled reply) {
     AttemptKey key = reply.key();
     int kept = reply.kept();
+    PendingTask entry = entries.get(key.task());
+    if (entry == null) {
+      return List.of();
+    }
     synchronized (entry) {
       if (!entry.machine.accepts(key.number(), key.incarnation())) {
         return List.of();

@@ -5,6 +5,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
@@ -59,8 +60,8 @@ public final class PendingTasks {
   private final Dependencies dependencies;
   private final Map<TaskId, PendingTask> entries = new ConcurrentHashMap<>();
   private final TaskInspector inspector = new TaskInspector(entries.values());
-  private final CompletionExecutor completions =
-      new CompletionExecutor(Runtime.getRuntime().availableProcessors());
+  private final CompletionExecutor completions;
+  private final StateSession session;
   private final AttemptPlacer placer;
   private final DispatchQueue queue;
   private final Rebalancer rebalancer;
@@ -83,18 +84,26 @@ public final class PendingTasks {
 
   /** Creates an engine's set of tasks that reports to this registry. */
   public PendingTasks(Dependencies dependencies, Metrics registry) {
+    this(dependencies, registry, new StateSession());
+  }
+
+  /** Creates an engine's set of tasks that see the writes of this session. */
+  public PendingTasks(Dependencies dependencies, Metrics registry, StateSession session) {
     long now = System.nanoTime();
     var limits = dependencies.settings().submission();
     this.dependencies = dependencies;
+    this.session = session;
+    this.completions = new CompletionExecutor(Runtime.getRuntime().availableProcessors(), session);
     this.placer = new AttemptPlacer(dependencies);
     this.inFlight = new InFlightLimiter(limits, completions, now);
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
     this.queue = new DispatchQueue(dependencies.costs());
     this.rebalancer = new Rebalancer(dependencies, placer);
     this.heapWarnings = new HeapWarnings(dependencies.views());
-    this.driver = new TaskDriver(dependencies, placer, queue, hedges, inspector, this::forgetEnded);
+    this.driver =
+        new TaskDriver(dependencies, placer, queue, hedges, inspector, session, this::forgetEnded);
     this.sweeper = new TaskSweeper(entries.values(), driver, placer);
-    this.results = new AttemptResultHandler(dependencies, driver, waits, placer);
+    this.results = new AttemptResultHandler(dependencies, entries, driver, waits, placer);
     this.metrics = new TaskMetrics(registry, this::tasksOut);
   }
 
@@ -102,6 +111,11 @@ public final class PendingTasks {
     if (entries.remove(entry.id) != null) {
       inFlight.release(entry.task);
     }
+  }
+
+  /** Returns the writes to replicated state that tasks and their submitters must see. */
+  public StateSession session() {
+    return session;
   }
 
   /** Returns the executor on which tasks are completed. */
@@ -351,12 +365,7 @@ public final class PendingTasks {
    * @param result the encoded result; empty unless the body returned
    */
   public void attemptEnded(AttemptKey key, AttemptResult outcome, Timing timing, Payload result) {
-    PendingTask entry = entries.get(key.task());
-    if (entry == null) {
-      driver.countDropped(1);
-    } else {
-      results.attemptEnded(entry, key, outcome, timing, result);
-    }
+    results.attemptEnded(key, outcome, timing, result);
   }
 
   /**
@@ -372,32 +381,17 @@ public final class PendingTasks {
       Timing timing,
       boolean last,
       Consumer<Reply.Missing> onLostResults) {
-    PendingTask entry = entries.get(key.task());
-    if (entry == null) {
-      driver.countDropped(elements.count());
-    } else {
-      results.elementsEnded(entry, key, elements, timing, last, onLostResults);
-    }
+    results.elementsEnded(key, elements, timing, last, onLostResults);
   }
 
   /** Handles the reply of a node that does not have the attempt and has not sent its result. */
   public void attemptMissing(AttemptKey key) {
-    PendingTask entry = entries.get(key.task());
-    if (entry != null) {
-      synchronized (entry) {
-        entry.releaseCharge(key.number(), dependencies.outstanding());
-        driver.applyEvent(
-            entry, machine -> machine.attemptMissing(key.number(), key.incarnation()));
-      }
-    }
+    results.attemptMissing(key);
   }
 
   /** Handles work that a worker has returned without starting it. */
   public void attemptRecalled(Reply.Recalled reply) {
-    PendingTask entry = entries.get(reply.key().task());
-    if (entry != null) {
-      results.attemptRecalled(entry, reply).forEach(this::submit);
-    }
+    results.attemptRecalled(reply).forEach(this::submit);
   }
 
   /** Handles a worker's report of its capacity. Called by the thread that sweeps. */
@@ -463,10 +457,7 @@ public final class PendingTasks {
 
   /** Handles a progress report. */
   public void progressReported(AttemptKey key, double fraction, String note, NodeId node) {
-    PendingTask entry = entries.get(key.task());
-    if (entry != null) {
-      entry.recordProgress(key, fraction, note, node);
-    }
+    results.progressReported(key, fraction, note, node);
   }
 
   /** Handles deadlines, retries and hedges that are due, and asks for attempts that may be lost. */

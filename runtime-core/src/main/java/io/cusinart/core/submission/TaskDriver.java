@@ -4,6 +4,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
@@ -40,6 +41,7 @@ final class TaskDriver {
   private final HedgingPolicy hedges;
   private final DeadlineAdmission deadlines;
   private final TaskInspector inspector;
+  private final StateSession session;
   private final Consumer<PendingTask> onEnd;
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong redispatched = new AtomicLong();
@@ -56,6 +58,7 @@ final class TaskDriver {
       DispatchQueue queue,
       HedgingPolicy hedges,
       TaskInspector inspector,
+      StateSession session,
       Consumer<PendingTask> onEnd) {
     this.dependencies = dependencies;
     this.placer = placer;
@@ -63,6 +66,7 @@ final class TaskDriver {
     this.hedges = hedges;
     this.deadlines = new DeadlineAdmission(dependencies.costs());
     this.inspector = inspector;
+    this.session = session;
     this.onEnd = onEnd;
   }
 
@@ -317,7 +321,7 @@ final class TaskDriver {
     }
     Origin origin;
     try {
-      origin = entry.originFor(chosen.node());
+      origin = Origin.withWrites(entry.originFor(chosen.node()), session.token());
     } catch (RuntimeFailure.Invalid tooLarge) {
       applyEvent(entry, machine -> machine.inputFailed(tooLarge));
       return;
