@@ -25,6 +25,7 @@ final class DatasetFaultsIT {
   @RegisterExtension
   static final ProcessClusterExtension CLUSTER =
       ClusterExtension.processes(3)
+          .withThinClient()
           .withJvmArgs("-Xmx256m")
           .withSetting("cusinart.execution.cpu-threads", "1");
 

@@ -7,6 +7,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.testkit.nodes.Repeated;
 import io.cusinart.testkit.nodes.Shared;
+import io.cusinart.testkit.process.FreePorts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,8 +138,11 @@ final class ChannelFaultsIT {
 
   // Fails if silence does not close a channel: the node would be sent tasks and never reply.
   @Test
-  void frozenChannelIsClosedAndItsTasksTravelAsActorMessages() throws Exception {
-    try (ChannelScenario scenario = scenario()) {
+  void frozenChannelOfAMemberIsClosedAndItsTasksTravelAsActorMessages() throws Exception {
+    var member = new ArrayList<>(SETTINGS);
+    member.add("node.port=" + FreePorts.pick(1).getFirst());
+    var budget = new RetryBudget(System.nanoTime());
+    try (var scenario = new ChannelScenario(trace, cluster.workers(), member, budget, SHALLOW)) {
       long relayed = scenario.incarnation(RELAYED);
       assertThat(scenario.fetch(MEGABYTE, RELAYED, Duration.ofSeconds(5)))
           .as("a result that needs a channel")
@@ -156,6 +160,28 @@ final class ChannelFaultsIT {
           () ->
               scenario.fetch(MEGABYTE, RELAYED, Duration.ofSeconds(1))
                   instanceof Outcome.Completed);
+      scenario.finish();
+      verifyStillAMember(scenario, relayed);
+    }
+  }
+
+  @Test
+  void frozenChannelOfAThinClientIsClosedAndItsTasksCompleteElsewhere() throws Exception {
+    try (ChannelScenario scenario = scenario()) {
+      long relayed = scenario.incarnation(RELAYED);
+      scenario.awaitMoreOn(relayed, 20);
+
+      trace.event("frozen");
+      cluster.relay().freeze();
+      try {
+        int out = scenario.load().given();
+        scenario.await("all that was out is completed", () -> scenario.load().open(out).isEmpty());
+        assertThat(scenario.load().movedFrom(relayed)).as("jobs moved").isPositive();
+      } finally {
+        cluster.relay().thaw();
+      }
+
+      scenario.awaitMoreOn(relayed, 100);
       scenario.finish();
       verifyStillAMember(scenario, relayed);
     }

@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 
-/** A client in this JVM that keeps tasks open on {@link Workers}. Not thread-safe. */
+/**
+ * A client in this JVM that keeps tasks open on {@link Workers}. It is thin, unless its settings
+ * give it a fixed port. Not thread-safe.
+ */
 final class ChannelScenario implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

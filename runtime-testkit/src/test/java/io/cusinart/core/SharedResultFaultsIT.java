@@ -44,7 +44,9 @@ final class SharedResultFaultsIT {
 
   @RegisterExtension
   static final ProcessClusterExtension CLUSTER =
-      ClusterExtension.processes(3).withSetting("cusinart.execution.cpu-threads", "1");
+      ClusterExtension.processes(3)
+          .withThinClient()
+          .withSetting("cusinart.execution.cpu-threads", "1");
 
   private final ExecutionEngine engine = CLUSTER.engine();
 

@@ -127,20 +127,25 @@ public final class RunningNode implements AutoCloseable {
 
   /** Starts a client that keeps the name in its settings, unless another node has it. */
   public static RunningNode connectAs(NodeSettings named) {
-    return start(
-        NodeSetup.ofClient(ClientSettings.ofNamed(named), Extensions.NONE, NodeHooks.NONE));
+    return start(setupOf(named.asClient()));
   }
 
   /** Starts a node with another task state machine. For tests. */
   public static RunningNode start(
       NodeSettings settings, Function<Options, TaskStateMachine> stateMachines) {
-    return start(
-        NodeSetup.of(settings, Extensions.NONE, NodeHooks.NONE).withStateMachines(stateMachines));
+    return start(setupOf(settings).withStateMachines(stateMachines));
   }
 
   /** Starts a node with another budget for moving attempts away from suspected nodes. For tests. */
   public static RunningNode start(NodeSettings settings, RetryBudget budget) {
-    return start(NodeSetup.of(settings, Extensions.NONE, NodeHooks.NONE).withBudget(budget));
+    return start(setupOf(settings).withBudget(budget));
+  }
+
+  /** A client is thin if its settings and its cluster allow that. */
+  private static NodeSetup setupOf(NodeSettings named) {
+    return named.worker()
+        ? NodeSetup.of(named, Extensions.NONE, NodeHooks.NONE)
+        : NodeSetup.ofClient(ClientSettings.ofNamed(named), Extensions.NONE, NodeHooks.NONE);
   }
 
   private static RunningNode start(NodeSetup setup) {

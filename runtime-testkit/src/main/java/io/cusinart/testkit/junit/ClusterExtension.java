@@ -71,7 +71,7 @@ public abstract sealed class ClusterExtension
    * a client in the JVM of the test. All connections between them lead through relays. Linux only.
    */
   public static ProcessClusterExtension processes(int workers) {
-    return new ProcessClusterExtension(workers, Map.of(), List.of(), false);
+    return new ProcessClusterExtension(workers, Map.of(), List.of(), false, false);
   }
 
   /**

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +49,17 @@ public final class ProcessClusterExtension extends ClusterExtension {
   private final Map<String, String> overrides;
   private final List<String> jvmArgs;
   private final boolean withData;
+  private final boolean thinClient;
   private volatile @Nullable Running running;
 
   private record Running(WorkerProcesses processes, Cusinart client) {}
 
   ProcessClusterExtension(
-      int count, Map<String, String> overrides, List<String> jvmArgs, boolean withData) {
+      int count,
+      Map<String, String> overrides,
+      List<String> jvmArgs,
+      boolean withData,
+      boolean thinClient) {
     if (count < 1 || count > MOST) {
       throw new IllegalArgumentException(
           "the number of workers must be 1 to %d but is %d".formatted(MOST, count));
@@ -62,13 +68,14 @@ public final class ProcessClusterExtension extends ClusterExtension {
     this.overrides = Map.copyOf(overrides);
     this.jvmArgs = List.copyOf(jvmArgs);
     this.withData = withData;
+    this.thinClient = thinClient;
   }
 
   /** Returns a cluster whose nodes have this setting, such as {@code cusinart.health.failures}. */
   public ProcessClusterExtension withSetting(String key, String value) {
     var more = new HashMap<>(overrides);
     more.put(key, value);
-    return new ProcessClusterExtension(count, more, jvmArgs, withData);
+    return new ProcessClusterExtension(count, more, jvmArgs, withData, thinClient);
   }
 
   /**
@@ -78,7 +85,7 @@ public final class ProcessClusterExtension extends ClusterExtension {
   public ProcessClusterExtension withJvmArgs(String... args) {
     var more = new ArrayList<>(jvmArgs);
     more.addAll(List.of(args));
-    return new ProcessClusterExtension(count, overrides, more, withData);
+    return new ProcessClusterExtension(count, overrides, more, withData, thinClient);
   }
 
   /**
@@ -97,7 +104,16 @@ public final class ProcessClusterExtension extends ClusterExtension {
    * are deleted with the cluster.
    */
   public ProcessClusterExtension withData() {
-    return new ProcessClusterExtension(count, overrides, jvmArgs, true);
+    return new ProcessClusterExtension(count, overrides, jvmArgs, true, thinClient);
+  }
+
+  /**
+   * Returns a cluster whose client is thin, like that of {@link Cusinart#connect()}, instead of a
+   * member. Its node's name has a random suffix, but faults still refer to it as {@link #CLIENT}.
+   * If it is cut from one worker, it reaches that worker through another one.
+   */
+  public ProcessClusterExtension withThinClient() {
+    return new ProcessClusterExtension(count, overrides, jvmArgs, withData, true);
   }
 
   /** Returns the names of the workers, including those that have crashed. */
@@ -261,18 +277,22 @@ public final class ProcessClusterExtension extends ClusterExtension {
     NodeSettings client =
         settings()
             .withName(CLIENT)
-            .withPort(ports.node())
             .withSeeds(processes.workers().stream().map(processes::address).toList())
             .asClient();
+    if (thinClient) {
+      return Cusinart.connect(client.withPort(0));
+    }
     var kernel = client.kernel();
     return Cusinart.start(
-        client.withKernel(
-            kernel.withTransport(
-                kernel
-                    .transport()
-                    .withActorPort(ports.actors())
-                    .withAdvertisedActorPort(ports.actorsRelay())
-                    .withAdvertisedPort(ports.nodeRelay()))));
+        client
+            .withPort(ports.node())
+            .withKernel(
+                kernel.withTransport(
+                    kernel
+                        .transport()
+                        .withActorPort(ports.actors())
+                        .withAdvertisedActorPort(ports.actorsRelay())
+                        .withAdvertisedPort(ports.nodeRelay()))));
   }
 
   @Override
@@ -302,12 +322,17 @@ public final class ProcessClusterExtension extends ClusterExtension {
 
   @Override
   Map<String, NodeDirectory> views() {
-    return Map.of(CLIENT, running().client().nodes());
+    Cusinart client = running().client();
+    return Map.of(client.self().id().value(), client.nodes());
   }
 
   @Override
   Map<String, String> addresses() {
-    return running().processes().addresses();
+    var addresses = new TreeMap<>(running().processes().addresses());
+    if (thinClient) {
+      addresses.remove(CLIENT);
+    }
+    return addresses;
   }
 
   @Override
