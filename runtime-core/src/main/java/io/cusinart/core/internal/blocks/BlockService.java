@@ -17,6 +17,7 @@ import io.cusinart.core.internal.handles.UnstorableResult;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PeerId;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockService implements InputLoader {
 
+  private static final String HEALTH_CHECK = "spill";
   private static final long MIN_FREE_DISK_BYTES = 1L << 30;
   private static final long RECENT_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -129,6 +131,20 @@ public final class BlockService implements InputLoader {
             .register(
                 BlockUsage.SERVICE,
                 new BlockUsageCommand(kernel.membership(), server.client(), this::usage));
+  }
+
+  /** Adds the health check of a worker. It only warns, because most tasks need no disk. */
+  public void addHealthCheck() {
+    var _ =
+        kernel.addHealthCheck(
+            HEALTH_CHECK, () -> files.findProblem(System.nanoTime()).map(BlockService::issueOf));
+  }
+
+  private static HealthIssue issueOf(String problem) {
+    return HealthIssue.warns(
+        HEALTH_CHECK,
+        "shuffles and shared results cannot be written to disk: %s; free some space, or check %s"
+            .formatted(problem, BlockSettings.MAX_DISK));
   }
 
   private void giveWay() {

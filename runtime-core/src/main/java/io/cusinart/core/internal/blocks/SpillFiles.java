@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +33,18 @@ final class SpillFiles {
   private static final Logger LOG = LoggerFactory.getLogger(SpillFiles.class);
   private static final int BUFFER_BYTES = 64 * 1_024;
 
+  /** The time for which a failed write is reported, unless a later one succeeds. */
+  static final Duration FAILURE_LASTS = Duration.ofSeconds(30);
+
   private final Optional<Path> configured;
   private final long maxBytes;
   private final long minFreeBytes;
   private @Nullable Path directory;
+
+  /** Null unless the latest write has failed. */
+  private volatile @Nullable FailedWrite lastFailure;
+
+  private record FailedWrite(String reason, long nanos) {}
 
   /**
    * Deletes the files that an earlier process has left.
@@ -70,7 +79,17 @@ final class SpillFiles {
    */
   void append(StoredValue value, List<Chunk> chunks, long offset, long totalBytes)
       throws IOException {
-    requireRoom(totalBytes, chunks.stream().mapToLong(chunk -> chunk.length).sum());
+    try {
+      requireRoom(totalBytes, chunks.stream().mapToLong(chunk -> chunk.length).sum());
+      write(value, chunks, offset);
+      lastFailure = null;
+    } catch (IOException failed) {
+      lastFailure = new FailedWrite(String.valueOf(failed.getMessage()), System.nanoTime());
+      throw failed;
+    }
+  }
+
+  private void write(StoredValue value, List<Chunk> chunks, long offset) throws IOException {
     try (var file = new RandomAccessFile(fileOf(value), "rw")) {
       file.seek(offset);
       var out = new BufferedOutputStream(new FileOutputStream(file.getFD()), BUFFER_BYTES);
@@ -90,13 +109,29 @@ final class SpillFiles {
     if (totalBytes + moreBytes > maxBytes) {
       throw new IOException("they would take more than %s bytes there".formatted(maxBytes));
     }
-    Path place = Files.createDirectories(directory());
+    requireFreeSpace(Files.createDirectories(directory()), moreBytes);
+  }
+
+  private void requireFreeSpace(Path place, long moreBytes) throws IOException {
     long free = DiskSpace.at(place).map(DiskSpace::usable).orElse(Long.MAX_VALUE);
     if (free - moreBytes < minFreeBytes) {
       throw new IOException(
           "%s has %s MiB free, and %s MiB must stay free"
               .formatted(place, free >> 20, minFreeBytes >> 20));
     }
+  }
+
+  /** Returns the reason why results cannot be written now, if any. Creates no file. May block. */
+  Optional<String> findProblem(long nowNanos) {
+    try {
+      requireFreeSpace(
+          configured.map(Path::getParent).orElse(Path.of(System.getProperty("java.io.tmpdir"))), 0);
+    } catch (IOException full) {
+      return Optional.of(String.valueOf(full.getMessage()));
+    }
+    return Optional.ofNullable(lastFailure)
+        .filter(last -> nowNanos - last.nanos() < FAILURE_LASTS.toNanos())
+        .map(FailedWrite::reason);
   }
 
   static int checksumOf(Payload bytes) {
