@@ -8,6 +8,7 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.ComputationCopier;
 import io.cusinart.api.internal.ComputationCopier.Lease;
 import io.cusinart.api.internal.Concatenation;
+import io.cusinart.api.internal.Recomputable;
 import io.cusinart.dataflow.Dataset.PartitionFunction;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ record Stage<R>(
     DistributedComputation<Object, Stream<Object>> reader,
     List<PartitionFunction<Object, Stream<Object>>> steps,
     PartitionFunction<Object, R> sink)
-    implements DistributedComputation<Partition, R>, NamedComputation {
+    implements DistributedComputation<Partition, R>, NamedComputation, Recomputable {
 
   @Override
   @SuppressWarnings("unchecked") // A copy has the class of the original.

@@ -3,6 +3,7 @@ package io.cusinart.core.routing;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.faults.NodeFaults;
 import io.cusinart.core.task.AttemptResult;
 import java.time.Duration;
 import java.util.regex.Matcher;
@@ -26,7 +27,8 @@ final class UnusableReplies {
     Matcher missing = MISSING_RUNTIME_CLASS.matcher(message);
     if (!missing.lookingAt()) {
       return new AttemptResult.Failed(
-          new RuntimeFailure.Invalid("on node " + worker + ": " + message));
+          new RuntimeFailure.Invalid("on node " + worker + ": " + message),
+          NodeFaults.isNamedBy(message) ? NodeFaults.RETRY_NANOS : 0);
     }
     String detail =
         "node %s: its version of Cusinart lacks the class %s; upgrade the node"

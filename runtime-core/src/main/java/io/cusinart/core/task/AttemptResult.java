@@ -4,6 +4,7 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.faults.NodeFaults;
 import java.time.Duration;
 
 /** The result of one attempt as its node reported it. Immutable. */
@@ -41,11 +42,22 @@ public sealed interface AttemptResult {
       this(cause, 0);
     }
 
+    /** Returns whether the node may have caused the failure, so that another one should try. */
+    public boolean mayBeNodeFault() {
+      return retryAfterNanos == NodeFaults.RETRY_NANOS;
+    }
+
+    /** Returns whether the retry of a task with these options needs a node that has not failed. */
+    boolean needsOtherNode(Options options) {
+      return mayBeNodeFault()
+          && !(options.retryFailures() && cause instanceof RuntimeFailure.ComputationFailed);
+    }
+
     /** Returns whether a task with these options is retried, if it has an attempt left. */
     boolean isRetriedWith(Options options) {
       return (options.retryFailures() || retryAfterNanos > 0)
           && options.delivery() instanceof Delivery.AtLeastOnce
-          && cause instanceof RuntimeFailure.ComputationFailed;
+          && (cause instanceof RuntimeFailure.ComputationFailed || mayBeNodeFault());
     }
   }
 

@@ -26,8 +26,10 @@ final class Attempts {
   private final PoisonTaskGuard poisonGuard = new PoisonTaskGuard();
   private NodeRefusals refusals = NodeRefusals.NONE;
 
-  /** The incarnations on which an attempt has failed because they lack a service. */
-  private Set<Long> withoutService = Set.of();
+  /** The incarnations on which an attempt has failed for a reason of their own. */
+  private Set<Long> unsuitable = Set.of();
+
+  private int uncounted;
 
   private int sent;
   private int failures;
@@ -98,31 +100,32 @@ final class Attempts {
 
   /** Records that a node lacks a service of the task. Its attempt does not count to the limit. */
   void recordMissingService(long incarnation) {
-    var more = new HashSet<>(withoutService);
+    uncounted += unsuitable.contains(incarnation) ? 0 : 1;
+    recordUnsuitable(incarnation);
+  }
+
+  /** Records that a node must get no further attempt. */
+  void recordUnsuitable(long incarnation) {
+    var more = new HashSet<>(unsuitable);
     more.add(incarnation);
-    withoutService = more;
+    unsuitable = more;
   }
 
-  /** Returns whether a node has lacked a service of the task. */
-  boolean lacksService(long incarnation) {
-    return withoutService.contains(incarnation);
-  }
-
-  /** Returns whether any node has lacked a service of the task. */
-  boolean seeksService() {
-    return !withoutService.isEmpty();
+  /** Returns whether any node has proved unsuitable for the task. */
+  boolean seeksSuitableNode() {
+    return !unsuitable.isEmpty();
   }
 
   /**
-   * Returns the incarnations that the next attempt avoids. While a service is sought, a node whose
-   * attempt has ended for another reason is not avoided, since it may be the only one that has it.
+   * Returns the incarnations that the next attempt avoids. Once a node is unsuitable, a node whose
+   * attempt has ended for another reason is not avoided, since it may be the only suitable one.
    */
   Set<Long> toAvoid() {
     // A node that has refused the task keeps its attempt for as long as the refusal counts.
     return all.stream()
         .filter(a ->
-            !seeksService()
-                || lacksService(a.incarnation())
+            !seeksSuitableNode()
+                || unsuitable.contains(a.incarnation())
                 || a.outstanding()
                 || a.end() == End.REFUSED)
         .map(Attempt::incarnation)
@@ -247,7 +250,7 @@ final class Attempts {
 
   /** Returns whether one more attempt stays within these limits. */
   boolean allowAnother(int maxAttempts, int maxNodeDeaths) {
-    return startedOrLost() - withoutService.size() < maxAttempts
+    return startedOrLost() - uncounted < maxAttempts
         && !poisonGuard.isConvicted()
         && poisonGuard.countPossibleDeaths(outstanding()) < maxNodeDeaths;
   }

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *       moved to another node as soon as its node is suspected.
  *   <li>A failed task is retried only if its body threw, and the failure is transient or the
  *       options say so, and only after a {@link TaskAction.Pause} unless a service was missing. A
- *       task that cannot be decoded or whose result cannot be sent would fail again.
+ *       task that cannot be decoded or whose result cannot be sent would fail again. The exception
+ *       is a failure that the node may have caused: it is retried at once, on another node only.
  *   <li>There is at most one hedge, on a node that has not had the task, and only while exactly one
  *       attempt is outstanding and its node is trusted.
  *   <li>A task is not started again after {@value #MAX_NODE_DEATHS} nodes have died while running
@@ -98,8 +99,8 @@ public class TaskStateMachine {
       if (attempts.incarnations().contains(incarnation)) {
         return new TaskAction.Wait();
       }
-    } else if (attempts.seeksService() && attempts.toAvoid().contains(incarnation)) {
-      return onNoNodeWithService();
+    } else if (attempts.seeksSuitableNode() && attempts.toAvoid().contains(incarnation)) {
+      return onNoSuitableNode();
     } else if (refusals.soonest() != null && refusals.nodes().contains(incarnation)) {
       return rejectOrWait(refusals.soonest());
     }
@@ -109,7 +110,7 @@ public class TaskStateMachine {
   }
 
   /** Ends a task that all nodes have tried, unless one is only busy or may still reply. */
-  private TaskAction onNoNodeWithService() {
+  private TaskAction onNoSuitableNode() {
     if (attempts.outstanding().isEmpty() && !attempts.refusals().areTemporary()) {
       return end(attempts.exhausted(maxNodeDeaths()));
     }
@@ -254,6 +255,10 @@ public class TaskStateMachine {
     int failures = attempts.keepFailure(failed.cause());
     if (failed.missingService() && maxAttempts() > 1) {
       attempts.recordMissingService(incarnation);
+      return continueTask();
+    }
+    if (failed.needsOtherNode(options)) {
+      attempts.recordUnsuitable(incarnation);
       return continueTask();
     }
     if (!attempts.open().isEmpty() || !mayStart()) {

@@ -5,6 +5,7 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.JobOptions;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.internal.InputNames;
+import io.cusinart.api.internal.Recomputable;
 import io.cusinart.api.internal.TunableReader;
 import io.cusinart.files.CsvRecord;
 import io.cusinart.files.ObjectStore;
@@ -87,7 +88,8 @@ public final class PackedInputs {
     return SplitText.of(task.service(ObjectStore.class), split);
   }
 
-  private record Scan(CsvDialect dialect) implements DistributedComputation<Split, CsvScan> {
+  private record Scan(CsvDialect dialect)
+      implements DistributedComputation<Split, CsvScan>, Recomputable {
     @Override
     public CsvScan execute(Split split, TaskContext task) {
       return textOf(split, task).scan(dialect);
