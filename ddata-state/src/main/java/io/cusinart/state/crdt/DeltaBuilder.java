@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Collects the changes of one update to a bucket as a delta: a small bucket with the new writes,
@@ -57,7 +58,8 @@ public final class DeltaBuilder {
     return author;
   }
 
-  private boolean isOwn(Dot dot) {
+  /** Returns whether the current run of this replica has created a dot. */
+  public boolean isOwn(Dot dot) {
     return dot.replica() == author.replica() && dot.number() > author.floor();
   }
 
@@ -109,10 +111,21 @@ public final class DeltaBuilder {
 
   /** Writes a value that replaces these writes and keeps all others under the key. */
   public void put(EntryKey key, EncodedValue value, List<Write> replaced) {
+    put(
+        key,
+        new Written(value, author.nowMillis(), author.node(), author.expiresAtMillis()),
+        replaced);
+  }
+
+  /** Writes a value with its own time and node, which replaces all writes under the key. */
+  public void put(EntryKey key, Written written) {
+    put(key, written, writesAt(key));
+  }
+
+  private void put(EntryKey key, Written written, List<Write> replaced) {
     var writes = new ArrayList<>(writesAt(key));
     writes.removeAll(replaced);
     replaced.forEach(each -> context = context.with(each.dot()));
-    var written = new Written(value, author.nowMillis(), author.node(), author.expiresAtMillis());
     writes.add(new Write(nextDot(), written));
     changed.put(key, writes);
   }
@@ -152,7 +165,8 @@ public final class DeltaBuilder {
     }
   }
 
-  private void declare(EntryKey name, long expiresAtMillis) {
+  /** Records the kind of a name until a time; 0 means until the name is deleted. */
+  public void declare(EntryKey name, long expiresAtMillis) {
     EntryKey at = Declaration.keyOf(name.name());
     List<Write> known = declarations(at, name.kind());
     if (known.stream().noneMatch(each -> Declaration.lasts(each, expiresAtMillis))) {
@@ -209,14 +223,21 @@ public final class DeltaBuilder {
    * own later.
    */
   public void remove(EntryKey key) {
-    if (Declaration.isDeclaration(key)) {
-      removeWrites(key, writesAt(key));
-      return;
-    }
+    remove(key, _ -> true);
+  }
+
+  /** Like {@link #remove(EntryKey)}, but only for the writes whose dots match. */
+  public void remove(EntryKey key, Predicate<Dot> which) {
     var left = new ArrayList<Write>();
     for (Write write : writesAt(key)) {
+      if (!which.test(write.dot())) {
+        left.add(write);
+        continue;
+      }
       context = context.with(write.dot());
-      if (write.content() instanceof Count count && !isOwn(write.dot())) {
+      if (write.content() instanceof Count count
+          && !isOwn(write.dot())
+          && !Declaration.isDeclaration(key)) {
         left.add(new Write(write.dot(), count.deleted()));
       }
     }
