@@ -184,6 +184,11 @@ public class TaskStateMachine {
     return attempts.poisonGuard();
   }
 
+  /** Returns whether a node has died, or seems to have died, while it ran this task. */
+  public final boolean mayHaveKilledNode() {
+    return !attempts.isEmpty() && blame().countPossibleDeaths(attempts.outstanding()) > 0;
+  }
+
   /** Places a waiting task again, after a change of the cluster or some time. */
   public final TaskAction retryPlacement() {
     return parked && !hasEnded() && cancelledBy == null ? dispatch() : new TaskAction.Wait();
