@@ -82,13 +82,18 @@ public record DotStore(List<Write> writes) {
    *     there
    */
   DotStore without(CausalContext otherContext) {
-    int kept = 0;
-    for (Write write : writes) {
-      kept += otherContext.contains(write.dot()) ? 0 : 1;
-    }
-    return kept == writes.size()
+    return countIn(otherContext) == 0
         ? this
         : new DotStore(writes.stream().filter(each -> !otherContext.contains(each.dot())).toList());
+  }
+
+  /** Returns the number of writes whose dots are in a context. */
+  int countIn(CausalContext context) {
+    int count = 0;
+    for (int i = 0; i < writes.size(); i++) {
+      count += context.contains(writes.get(i).dot()) ? 1 : 0;
+    }
+    return count;
   }
 
   /** Returns the writes that are missing in {@code other} or have different content there. */

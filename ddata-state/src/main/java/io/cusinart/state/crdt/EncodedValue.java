@@ -15,8 +15,8 @@ public final class EncodedValue implements Comparable<EncodedValue> {
 
   private final byte[] array;
 
-  /** Hash code of the decoded object, computed on first use; 0 if not yet computed. */
-  private int objectHash;
+  /** The build that last decoded the object, and its hash code there; 0 if not yet computed. */
+  private volatile long objectHash;
 
   /** Creates a value that uses the array without copying it. */
   public EncodedValue(byte[] array) {
@@ -33,18 +33,25 @@ public final class EncodedValue implements Comparable<EncodedValue> {
     return array.length;
   }
 
+  /** Like {@link #objectHash(int, Function)}, for a JVM with one build. */
+  public int objectHash(Function<EncodedValue, Object> decoder) {
+    return objectHash(0, decoder);
+  }
+
   /**
-   * Returns the hash code of the decoded object. Only the first call decodes it.
+   * Returns the hash code of the decoded object. Only the first call of a build decodes it.
    *
+   * @param build identifies the decoder's classes, since the hash code of an enum constant differs
+   *     between class loaders
    * @param decoder decodes the object
    */
-  public int objectHash(Function<EncodedValue, Object> decoder) {
-    int known = objectHash;
-    if (known == 0) {
-      known = hashOf(decoder.apply(this));
+  public int objectHash(int build, Function<EncodedValue, Object> decoder) {
+    long known = objectHash;
+    if (known == 0 || (int) (known >>> 32) != build) {
+      known = (long) build << 32 | Integer.toUnsignedLong(hashOf(decoder.apply(this)));
       objectHash = known;
     }
-    return known;
+    return (int) known;
   }
 
   /** Returns the hash code of an object as {@link #objectHash} does: never 0. */

@@ -1,5 +1,7 @@
 package io.cusinart.state.crdt;
 
+import java.util.List;
+
 /**
  * The key of an entry in a bucket: the name of a replicated value and, for a set or map, an
  * element. The order keeps the keys of a name together. Immutable.
@@ -9,6 +11,9 @@ package io.cusinart.state.crdt;
  * @param field the encoded set element or map key; empty for other kinds
  */
 public record EntryKey(String name, int kind, EncodedValue field) implements Comparable<EntryKey> {
+
+  private static final int SET = 3;
+  private static final int MAP = 4;
 
   /** Creates the key of a name without a field. It precedes those with fields. */
   public EntryKey(String name, int kind) {
@@ -23,6 +28,25 @@ public record EntryKey(String name, int kind, EncodedValue field) implements Com
   /** Returns whether both keys belong to the same replicated value. */
   public boolean hasSameNameAndKind(EntryKey other) {
     return kind == other.kind && name.equals(other.name);
+  }
+
+  /** Returns the keys of a set and of a map with this name. */
+  public static List<EntryKey> collectionsNamed(String name) {
+    return List.of(new EntryKey(name, SET), new EntryKey(name, MAP));
+  }
+
+  /** Returns true if the key belongs to a set or a map. */
+  public boolean isOfCollection() {
+    return kind == SET || kind == MAP;
+  }
+
+  /**
+   * Returns the key whose {@link Declaration} marks this collection as spread over all buckets. Its
+   * kind is negative, so that it wins on a worker of an earlier release, which then refuses the
+   * name instead of returning a part of the collection.
+   */
+  public EntryKey spreadMark() {
+    return new EntryKey(name, -kind);
   }
 
   /** Returns the length of the name in UTF-8. */

@@ -66,7 +66,21 @@ final class LawsTest {
         .as("a delta completes a replica with gaps")
         .isEqualTo(all);
     assertThat(all.deltaSince(all)).as("no delta between equal buckets").isEqualTo(Bucket.EMPTY);
+    checkSmallJoins(a, history.deltas);
     assertThat(History.actual(all)).as("nothing lost or resurrected").isEqualTo(history.expected());
+  }
+
+  /** The join of a small delta reads only some entries, and derives the sizes of its result. */
+  private static void checkSmallJoins(Bucket first, List<Bucket> deltas) {
+    Bucket bucket = first;
+    for (Bucket delta : deltas) {
+      Bucket expected = BucketJoin.join(bucket, delta);
+      bucket = bucket.join(delta);
+      assertThat(bucket).isEqualTo(expected);
+      assertThat(bucket.bytes()).isEqualTo(expected.bytes());
+      assertThat(bucket.memoryBytes()).isEqualTo(expected.memoryBytes());
+      assertThat(bucket.tags()).isEqualTo(expected.tags());
+    }
   }
 
   /** Joins deltas in random order, some twice, some grouped first. */
