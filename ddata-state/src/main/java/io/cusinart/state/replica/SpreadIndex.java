@@ -1,0 +1,106 @@
+package io.cusinart.state.replica;
+
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.EntryKey;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The buckets that hold the parts of each spread set or map in a replica. Thread-safe.
+ *
+ * <p>The index follows the entries, and not only the mark in the home bucket, because an element
+ * may arrive before the mark, or survive a concurrent deletion that removes the mark.
+ */
+public final class SpreadIndex {
+
+  /** The number of buckets over which a collection is spread. */
+  public static final int PARTS = BucketId.COUNT;
+
+  private static final BitSet NO_PARTS = new BitSet();
+
+  /** By the ordinal of the home bucket. A bit set is never changed once it is in a map. */
+  private final List<Map<EntryKey, BitSet>> byHome =
+      Stream.<Map<EntryKey, BitSet>>generate(ConcurrentHashMap::new).limit(2 * PARTS).toList();
+
+  /** The indexed version of each bucket. Each is guarded by the lock of its slot. */
+  private final Bucket[] indexed = new Bucket[2 * PARTS];
+
+  private final Set<Integer> reported = ConcurrentHashMap.newKeySet();
+  private final IntConsumer partChanged;
+
+  /**
+   * Creates an empty index.
+   *
+   * @param partChanged receives the ordinal of the home bucket when a collection has changed in
+   *     another bucket; must not block
+   */
+  SpreadIndex(IntConsumer partChanged) {
+    this.partChanged = partChanged;
+    Arrays.fill(indexed, Bucket.EMPTY);
+  }
+
+  /** Returns the index of the bucket for the elements with this hash. Must never change. */
+  public static int partOf(int home, int elementHash) {
+    return (home + (elementHash >>> 22)) % PARTS;
+  }
+
+  /** Indexes the next version of a bucket. Must be called with its slot locked. */
+  void onChanged(int ordinal, Bucket bucket) {
+    Bucket before = indexed[ordinal];
+    indexed[ordinal] = bucket;
+    bucket.forEachCollectionChangedSince(before, name -> index(ordinal, bucket, name));
+  }
+
+  private void index(int ordinal, Bucket bucket, EntryKey name) {
+    BucketId id = BucketId.ofOrdinal(ordinal);
+    int home = BucketId.of(name.name(), id.durable()).ordinal();
+    boolean holds = home == ordinal ? bucket.isMarkedAsSpread(name) : bucket.containsName(name);
+    Map<EntryKey, BitSet> names = byHome.get(home);
+    if (names.getOrDefault(name, NO_PARTS).get(id.index()) != holds) {
+      names.compute(
+          name,
+          (_, before) -> {
+            BitSet parts =
+                before == null ? new BitSet(PARTS) : BitSet.valueOf(before.toLongArray());
+            parts.set(id.index(), holds);
+            return parts.isEmpty() ? null : parts;
+          });
+    }
+    if (home != ordinal) {
+      partChanged.accept(home);
+    }
+  }
+
+  /** Returns true if this bucket is the home of a spread collection. */
+  boolean hasHome(int ordinal) {
+    return !byHome.get(ordinal).isEmpty();
+  }
+
+  /** Records that this bucket is the home of a spread collection on another worker. */
+  void onReported(int ordinal) {
+    reported.add(ordinal);
+  }
+
+  /** Returns true if another worker has ever reported a spread collection with this home. */
+  public boolean wasReported(boolean durable, int home) {
+    return reported.contains(new BucketId(durable, home).ordinal());
+  }
+
+  /** Returns the spread collections with this home bucket. */
+  public Set<EntryKey> namesAt(boolean durable, int home) {
+    return byHome.get(new BucketId(durable, home).ordinal()).keySet();
+  }
+
+  /** Returns the indexes of the buckets, other than its home, that have entries of a collection. */
+  public IntStream partsOf(EntryKey name, boolean durable, int home) {
+    return byHome.get(new BucketId(durable, home).ordinal()).getOrDefault(name, NO_PARTS).stream()
+        .filter(part -> part != home);
+  }
+}
