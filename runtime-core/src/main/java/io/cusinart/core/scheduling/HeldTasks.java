@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Tasks of one job with the same priority and constraint form a flow, in which the largest task
  * comes first, and of equal ones the oldest (longest processing time first; Graham, "Bounds on
  * Multiprocessing Timing Anomalies", 1969). Flows share the workers by the weights of their
- * priorities (self-clocked fair queueing; Golestani, 1994). A flow that finds no worker delays only
- * flows with the same constraint.
+ * priorities (self-clocked fair queueing; Golestani, 1994), and {@link FlowShares} corrects their
+ * turns by the threads that they use. A flow that finds no worker delays only flows with the same
+ * constraint.
  *
  * <p>Tasks that depend on shared results pass other tasks of the same or a lower priority, because
  * they free the memory of their inputs, which further sources would fill.
@@ -35,6 +37,9 @@ public final class HeldTasks<T> {
 
   /** Limits the time for which a flow of long tasks waits behind one of short tasks. */
   private static final long MAX_COST_NANOS = 1_000_000_000;
+
+  /** Number of flows, in the order of their turns, whose use of threads is compared. */
+  private static final int MAX_COMPARED = 32;
 
   /**
    * Identifies a flow.
@@ -63,6 +68,37 @@ public final class HeldTasks<T> {
   /** The task to be offered to the workers next. */
   public record Head<T>(Ticket<T> ticket, LateBinding.Position position) {}
 
+  /** The threads that the dispatched tasks of a flow take on the workers. Thread-safe. */
+  public static final class Usage {
+    /** A power of two, so that the parts of a window add up exactly. */
+    private static final double UNITS_PER_THREAD = 1 << 20;
+
+    private final AtomicLong units = new AtomicLong();
+    private volatile int poolThreads;
+
+    private Usage() {}
+
+    /** Sets the configured number of threads, on all workers, of the pool that runs the flow. */
+    public void setPoolThreads(int threads) {
+      if (poolThreads != threads) {
+        poolThreads = threads;
+      }
+    }
+
+    /** Adds threads or a part of one, or subtracts them if the number is negative. */
+    void add(double threads) {
+      units.addAndGet((long) (threads * UNITS_PER_THREAD));
+    }
+
+    double threads() {
+      return (double) units.get() / UNITS_PER_THREAD;
+    }
+
+    int poolThreads() {
+      return poolThreads;
+    }
+  }
+
   private record Tag(double virtualTime, long serial) {}
 
   private final class TaskFlow {
@@ -70,12 +106,16 @@ public final class HeldTasks<T> {
         new TreeSet<>(
             Comparator.<Ticket<T>>comparingDouble(ticket -> -ticket.size())
                 .thenComparingLong(Ticket::sequence));
+    final FlowKey key;
+    final Usage usage;
     Tag tag;
     double totalSize;
     double totalNanos;
     long advancedNanos;
 
-    TaskFlow(Tag tag, long nowNanos) {
+    TaskFlow(FlowKey key, Tag tag, long nowNanos) {
+      this.key = key;
+      this.usage = usageOf(key);
       this.tag = tag;
       this.advancedNanos = nowNanos;
     }
@@ -84,6 +124,11 @@ public final class HeldTasks<T> {
   private final Map<FlowKey, TaskFlow> flows = new HashMap<>();
   private final NavigableMap<Tag, TaskFlow> schedule =
       new TreeMap<>(Comparator.comparingDouble(Tag::virtualTime).thenComparingLong(Tag::serial));
+
+  /** Outlasts the flows, whose tasks may still run when they have none to send. */
+  private final Map<FlowKey, Usage> usages = new HashMap<>();
+
+  private int pruneAt;
   private int dependentFlows;
   private double virtualTime;
   private long serial;
@@ -122,7 +167,7 @@ public final class HeldTasks<T> {
     TaskFlow flow = flows.get(ticket.flow());
     if (flow == null) {
       long costNanos = Math.min(ticket.predictedNanos(), lastCostNanos);
-      flow = new TaskFlow(nextTag(ticket.flow(), costNanos), nowNanos);
+      flow = new TaskFlow(ticket.flow(), nextTag(ticket.flow(), costNanos), nowNanos);
       flows.put(ticket.flow(), flow);
       dependentFlows += ticket.flow().dependent() ? 1 : 0;
       schedule.put(flow.tag, flow);
@@ -130,6 +175,14 @@ public final class HeldTasks<T> {
     flow.tickets.add(ticket);
     flow.totalSize += ticket.size();
     flow.totalNanos += (double) ticket.predictedNanos();
+  }
+
+  private Usage usageOf(FlowKey key) {
+    if (usages.size() > pruneAt) {
+      usages.entrySet().removeIf(each -> each.getValue().threads() == 0 && !hasFlow(each.getKey()));
+      pruneAt = 2 * usages.size() + 1;
+    }
+    return usages.computeIfAbsent(key, _ -> new Usage());
   }
 
   /** Removes a task, if it is held. */
@@ -146,8 +199,11 @@ public final class HeldTasks<T> {
     }
   }
 
-  /** Removes a task that was sent to a worker, and charges its run time to its flow. */
-  public void dispatched(Ticket<T> ticket, long predictedNanos, long nowNanos) {
+  /**
+   * Removes a task that was sent to a worker, and charges its run time to its flow. Returns the
+   * usage in which the task must be counted until its attempt ends.
+   */
+  public Usage dispatched(Ticket<T> ticket, long predictedNanos, long nowNanos) {
     TaskFlow flow = requireNonNull(flows.get(ticket.flow()), "the task must be held");
     virtualTime = Math.max(virtualTime, flow.tag.virtualTime());
     lastCostNanos = predictedNanos;
@@ -156,6 +212,7 @@ public final class HeldTasks<T> {
     flow.advancedNanos = nowNanos;
     schedule.put(flow.tag, flow);
     remove(ticket);
+    return flow.usage;
   }
 
   private Tag nextTag(FlowKey flow, long costNanos) {
@@ -197,21 +254,39 @@ public final class HeldTasks<T> {
     }
 
     private @Nullable TaskFlow nextFlow() {
-      TaskFlow inTurn = null;
+      TaskFlow inTurn = flowInTurn();
+      if (inTurn == null || inTurn.key.dependent() || dependentFlows == 0) {
+        return inTurn;
+      }
       for (TaskFlow flow : schedule.values()) {
-        FlowKey key = flow.tickets.first().flow();
-        if (blocked.contains(key.constraint()) || skipped.contains(key)) {
-          continue;
-        }
-        if (inTurn == null && (key.dependent() || dependentFlows == 0)) {
-          return flow;
-        } else if (inTurn == null) {
-          inTurn = flow;
-        } else if (key.dependent() && weightOf(key) >= weightOf(inTurn.tickets.first().flow())) {
+        if (flow.key.dependent() && isOpen(flow) && weightOf(flow.key) >= weightOf(inTurn.key)) {
           return flow;
         }
       }
       return inTurn;
+    }
+
+    private @Nullable TaskFlow flowInTurn() {
+      for (TaskFlow flow : schedule.values()) {
+        if (isOpen(flow)) {
+          return flows.size() == 1 || flow.usage.threads() == 0 ? flow : chooseByShares();
+        }
+      }
+      return null;
+    }
+
+    private TaskFlow chooseByShares() {
+      List<TaskFlow> open =
+          schedule.values().stream().filter(this::isOpen).limit(MAX_COMPARED).toList();
+      return open.get(
+          FlowShares.choose(
+              open.stream()
+                  .map(flow -> FlowShares.Claim.of(weightOf(flow.key), flow.usage))
+                  .toList()));
+    }
+
+    private boolean isOpen(TaskFlow flow) {
+      return !blocked.contains(flow.key.constraint()) && !skipped.contains(flow.key);
     }
 
     /** Passes over the flow of this task. */
