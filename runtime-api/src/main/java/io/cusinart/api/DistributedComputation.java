@@ -1,6 +1,8 @@
 package io.cusinart.api;
 
+import io.cusinart.api.internal.CostedComputation;
 import java.io.Serializable;
+import java.util.Objects;
 
 /**
  * A function that can be sent to any node of the cluster and run there.
@@ -34,5 +36,28 @@ public interface DistributedComputation<I, O> extends Serializable {
    */
   default ComputationCost estimateCost(I input) {
     return ComputationCost.UNKNOWN;
+  }
+
+  /**
+   * Returns a computation that mostly waits, for example for a socket, and therefore runs in the
+   * blocking pool, on a virtual thread. The rest of its cost stays as it is.
+   *
+   * {@snippet :
+   * List<String> pages = engine.mapAll(blocking((url, task) -> fetch(url)), urls);
+   * }
+   *
+   * @see ComputationCost#asBlocking()
+   */
+  static <I, O> DistributedComputation<I, O> blocking(DistributedComputation<I, O> computation) {
+    return new CostedComputation<>(null, computation);
+  }
+
+  /**
+   * Returns a computation that declares this cost for every input. For a cost that depends on the
+   * input, implement {@link #estimateCost}.
+   */
+  static <I, O> DistributedComputation<I, O> withCost(
+      ComputationCost cost, DistributedComputation<I, O> computation) {
+    return new CostedComputation<>(Objects.requireNonNull(cost, "cost"), computation);
   }
 }

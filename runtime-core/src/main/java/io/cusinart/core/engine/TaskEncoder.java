@@ -7,7 +7,10 @@ import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.NamedComputation;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.internal.CostedComputation;
 import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.internal.blocks.SharingComputation;
+import io.cusinart.core.internal.results.KeyedComputation;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.Payload;
@@ -23,7 +26,19 @@ record TaskEncoder(Submitters submitters, int maxBytes) {
 
   /** Returns the user's computation, which may be inside an adapter. */
   static Object bodyOf(DistributedComputation<?, ?> computation) {
-    return computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
+    Object sent = withoutCost(computation);
+    return sent instanceof DelegatingComputation adapter ? adapter.body() : sent;
+  }
+
+  /** Removes a {@link CostedComputation}, which workers do not need and older ones do not know. */
+  private static Object withoutCost(DistributedComputation<?, ?> computation) {
+    return switch (computation) {
+      case KeyedComputation<?> keyed ->
+          new KeyedComputation<>(CostedComputation.unwrap(keyed.body()));
+      case SharingComputation<?> sharing ->
+          new SharingComputation<>(sharing.format(), CostedComputation.unwrap(sharing.body()));
+      default -> CostedComputation.unwrap(computation);
+    };
   }
 
   /** Returns the name under which run times are recorded. */
@@ -40,7 +55,10 @@ record TaskEncoder(Submitters submitters, int maxBytes) {
   }
 
   Payload encodeComputation(DistributedComputation<?, ?> computation) {
-    return submitters.codecsOf(BodyThreads.caller()).computations().encode(computation);
+    return submitters
+        .codecsOf(BodyThreads.caller())
+        .computations()
+        .encode(withoutCost(computation));
   }
 
   <I> EncodedTask encode(DistributedComputation<I, ?> computation, I input, Options options) {
