@@ -30,7 +30,10 @@ final class HealingAgent {
   /** Carries out a request and returns the state after it. May block while a setting is stored. */
   synchronized WorkerReport handleRequest(PeerId from, HealingRequest request) {
     switch (request) {
-      case HealingRequest.Report _, HealingRequest.Explain _, HealingRequest.HandOver _ -> {}
+      case HealingRequest.Report _,
+          HealingRequest.Explain _,
+          HealingRequest.HandOver _,
+          HealingRequest.CountLongTasks _ -> {}
       case HealingRequest.Announce(EventDetails event) -> node.recordEvent(event);
       case HealingRequest.Redirect _ -> redirectTraffic();
       case HealingRequest.Replicate replicate -> startReplication(replicate);
@@ -47,6 +50,13 @@ final class HealingAgent {
         request instanceof HealingRequest.HandOver
             ? node.handOver().orElse("")
             : pollReplication());
+  }
+
+  /** Carries out a request and returns its reply. May block while a setting is stored. */
+  Record replyTo(PeerId from, HealingRequest request) {
+    return request instanceof HealingRequest.CountLongTasks
+        ? new HealingRequest.LongTasks(node.countLongTasks())
+        : handleRequest(from, request);
   }
 
   private boolean isRedirected() {

@@ -115,6 +115,20 @@ final class HealingAgents {
         .filter(pending -> !pending.isEmpty());
   }
 
+  /**
+   * Returns the number of long tasks on a node, or 0 if it does not tell, as one of an earlier
+   * release. Blocks.
+   */
+  int countLongTasks(ClusterSnapshot seen, String node) {
+    return seen.reportOf(node)
+        .map(report ->
+            call(report.peer(node), new HealingRequest.CountLongTasks())
+                .handle(
+                    (reply, _) -> reply instanceof HealingRequest.LongTasks(int count) ? count : 0)
+                .join())
+        .orElse(0);
+  }
+
   /** Sends a request to every incarnation that the snapshot has seen. Blocks. */
   List<WorkerReport> askAll(ClusterSnapshot seen, Function<WorkerReport, HealingRequest> request) {
     var calls = new ArrayList<CompletableFuture<Record>>();
@@ -148,7 +162,7 @@ final class HealingAgents {
 
   private CompletableFuture<Record> call(PeerId peer, HealingRequest request) {
     return peer.equals(self())
-        ? CompletableFuture.completedFuture(local.handleRequest(peer, request))
+        ? CompletableFuture.completedFuture(local.replyTo(peer, request))
         : peers.call(peer, request).toCompletableFuture();
   }
 

@@ -19,8 +19,9 @@ sealed interface HealingRequest {
               Replicate.class,
               Resize.class,
               Exit.class,
-              HandOver.class),
-          RecordCodec.of(WorkerReport.class, HealingStatus.class));
+              HandOver.class,
+              CountLongTasks.class),
+          RecordCodec.of(WorkerReport.class, HealingStatus.class, LongTasks.class));
 
   /** Changes nothing. */
   record Report() implements HealingRequest {}
@@ -48,4 +49,10 @@ sealed interface HealingRequest {
    * replicationPending} is the reason why it must not stop yet.
    */
   record HandOver() implements HealingRequest {}
+
+  /** Asks the worker for its {@link LongTasks}. */
+  record CountLongTasks() implements HealingRequest {}
+
+  /** The number of running tasks that a worker would probably have to cancel if it stopped. */
+  record LongTasks(int count) {}
 }

@@ -135,6 +135,14 @@ final class Reconciler implements Registration {
     return history.problems(seen);
   }
 
+  private synchronized boolean wantsToShrink() {
+    return history.wantsToShrink();
+  }
+
+  private synchronized void setLongTasks(int count) {
+    history.setLongTasks(count);
+  }
+
   private synchronized Verdict decide(ClusterSnapshot seen) {
     Mode mode = settings.get().mode();
     if (mode == Mode.ACT) {
@@ -153,6 +161,9 @@ final class Reconciler implements Registration {
   /** Returns whether a step has begun. */
   private boolean takeNextStep(ClusterSnapshot seen) {
     List<HealthEvent> problems = addToHistory(seen);
+    if (wantsToShrink()) {
+      setLongTasks(agents.countLongTasks(seen, seen.provisioned().nodes().getLast().name()));
+    }
     if (settings.get().mode() != Mode.OFF) {
       events.updateProblems(problems, seen);
     }

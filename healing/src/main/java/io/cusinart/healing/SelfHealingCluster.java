@@ -121,7 +121,7 @@ public final class SelfHealingCluster implements AutoCloseable {
     public CompletionStage<Record> onRequest(PeerId from, HealingRequest request) {
       return request instanceof HealingRequest.Explain
           ? started.thenApply(Reconciler::explain)
-          : CompletableFuture.completedStage(agent.handleRequest(from, request));
+          : CompletableFuture.completedStage(agent.replyTo(from, request));
     }
 
     @Override

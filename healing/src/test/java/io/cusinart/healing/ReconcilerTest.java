@@ -254,6 +254,20 @@ final class ReconcilerTest {
   }
 
   @Test
+  void aNodeIsNotRemovedAutomaticallyWhileItRunsLongTasks() {
+    var platform = new SimulatedPlatform(4, ACT);
+    platform.worker(3).longTasks = 1;
+    platform.worker(4).longTasks = 2;
+    platform.advance(200);
+    assertThat(platform.applied).isEmpty();
+    assertThat(platform.worker(2).healing.status().reason()).endsWith("2 long tasks on node-4");
+
+    platform.worker(4).longTasks = 0;
+    platform.advance(30);
+    assertThat(platform.applied).containsExactly("RemoveNode node-4");
+  }
+
+  @Test
   void aNodeIsNotRemovedWhileItRunsBlockingTasks() {
     var platform = new SimulatedPlatform(4, ACT);
     platform.worker(4).blockingTasks = 200;

@@ -111,6 +111,7 @@ final class SimulatedPlatform implements NodeProvisioner {
     SelfHealingCluster healing;
     boolean stuck;
     int blockingTasks;
+    int longTasks;
     Optional<String> handover = Optional.empty();
     int size;
     int restarts;
@@ -196,6 +197,11 @@ final class SimulatedPlatform implements NodeProvisioner {
       busyNanos += (long) ((now - readNanos) * Math.min(2, busyProcessors / workers.size()));
       readNanos = now;
       return Optional.of(new PoolUsage(2, now, busyNanos, 0, stuck, blockingTasks));
+    }
+
+    @Override
+    public int countLongTasks() {
+      return longTasks;
     }
 
     @Override

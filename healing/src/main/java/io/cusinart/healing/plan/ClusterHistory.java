@@ -23,6 +23,7 @@ public final class ClusterHistory {
 
   private final Map<String, Long> incarnations = new HashMap<>();
   private boolean nodeReturned;
+  private int longTasks;
   private Optional<String> growthFailure = Optional.empty();
   private long growthFailedNanos;
 
@@ -53,6 +54,20 @@ public final class ClusterHistory {
   public void addGrowthFailure(ClusterSnapshot seen, String why) {
     growthFailure = Optional.of(why);
     growthFailedNanos = seen.nanos();
+  }
+
+  /** Tests if the load is so low that the last node should be removed. */
+  public boolean wantsToShrink() {
+    return capacityPlan() instanceof CapacityPlan.ScaleDown;
+  }
+
+  /** Sets how many tasks on the last node would have to start again if it were removed. */
+  public void setLongTasks(int count) {
+    longTasks = count;
+  }
+
+  int longTasks() {
+    return longTasks;
   }
 
   private void trackIncarnations(ClusterSnapshot seen) {

@@ -62,6 +62,14 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
         .orElseGet(() -> RecoveryPlan.of(new RemoveNode(leaving.name()), reason));
   }
 
+  /** Like {@link #removeNode}, but waits for the long tasks of the last node. */
+  RecoveryPlan removeNodeUnlessBusy(int longTasks) {
+    String last = seen.provisioned().nodes().getLast().name();
+    return longTasks > 0
+        ? waitFor("waiting for " + longTasks + " long tasks on " + last)
+        : removeNode();
+  }
+
   /** Returns the next step towards the size of the provisioned nodes; empty if it is reached. */
   Optional<RecoveryPlan> followNodes() {
     return resizeTo(seen.provisioned().clusterSize());

@@ -21,7 +21,7 @@ public final class RecoveryManager {
         seen,
         recent,
         followRequest(seen)
-            .or(() -> scale(seen, recent.capacityPlan(), false))
+            .or(() -> scale(seen, recent, false))
             .or(() -> followNodes(seen))
             .or(() -> restoreCopies(seen, recent)));
   }
@@ -31,7 +31,7 @@ public final class RecoveryManager {
    * follow from it.
    */
   public static RecoveryPlan advise(ClusterSnapshot seen, ClusterHistory recent) {
-    return firstStep(seen, recent, scale(seen, recent.capacityPlan(), true));
+    return firstStep(seen, recent, scale(seen, recent, true));
   }
 
   private static RecoveryPlan firstStep(
@@ -96,7 +96,8 @@ public final class RecoveryManager {
   }
 
   private static Optional<RecoveryPlan> scale(
-      ClusterSnapshot seen, CapacityPlan capacity, boolean advising) {
+      ClusterSnapshot seen, ClusterHistory recent, boolean advising) {
+    CapacityPlan capacity = recent.capacityPlan();
     int count = seen.provisioned().count();
     var nodes = new DynamicNodeManager(seen, capacity.reason(), advising);
     return switch (capacity) {
@@ -104,7 +105,7 @@ public final class RecoveryManager {
       case CapacityPlan.ScaleDown down when down.nodes() == count - 1 ->
           Optional.of(
               seen.provisioned().expected().size() == count
-                  ? nodes.removeNode()
+                  ? nodes.removeNodeUnlessBusy(recent.longTasks())
                   : RecoveryPlan.none(
                       "the cluster does not shrink while a node is drained or given up"));
       default -> Optional.empty();

@@ -212,6 +212,12 @@ final class WorkerPool {
     return locked(() -> new Counts(queue.size(), workers.runningCount(), workers.stuckCount()));
   }
 
+  /** Returns how many bodies have run, or are predicted to run, for longer than this. */
+  int countLongerThan(Duration limit) {
+    return locked(
+        () -> workers.countLongerThan(TimeUnit.NANOSECONDS.convert(limit), System.nanoTime()));
+  }
+
   private void signalIdleThreads() {
     locked(idle::wakeAll);
   }

@@ -429,6 +429,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
         blocking.counts().running());
   }
 
+  /** Returns how many bodies of the cpu pool run for longer than a drain would wait. */
+  public int countLongTasks() {
+    return cpu.countLongerThan(settings.drainTimeout());
+  }
+
   /** Returns the current load of the pools. */
   public WorkerPoolLoad load() {
     return statistics.load(cpu.counts(), blocking.counts());

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,21 @@ final class WorkerRegistry {
   /** Returns the number of bodies that run, without the stuck ones. */
   int runningCount() {
     return (int) workers.stream().filter(each -> each.isRunning() && !each.isFinishing()).count();
+  }
+
+  /** Returns how many bodies that are not cancelled take longer than this, or are predicted to. */
+  int countLongerThan(long nanos, long nowNanos) {
+    return (int)
+        running()
+            .filter(each -> each.hasStarted() && !each.cancelled())
+            .filter(each -> Math.max(nowNanos - each.startedNanos(), each.predictedNanos()) > nanos)
+            .count();
+  }
+
+  private Stream<TaskAttempt> running() {
+    return workers.stream()
+        .filter(Worker::isRunning)
+        .map(each -> Objects.requireNonNull(each.current));
   }
 
   /** Returns the number of threads that were left to bodies which ignore their cancellation. */

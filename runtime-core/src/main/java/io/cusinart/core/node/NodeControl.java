@@ -11,6 +11,11 @@ public interface NodeControl {
   /** Returns the usage of the cpu pool in the current incarnation; empty on a client. */
   Optional<PoolUsage> poolUsage();
 
+  /** Returns how many running tasks take longer than {@code cusinart.execution.drain-timeout}. */
+  default int countLongTasks() {
+    return 0;
+  }
+
   /** Appends an event to those that {@code cusinart events} shows. */
   void recordEvent(EventDetails event);
 

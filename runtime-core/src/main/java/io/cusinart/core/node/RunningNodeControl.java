@@ -18,6 +18,11 @@ record RunningNodeControl(RejoinState state, Supplier<Incarnation> current, Node
   }
 
   @Override
+  public int countLongTasks() {
+    return current.get().components().pools().map(WorkerPools::countLongTasks).orElse(0);
+  }
+
+  @Override
   public void recordEvent(EventDetails event) {
     state.diagnostics().recordEvent(event);
   }
