@@ -7,6 +7,7 @@ import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.VersionGate;
 import io.cusinart.state.replica.StateSettings;
 import java.util.List;
 import java.util.Optional;
@@ -20,10 +21,15 @@ abstract class StateContext {
 
   final KernelServices node;
   private final StateSettings settings;
+  private final SchemaStore schemas;
 
   StateContext(KernelServices node, StateSettings settings) {
     this.node = node;
     this.settings = settings;
+    this.schemas =
+        new SchemaStore(
+            () -> new HandleFactory(this, values(), StateOptions.DEFAULT),
+            VersionGate.of(node)::isOpen);
   }
 
   StateSettings settings() {
@@ -49,6 +55,6 @@ abstract class StateContext {
 
   /** Returns the codec for the classes of the calling task or program. */
   ValueCodec values() {
-    return new ValueCodec(node.objects());
+    return new ValueCodec(node.objects(), schemas);
   }
 }

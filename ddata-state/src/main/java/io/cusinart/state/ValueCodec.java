@@ -1,19 +1,26 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.schemas.EditedClassException;
+import io.cusinart.core.internal.schemas.EvolvingCodec;
+import io.cusinart.core.internal.schemas.SchemaRegistry;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.state.crdt.EncodedValue;
 import java.util.Objects;
 
 /** Encodes and compares the objects in replicated state, for one build. Thread-safe. */
-record ValueCodec(ObjectCodec objects) {
+record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
   /**
    * Encodes a user's object.
    *
    * @throws RuntimeFailure.Invalid if its class is not allowed, or it is too large
    */
   EncodedValue encode(Object value) {
-    byte[] bytes = objects.encode(Objects.requireNonNull(value, "value"));
+    Objects.requireNonNull(value, "value");
+    byte[] bytes =
+        objects instanceof EvolvingCodec evolving
+            ? evolving.encode(value, schemas)
+            : objects.encode(value);
     if (bytes.length > StateContext.MAX_VALUE_BYTES) {
       throw new RuntimeFailure.Invalid(
           "a value of %s takes %d bytes encoded, more than %d; split it over several names, or store a reference to it"
@@ -26,13 +33,25 @@ record ValueCodec(ObjectCodec objects) {
   /**
    * Decodes a user's object, which has the class that it was written with.
    *
-   * @throws RuntimeFailure.Invalid if this node does not have the class, or has a different build
-   *     of it
+   * @throws RuntimeFailure.Invalid if this node does not have the class, or its version of the
+   *     class cannot hold the value
    */
   // The cast is unchecked, so the programs that use a name must agree on its type.
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   <T> T decode(EncodedValue bytes) {
-    return (T) Objects.requireNonNull(objects.decode(bytes.array()), "value");
+    Object value =
+        objects instanceof EvolvingCodec evolving
+            ? evolving.decode(bytes.array(), schemas)
+            : objects.decode(bytes.array());
+    return (T) Objects.requireNonNull(value, "value");
+  }
+
+  /**
+   * Tests if a value that {@link #decode} has failed for has another version of one of the caller's
+   * classes, and may therefore stand for one of the caller's objects.
+   */
+  static boolean isEdited(RuntimeFailure failure) {
+    return failure.getCause() instanceof EditedClassException;
   }
 
   /**

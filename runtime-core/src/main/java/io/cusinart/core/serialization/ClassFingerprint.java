@@ -40,7 +40,7 @@ final class ClassFingerprint {
   private ClassFingerprint() {}
 
   /** Tests if the name of an ordinary class may belong to other code in the next build. */
-  private static boolean isNumbered(Class<?> type) {
+  static boolean isNumbered(Class<?> type) {
     return (type.isAnonymousClass() || type.isLocalClass())
         && !type.isRecord()
         && !Enum.class.isAssignableFrom(type)

@@ -26,6 +26,7 @@ final class ClassNames {
 
   private final ApplicationClasses classes;
   private final ToLongFunction<Class<?>> fingerprintOf;
+  private final SchemaResolver schemas;
   private final Map<Class<?>, Name> byClass = new HashMap<>();
   private final Map<Long, Name> byFingerprint = new HashMap<>();
   private final List<Class<?>> read = new ArrayList<>();
@@ -33,7 +34,9 @@ final class ClassNames {
   private List<Name> written = ownWritten;
   private long message;
 
-  ClassNames(ApplicationClasses classes, ToLongFunction<Class<?>> fingerprintOf) {
+  ClassNames(
+      ApplicationClasses classes, ToLongFunction<Class<?>> fingerprintOf, SchemaResolver schemas) {
+    this.schemas = schemas;
     this.classes = classes;
     this.fingerprintOf = fingerprintOf;
   }
@@ -97,6 +100,7 @@ final class ClassNames {
     name.index = written.size();
     written.add(name);
     fingerprints.add(name.fingerprint);
+    schemas.register(name.fingerprint, name.type);
     output.writeVarInt(name.index, true);
     output.writeBytes(name.bytes);
   }
@@ -119,28 +123,28 @@ final class ClassNames {
     }
     long fingerprint = input.readLong();
     Name known = byFingerprint.get(fingerprint);
-    Class<?> type =
+    Name name =
         known != null && input.skipIfNext(known.bytes, Long.BYTES)
-            ? known.type
+            ? known
             : resolve(fingerprint, String.valueOf(input.readString()), check);
-    read.add(type);
-    return type;
+    schemas.register(name.fingerprint, name.type);
+    read.add(name.type);
+    return name.type;
   }
 
-  private Class<?> resolve(
-      long fingerprint, String name, Function<String, Optional<String>> check) {
+  private Name resolve(long fingerprint, String name, Function<String, Optional<String>> check) {
     Class<?> type = classes.find(name, check);
     if (type == null) {
       throw new IncompatibleClassException(fingerprint, ApplicationClasses.notFoundMessage(name));
     }
     Name here = of(type);
-    if (fingerprint != here.fingerprint) {
+    if (fingerprint != here.fingerprint && !schemas.resolve(fingerprint, type)) {
       throw new IncompatibleClassException(
           fingerprint,
           "class %s is from another build than the sender's; run one version on every node"
               .formatted(name));
     }
-    byFingerprint.put(fingerprint, here);
-    return type;
+    byFingerprint.put(here.fingerprint, here);
+    return here;
   }
 }

@@ -47,9 +47,14 @@ final class GraphCodec {
    * @param context the entries of Kryo's context are copied from this instance
    */
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
-  GraphCodec(ClassPolicy policy, ValueSerializers serializers, ObjectPath path, Kryo context) {
+  GraphCodec(
+      ClassPolicy policy,
+      ValueSerializers serializers,
+      ObjectPath path,
+      SchemaResolver schemas,
+      Kryo context) {
     this.path = path;
-    this.classes = new WireClasses(policy.forShippedBuild(), serializers, path);
+    this.classes = new WireClasses(policy.forShippedBuild(), serializers, path, schemas);
     this.kryo = new InterceptingKryo(classes);
     KryoSession.configure(kryo, path);
     kryo.getContext().putAll(context.getContext());

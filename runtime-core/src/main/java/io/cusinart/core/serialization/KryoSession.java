@@ -35,6 +35,7 @@ final class KryoSession {
   private @Nullable Output batchOutput;
   private final GuardedInput input = new GuardedInput();
   private final CaptureCollector collector = new CaptureCollector();
+  private final SchemaResolver schemas = new SchemaResolver();
 
   /**
    * Creates a session.
@@ -51,7 +52,7 @@ final class KryoSession {
     this.serializers = serializers;
     this.allowsGraphs = allowsGraphs;
     this.path = new ObjectPath(settings.maxDepth());
-    this.classes = new WireClasses(policy, serializers, path);
+    this.classes = new WireClasses(policy, serializers, path, schemas);
     this.kryo = new Kryo(classes, null);
     this.maxBytes = settings.maxBytes();
     this.output = newOutput();
@@ -74,6 +75,10 @@ final class KryoSession {
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
   void useStore(SharedHandle.Store store) {
     kryo.getContext().put(SharedHandle.Store.class, store);
+  }
+
+  SchemaResolver schemas() {
+    return schemas;
   }
 
   private AsciiOutput newOutput() {
@@ -229,7 +234,7 @@ final class KryoSession {
 
   private GraphCodec graphs() {
     if (graphs == null) {
-      graphs = new GraphCodec(policy, serializers, path, kryo);
+      graphs = new GraphCodec(policy, serializers, path, schemas, kryo);
     }
     return graphs;
   }

@@ -78,6 +78,11 @@ final class RecordSerializer extends Serializer<Object> {
       values[i] = serializers[i].read(kryo, input);
       path.leave();
     }
+    return create(values);
+  }
+
+  /** Creates the value that these components stand for. */
+  @Nullable Object create(@Nullable Object[] values) {
     Object value = construct(values);
     return readResolve == null ? value : SerialReflection.invoke(readResolve, value, null);
   }

@@ -6,6 +6,9 @@ import io.cusinart.api.Stages;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.ListEncoder;
 import io.cusinart.core.internal.handles.ResultRef;
+import io.cusinart.core.internal.schemas.EditedClassException;
+import io.cusinart.core.internal.schemas.EvolvingCodec;
+import io.cusinart.core.internal.schemas.SchemaRegistry;
 import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.SerializationSettings;
 import java.util.Arrays;
@@ -119,7 +122,10 @@ public final class UserObjectCodec {
    * @throws RuntimeFailure.Invalid as {@link #encode} does
    */
   public Payload pack(@Nullable Object value) {
-    Payload encoded = packForTask(value);
+    return requireNoResults(packForTask(value));
+  }
+
+  private static Payload requireNoResults(Payload encoded) {
     if (!encoded.captures().results().isEmpty()) {
       throw new RuntimeFailure.Invalid(misplacedResult(encoded.captures()));
     }
@@ -133,7 +139,17 @@ public final class UserObjectCodec {
 
   /** Like {@link #pack}, for a computation or an input, which may contain shared results. */
   public Payload packForTask(@Nullable Object value) {
+    return packWith(acquireSession(), value);
+  }
+
+  /** See {@link EvolvingCodec#encode}. Blocks if the registry does. */
+  public byte[] encodeStored(Object value, SchemaRegistry schemas) {
     KryoSession session = acquireSession();
+    session.schemas().useRegistry(schemas);
+    return requireNoResults(packWith(session, value)).bytes();
+  }
+
+  private Payload packWith(KryoSession session, @Nullable Object value) {
     try {
       return session.write(value);
     } catch (RuntimeException | LinkageError e) { // from Kryo or the application
@@ -194,6 +210,37 @@ public final class UserObjectCodec {
     } finally {
       releaseSession(session);
     }
+  }
+
+  /** See {@link EvolvingCodec#decode}. Blocks if the registry does. */
+  public @Nullable Object decodeStored(byte[] bytes, SchemaRegistry schemas) {
+    KryoSession session = acquireSession();
+    session.schemas().useRegistry(schemas);
+    try {
+      return session.read(bytes, 0, bytes.length);
+    } catch (RuntimeException | LinkageError e) { // from Kryo, the JDK or the application
+      throw unreadableStored(bytes.length, session, e);
+    } finally {
+      releaseSession(session);
+    }
+  }
+
+  private static RuntimeFailure unreadableStored(int bytes, KryoSession session, Throwable thrown) {
+    String problem =
+        thrown instanceof IncompatibleClassException foreign
+            ? foreign.problem()
+                + "; read the value in a program that has the class, or in a task of that program"
+            : String.valueOf(undecodable(bytes, session, thrown).getMessage());
+    Optional<String> edited = session.schemas().editedClass().map(Class::getName);
+    var failure =
+        new RuntimeFailure.Invalid(
+            edited
+                .map(name ->
+                    "a stored value of class %s is from another build (%s); read it with that build, or replace or delete it"
+                        .formatted(name, problem.split(";", 2)[0]))
+                .orElse(problem));
+    failure.initCause(edited.<Throwable>map(EditedClassException::new).orElse(thrown));
+    return failure;
   }
 
   /**
@@ -301,6 +348,7 @@ public final class UserObjectCodec {
 
   void releaseSession(KryoSession session) {
     var _ = session.takeCaptures();
+    session.schemas().reset();
     session.shrinkBuffers();
     idleSessions.offer(session);
   }

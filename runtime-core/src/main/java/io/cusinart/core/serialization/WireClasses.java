@@ -7,17 +7,13 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Util;
-import io.cusinart.api.internal.ConstantList;
 import io.cusinart.api.internal.IndexedNames;
 import io.cusinart.core.internal.handles.ResultFormat;
 import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.serialization.ClassPolicy.Decision;
 import io.cusinart.core.serialization.ClassPolicy.Kind;
 import java.lang.reflect.Modifier;
-import java.time.ZoneId;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -80,6 +76,7 @@ final class WireClasses implements ClassResolver {
   private final ClassNames names;
   private final ClassNames capturingClasses;
   private final ObjectPath path;
+  private final SchemaResolver schemas;
   private final Map<Class<?>, Registration> byClass = new HashMap<>();
 
   /** The registrations for values that were written before their class had a serializer. */
@@ -96,12 +93,15 @@ final class WireClasses implements ClassResolver {
 
   private boolean wroteHashed;
 
-  WireClasses(ClassPolicy policy, ValueSerializers serializers, ObjectPath path) {
+  WireClasses(
+      ClassPolicy policy, ValueSerializers serializers, ObjectPath path, SchemaResolver schemas) {
+    this.schemas = schemas;
     this.policy = policy;
     this.serializers = serializers;
     this.classes = new ApplicationClasses(serializers.loader());
-    this.names = new ClassNames(classes, ClassFingerprint::of);
-    this.capturingClasses = new ClassNames(classes, ClassFingerprint::ofFile);
+    this.names = new ClassNames(classes, ClassFingerprint::of, schemas);
+    // The class of a lambda has no schema, and no other version of it can be read.
+    this.capturingClasses = new ClassNames(classes, ClassFingerprint::ofFile, new SchemaResolver());
     this.path = path;
     this.lambdas =
         new Registration(Object.class, new LambdaSerializer(path, this, policy), -LAMBDA);
@@ -197,8 +197,8 @@ final class WireClasses implements ClassResolver {
     int code = input.readVarInt(true);
     return switch (code) {
       case NULL -> null;
-      case NAMED -> readNamed((GuardedInput) input);
-      case CUSTOM -> readCustom((GuardedInput) input);
+      case NAMED -> schemas.readerOf(readNamed((GuardedInput) input), this, path);
+      case CUSTOM -> schemas.readerOf(readCustom((GuardedInput) input), this, path);
       case LAMBDA -> lambdas;
       case ARRAY -> registrationOf(readArrayClass(input));
       default -> {
@@ -441,7 +441,7 @@ final class WireClasses implements ClassResolver {
     if (type == IndexedNames.EncodedOnce.class && !policy.isForShippedBuild()) {
       return new Named(type, nameLists, names.of(type));
     }
-    Class<?> canonical = policy.allowsJdkData(type.getName()) ? type : canonical(type);
+    Class<?> canonical = policy.allowsJdkData(type.getName()) ? type : PublicClasses.of(type);
     if (canonical != type) {
       return registrationOf(canonical);
     }
@@ -470,25 +470,5 @@ final class WireClasses implements ClassResolver {
       case BUILD_OBJECT -> new ObjectSerializer(this, path, type, false);
       case LAMBDA -> throw new IllegalArgumentException("a lambda has no class of its own");
     };
-  }
-
-  /**
-   * Returns the public class that stands for a hidden class of the JDK or the compiler. Only public
-   * classes are written.
-   */
-  private static Class<?> canonical(Class<?> type) {
-    if (EnumSet.class.isAssignableFrom(type)) {
-      return EnumSet.class;
-    }
-    if (ConstantList.class.isAssignableFrom(type)) {
-      return List.of().getClass();
-    }
-    if (ZoneId.class.isAssignableFrom(type)) {
-      return ZoneId.class;
-    }
-    boolean constantWithBody = Enum.class.isAssignableFrom(type) && !type.isEnum();
-    return constantWithBody && type != Enum.class
-        ? type.getSuperclass()
-        : JdkViews.publicClassOf(type).or(() -> JdkTextValues.publicClassOf(type)).orElse(type);
   }
 }

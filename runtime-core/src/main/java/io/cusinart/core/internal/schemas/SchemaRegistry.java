@@ -1,0 +1,16 @@
+package io.cusinart.core.internal.schemas;
+
+import java.util.Optional;
+
+/**
+ * The schemas of the classes of stored values, by the fingerprints that the values contain. A
+ * schema has the names and types of the components of one version of a class. Thread-safe.
+ */
+public interface SchemaRegistry {
+
+  /** Stores a schema unless it is known. Called for each class of each value. */
+  void register(long fingerprint, String schema);
+
+  /** Returns a stored schema. May block. */
+  Optional<String> find(long fingerprint);
+}
