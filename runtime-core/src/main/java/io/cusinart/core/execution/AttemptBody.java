@@ -13,6 +13,7 @@ import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.internal.exit.ExitError;
 import io.cusinart.core.internal.exit.ExitTrap;
+import io.cusinart.core.internal.faults.NodeFaults;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.UnstorableResult;
@@ -58,6 +59,7 @@ final class AttemptBody {
   private volatile @Nullable ExitTrap trap;
   private volatile @Nullable ExitError ignoredExit;
   private volatile RuntimeFailure.@Nullable Invalid missingService;
+  private volatile @Nullable Throwable factoryFailure;
   private @Nullable LineSplitter out;
   private @Nullable LineSplitter err;
 
@@ -87,9 +89,11 @@ final class AttemptBody {
   Object service(Class<?> type) {
     TaskScope.Build build = build();
     if (type == PerWorker.Store.class) {
-      return build == null
-          ? context.services().scopes().get().perWorkerValuesOf(task)
-          : build.perWorkerValues();
+      PerWorker.Store values =
+          build == null
+              ? context.services().scopes().get().perWorkerValuesOf(task)
+              : build.perWorkerValues();
+      return NodeFaults.watch(values, failed -> factoryFailure = failed);
     }
     if (type == ProgramEnvironment.class) {
       return context.services().scopes().get().environmentOf(task);
@@ -418,6 +422,10 @@ final class AttemptBody {
     Throwable missing = missingService;
     boolean lacksService = missing != null && TransientFailures.isCausedBy(thrown, missing);
     long retryAfter = lacksService ? 1 : TransientFailures.retryAfterNanos(thrown);
+    if (retryAfter == 0
+        && NodeFaults.isRetriedElsewhere(computationClass, thrown, factoryFailure)) {
+      retryAfter = NodeFaults.RETRY_NANOS;
+    }
     return new Reply.Flaw(
         text.type(),
         text.message(),
