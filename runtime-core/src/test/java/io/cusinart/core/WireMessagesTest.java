@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.serialization.WireMessage;
 import java.util.Map;
 import java.util.Set;
@@ -81,6 +82,8 @@ final class WireMessagesTest {
     Set<String> messages =
         Code.MAIN.stream()
             .filter(type -> type.isAssignableTo(WireMessage.class) && !type.isInterface())
+            // Actors send this reply as two others.
+            .filter(type -> !type.isEquivalentTo(Reply.WithWrites.class))
             .map(JavaClass::getName)
             .collect(Collectors.toSet());
 

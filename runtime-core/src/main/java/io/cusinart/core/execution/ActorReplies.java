@@ -32,7 +32,12 @@ record ActorReplies(ActorRef<? super Reply> submitter, Optional<DeferredReplies>
 
   /** Sends a reply immediately. One that is too large is replaced by an error. */
   void tellWithoutChannel(Reply reply) {
-    submitter.tell(carries(reply) ? reply : OversizedReply.without(reply, tooLarge(reply)));
+    if (reply instanceof Reply.WithWrites both) {
+      submitter.tell(both.report());
+      tellWithoutChannel(both.reply());
+    } else {
+      submitter.tell(carries(reply) ? reply : OversizedReply.without(reply, tooLarge(reply)));
+    }
   }
 
   private static String tooLarge(Reply reply) {

@@ -9,6 +9,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.internal.context.AncestorKeys;
+import io.cusinart.core.internal.context.ContextHeaders;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.internal.exit.ExitError;
@@ -60,6 +61,7 @@ final class AttemptBody {
   private volatile @Nullable ExitError ignoredExit;
   private volatile RuntimeFailure.@Nullable Invalid missingService;
   private volatile @Nullable Throwable factoryFailure;
+  private volatile @Nullable AttemptWrites writes;
   private @Nullable LineSplitter out;
   private @Nullable LineSplitter err;
 
@@ -99,10 +101,26 @@ final class AttemptBody {
       return context.services().scopes().get().environmentOf(task);
     }
     Object service = views.viewOf(requireService(type));
+    if (type == StateManager.class) {
+      writes().beforeStateCall();
+    }
     // A view of the state keeps the codec of its creator, whichever thread uses it later.
     return type == StateManager.class && build != null
         ? BodyThreads.as(attempt, () -> ((StateManager) service).with(StateOptions.DEFAULT))
         : service;
+  }
+
+  /** Returns the writes of the attempt, which are created on demand since few tasks have any. */
+  synchronized AttemptWrites writes() {
+    if (writes == null) {
+      writes = new AttemptWrites(attempt);
+    }
+    return writes;
+  }
+
+  /** Adds the writes of the body and of its tasks to a reply. */
+  Reply withWrites(Reply reply) {
+    return writes == null ? reply : Reply.WithWrites.of(reply, writes.token());
   }
 
   private Object requireService(Class<?> type) {
@@ -215,6 +233,7 @@ final class AttemptBody {
   }
 
   Origin originOfChildren() {
+    writes().beforeSubmission();
     Origin below = task.originOrNone().below(attempt.id());
     String key = resultKey;
     return key == null ? below : below.withHeaders(AncestorKeys.add(below.headers(), key));
@@ -231,7 +250,7 @@ final class AttemptBody {
 
   /** Restores the submitter's context for the whole attempt, so only once for a batch. */
   private Reply runInContext() {
-    Map<String, String> headers = AncestorKeys.removeFrom(task.originOrNone().headers());
+    Map<String, String> headers = ContextHeaders.ofPropagators(task.originOrNone().headers());
     if (headers.isEmpty()) {
       return runInScope();
     }
@@ -302,8 +321,11 @@ final class AttemptBody {
     return Optional.ofNullable(error ? err : out);
   }
 
-  /** Lets the program print the output before it gets the results that follow. */
+  /** Lets the program see the output and the writes before it gets the results that follow. */
   void flushOutput() {
+    if (writes != null) {
+      writes.awaitHeldCalls();
+    }
     TaskScope.Output output = scope.output();
     if (output != null && (out != null || err != null)) {
       Stream.of(out, err).filter(Objects::nonNull).forEach(LineSplitter::finish);

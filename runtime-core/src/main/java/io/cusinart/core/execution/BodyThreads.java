@@ -31,6 +31,16 @@ public final class BodyThreads {
   }
 
   /**
+   * Announces a call to replicated state. On the thread of a body, the first one blocks until the
+   * worker has the writes of the task's submitter.
+   */
+  public static void beforeStateCall() {
+    if (BODY.get() instanceof TaskAttempt attempt) {
+      attempt.body().writes().beforeStateCall();
+    }
+  }
+
+  /**
    * Performs an action on behalf of this body: tasks that it submits become tasks of the body,
    * regardless of the calling thread. Has no effect on a thread that already runs a body.
    */

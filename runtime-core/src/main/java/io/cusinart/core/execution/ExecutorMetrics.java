@@ -92,6 +92,7 @@ final class ExecutorMetrics {
         recordTimes(finished.timing());
       }
       case Reply.Partial partial -> recordElements(partial.results());
+      case Reply.WithWrites both -> recordReply(both.reply());
       case Reply.Unusable _ -> failed.increment();
       case Reply.Refused _, Reply.Foreign _ -> rejected.increment();
       case Reply.GivenUp _ -> cancelled.increment();

@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.context.StateSession;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -18,9 +19,13 @@ record TaskServices(
 
   /** Returns the services of worker pools outside a node, as in tests. */
   static TaskServices onlyEngine(Supplier<ExecutionEngine> engine) {
+    var session = new StateSession();
     return new TaskServices(
         engine,
         type -> {
+          if (type == StateSession.class) {
+            return session;
+          }
           throw new RuntimeFailure.Invalid(
               "this node has no services, and so no " + type.getName());
         },

@@ -7,6 +7,7 @@ import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.HealthMonitor;
 import io.cusinart.core.health.MetricsCollector;
 import io.cusinart.core.health.WorkerPoolLoad;
+import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.fallback.ChannelsOnly;
 import io.cusinart.core.internal.fallback.ExecutorFallback;
 import io.cusinart.core.internal.fallback.ExecutorRef;
@@ -139,7 +140,8 @@ final class SubmissionPath {
             views,
             dependencies.budget(),
             dependencies.stateMachines()),
-        diagnostics.metrics());
+        diagnostics.metrics(),
+        dependencies.registries().services().require(StateSession.class));
   }
 
   private ClusterExecutionEngine createEngine(PendingTasks submissions) {

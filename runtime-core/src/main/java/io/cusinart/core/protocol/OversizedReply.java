@@ -20,6 +20,7 @@ public final class OversizedReply {
           new Reply.Partial(key, without(results, why), timing);
       case Reply.Finished done ->
           new Reply.Finished(done.key(), without(done.results(), why), done.timing(), done.load());
+      case Reply.WithWrites both -> new Reply.WithWrites(without(both.reply(), why), both.writes());
       default -> reply;
     };
   }

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.WireMessage;
@@ -240,6 +242,31 @@ public sealed interface Reply extends WireMessage {
     /** Returns the failure in the form that the element of a batch has. */
     public Flaw flaw() {
       return new Flaw(type, message, stack, retryAfterNanos, 0, exceptions, missingService);
+    }
+  }
+
+  /**
+   * A reply together with the attempt's writes to replicated state. On a channel, the writes are a
+   * field of that reply. Between actors, they precede it as a {@link #report}. Earlier releases
+   * ignore both.
+   */
+  record WithWrites(Reply reply, StateToken writes) implements Reply {
+    /** The key of a report, which belongs to no task. */
+    public static final AttemptKey REPORT_KEY = new AttemptKey(new TaskId(0, 0), 0, 0);
+
+    /** Returns the reply with these writes, or the reply itself if there are none. */
+    public static Reply of(Reply reply, StateToken writes) {
+      return writes.isEmpty() ? reply : new WithWrites(reply, writes);
+    }
+
+    @Override
+    public AttemptKey key() {
+      return reply.key();
+    }
+
+    /** Returns the writes as an actor message. */
+    public Reported report() {
+      return new Reported(REPORT_KEY, 0, writes.toText());
     }
   }
 

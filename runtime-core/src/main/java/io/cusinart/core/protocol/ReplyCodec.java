@@ -1,5 +1,6 @@
 package io.cusinart.core.protocol;
 
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
@@ -53,6 +54,8 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
           case Reply.GivenUp _, Reply.Missing _ -> 0;
           case Reply.Recalled recalled -> KEY_BYTES * recalled.missing().size();
           case Reply.Capacity _, Reply.HeapWarning _ -> 0;
+          case Reply.WithWrites(Reply inner, StateToken writes) ->
+              weigh(inner) - KEY_BYTES + writes.toBytes().length;
         };
   }
 
@@ -76,7 +79,11 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   /** {@code Missing} and {@code Finished} must not overtake earlier replies to their attempt. */
   @Override
   public boolean keepsOrder(Reply reply) {
-    return reply instanceof Reply.Missing || reply instanceof Reply.Finished;
+    return reply instanceof Reply.Missing || withoutWrites(reply) instanceof Reply.Finished;
+  }
+
+  private static Reply withoutWrites(Reply reply) {
+    return reply instanceof Reply.WithWrites both ? both.reply() : reply;
   }
 
   /**
@@ -85,7 +92,8 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
    */
   @Override
   public long lingerNanos(Reply reply) {
-    if (!(reply instanceof Reply.Completed done) || done.result().size() > MAX_LINGERING_BYTES) {
+    if (!(withoutWrites(reply) instanceof Reply.Completed done)
+        || done.result().size() > MAX_LINGERING_BYTES) {
       return 0;
     }
     long nanos = Math.min(done.timing().queuedNanos() / 2, MAX_LINGER_NANOS);
@@ -100,6 +108,10 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
           writeResults(TaskCodec.startMessage(target, PARTIAL, key), results, timing);
       case Reply.Finished finished -> writeFinished(finished, target);
       case Reply.Threw threw -> writeThrew(threw, target);
+      case Reply.WithWrites(Reply inner, StateToken writes) -> {
+        write(inner, target);
+        TaskCodec.writeToken(new ProtobufWriter(target), writes);
+      }
       case Reply.Unusable(AttemptKey key, String message) ->
           TaskCodec.writeTexts(TaskCodec.startMessage(target, UNUSABLE, key), message, "", "");
       case Reply.Foreign(AttemptKey key, long identity, String message) ->
@@ -164,6 +176,11 @@ public enum ReplyCodec implements MessageWriter<Reply>, MessageReader<Reply> {
   @Override
   public @Nullable Reply read(ProtobufReader source) {
     TaskCodec in = TaskCodec.read(source);
+    Reply reply = toReply(in);
+    return reply == null ? null : Reply.WithWrites.of(reply, in.writes);
+  }
+
+  private static @Nullable Reply toReply(TaskCodec in) {
     return switch (in.kind) {
       case COMPLETED -> new Reply.Completed(in.key(), in.firstBytes, in.timing(), in.load, in.flag);
       case THREW ->

@@ -4,6 +4,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
@@ -63,6 +64,7 @@ final class TaskCodec {
   private static final int RECOMPUTATION = 37;
   private static final int HEADERS = 38;
   private static final int EXCEPTIONS = 39;
+  private static final int WRITES = 40;
 
   int kind;
   long firstNanos;
@@ -84,6 +86,7 @@ final class TaskCodec {
   List<Integer> cpuPool = List.of();
   List<Integer> blockingPool = List.of();
   @Nullable LoadReport load;
+  StateToken writes = StateToken.NONE;
   List<AttemptKey> keys = List.of();
   private List<Reply.Flaw> flaws = List.of();
   private List<Integer> indexes = List.of();
@@ -141,6 +144,7 @@ final class TaskCodec {
       case WAITED_NANOS -> waitedNanos = in.number();
       case CPU_POOL -> cpuPool = in.numbers();
       case BLOCKING_POOL -> blockingPool = in.numbers();
+      case WRITES -> writes = StateToken.fromBytes(in.bytes());
       case PROVEN -> proven = in.flag();
       case LOAD -> load = LoadFields.read(in.nested());
       case PROGRAM, BUILD, OUTPUT, PARENT, INPUTS, RECOMPUTATION, HEADERS, EXCEPTIONS ->
@@ -333,6 +337,10 @@ final class TaskCodec {
 
   static void writeDepth(ProtobufWriter out, int depth) {
     out.number(DEPTH, depth);
+  }
+
+  static void writeToken(ProtobufWriter out, StateToken writes) {
+    out.bytes(WRITES, writes.toBytes());
   }
 
   static void writeMemory(ProtobufWriter out, long bytes) {

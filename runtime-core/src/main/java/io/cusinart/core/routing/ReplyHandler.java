@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
@@ -40,7 +41,8 @@ final class ReplyHandler {
   }
 
   /** Handles a reply on the submitter actor's thread. */
-  void handle(Reply reply) {
+  void handle(Reply received) {
+    Reply reply = observeWrites(received);
     if (!handleResult(
         reply, views::updateLoad, missing -> submissions.attemptMissing(missing.key()))) {
       handleOther(reply);
@@ -53,7 +55,8 @@ final class ReplyHandler {
    * their threads. Results are handled immediately. All other replies go to the submitter actor,
    * since they may cause a placement, which can run user code.
    */
-  void handleDirectly(Reply reply, Mailbox<SubmitterActor.Command> submitter) {
+  void handleDirectly(Reply received, Mailbox<SubmitterActor.Command> submitter) {
+    Reply reply = observeWrites(received);
     if (!handleResult(
         reply,
         load -> submitter.tell(new SubmitterActor.LoadArrived(load)),
@@ -69,6 +72,15 @@ final class ReplyHandler {
         handleDirectly(reply, submitter);
       }
     });
+  }
+
+  /** Adds the writes of a reply to the session, and returns the reply without them. */
+  private Reply observeWrites(Reply reply) {
+    if (reply instanceof Reply.WithWrites(Reply inner, StateToken writes)) {
+      submissions.session().observe(writes);
+      return inner;
+    }
+    return reply;
   }
 
   private boolean handleResult(
@@ -126,12 +138,14 @@ final class ReplyHandler {
       case Reply.GivenUp(AttemptKey key, boolean started) ->
           attemptEnded(key, new AttemptResult.GivenUp(started));
       case Reply.Missing(AttemptKey key) -> submissions.attemptMissing(key);
+      case Reply.Reported report when report.key().equals(Reply.WithWrites.REPORT_KEY) ->
+          submissions.session().observe(StateToken.fromText(report.note()));
       case Reply.Reported(AttemptKey key, double fraction, String note) ->
           submissions.progressReported(key, fraction, note, views.nameOf(key.incarnation()));
       case Reply.Recalled recalled -> submissions.attemptRecalled(recalled);
       case Reply.Capacity capacity -> submissions.capacityReported(capacity);
       case Reply.HeapWarning warning -> submissions.heapWarning(warning);
-      case Reply.Completed _, Reply.Partial _, Reply.Finished _ ->
+      case Reply.Completed _, Reply.Partial _, Reply.Finished _, Reply.WithWrites _ ->
           throw new IllegalStateException("results are handled before other replies");
     }
   }

@@ -4,6 +4,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.transport.MessageReader;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record TaskMessages(RandomGenerator random) {
 
   static final int REQUEST_KINDS = 5;
-  static final int REPLY_KINDS = 13;
+  static final int REPLY_KINDS = 14;
 
   private static final long[] LONGS = {0, 1, 127, 128, 1L << 40, Long.MAX_VALUE};
   private static final long[] ANY_LONGS = {0, -1, 1, Long.MIN_VALUE, Long.MAX_VALUE, 1L << 62};
@@ -162,6 +163,9 @@ record TaskMessages(RandomGenerator random) {
       case 10 -> new Reply.Recalled(key(), random.nextInt(1_024));
       case 11 -> new Reply.Capacity(key(), pool(), pool());
       case 12 -> new Reply.HeapWarning(key(), random.nextBoolean(), random.nextBoolean());
+      case 13 ->
+          new Reply.WithWrites(
+              reply(random.nextInt(13)), StateToken.of(random.nextLong() | 1, natural() | 1));
       default -> new Reply.Finished(key(), results(), timing(), load());
     };
   }

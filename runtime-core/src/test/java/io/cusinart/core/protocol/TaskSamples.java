@@ -4,6 +4,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.protocol.Request.Elements;
 import io.cusinart.core.serialization.Payload;
 import java.time.Duration;
@@ -112,6 +113,9 @@ final class TaskSamples {
     var last = new Reply.Results(0, 1, payload(1, 9), List.of());
     samples.put("Finished", new Reply.Finished(KEY, last, TIMING, null));
     samples.put("Finished/loaded", new Reply.Finished(KEY, results, TIMING, load));
+    StateToken writes = StateToken.of(5, 300).merge(StateToken.of(-2, 1));
+    samples.put(
+        "Partial/writes", new Reply.WithWrites(new Reply.Partial(KEY, results, TIMING), writes));
     return samples;
   }
 }

@@ -89,6 +89,7 @@ final class TaskWireTest {
       case Reply.Reported reported -> utf8(reported.note());
       case Reply.GivenUp _, Reply.Missing _ -> 0;
       case Reply.Recalled _, Reply.Capacity _, Reply.HeapWarning _ -> 0;
+      case Reply.WithWrites both -> both.writes().toBytes().length;
     };
   }
 
@@ -171,7 +172,7 @@ final class TaskWireTest {
 
   private static ProtobufReader withUnknownFields(byte[] message) {
     ByteBuf longer = Unpooled.buffer();
-    new ProtobufWriter(longer).number(40, 7).text(41, "new");
+    new ProtobufWriter(longer).number(60, 7).text(41, "new");
     longer.writeBytes(message);
     new ProtobufWriter(longer).fixed(42, -1).real(999, 0.5).nested(43, in -> in.number(1, 9));
     return input(longer);
