@@ -13,6 +13,12 @@ record StateMetrics(Metrics registry) {
         "cusinart_state_updates_total", "Updates of replicated state made on this node");
   }
 
+  Metrics.Counter registerSessionMisses() {
+    return registry.counter(
+        "cusinart_state_session_misses_total",
+        "Times that a task, outcome or call went on without the writes of a silent worker");
+  }
+
   Registration registerBytes(DoubleSupplier bytes) {
     return registry.gauge("cusinart_state_bytes", "Memory of replicated state", bytes);
   }
@@ -24,6 +30,7 @@ record StateMetrics(Metrics registry) {
   /** Registers all series as zero. The state replaces them when it starts. */
   void registerZeros() {
     var _ = registerUpdates();
+    var _ = registerSessionMisses();
     var _ = registerBytes(() -> 0);
     var _ = registerNames(() -> 0);
     JournalMetrics.registerZeros(registry);
