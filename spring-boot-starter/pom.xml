@@ -75,6 +75,11 @@
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
+      <artifactId>ddata-state</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cusinart</groupId>
       <artifactId>sharding</artifactId>
       <scope>test</scope>
     </dependency>
@@ -138,7 +143,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>The starter depends on the kernel only, and its tests also on sharding.</message>
+                  <message>The starter depends on the kernel only, and its tests also on sharding and ddata-state.</message>
                   <excludes>
                     <exclude>io.cusinart:*</exclude>
                   </excludes>
@@ -146,6 +151,7 @@
                     <include>io.cusinart:runtime-api</include>
                     <include>io.cusinart:runtime-core</include>
                     <include>io.cusinart:sharding:*:*:test</include>
+                    <include>io.cusinart:ddata-state:*:*:test</include>
                   </includes>
                 </bannedDependencies>
               </rules>

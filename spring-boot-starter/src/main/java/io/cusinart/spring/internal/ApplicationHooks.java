@@ -1,6 +1,7 @@
 package io.cusinart.spring.internal;
 
 import io.cusinart.api.ContextPropagator;
+import io.cusinart.api.state.StateManager;
 import io.cusinart.core.internal.context.MdcPropagator;
 import io.cusinart.core.internal.monitoring.MicrometerMetrics;
 import io.cusinart.core.node.NodeHooks;
@@ -22,7 +23,7 @@ final class ApplicationHooks {
   static NodeHooks of(BeanFactory beans) {
     NodeHooks hooks =
         NodeHooks.NONE
-            .withServiceLookup(type -> findBean(beans, type))
+            .withServiceLookup(type -> findService(beans, type))
             .withPropagator(new MdcPropagator());
     if (isPresent("io.micrometer.core.instrument.MeterRegistry")) {
       hooks = WithMetrics.add(hooks, beans);
@@ -39,6 +40,12 @@ final class ApplicationHooks {
 
   private static boolean isPresent(String className) {
     return ClassUtils.isPresent(className, ApplicationHooks.class.getClassLoader());
+  }
+
+  /** A node without state must refuse a task, and not hand it the starter's proxy of that state. */
+  private static Optional<?> findService(BeanFactory beans, Class<?> type) {
+    return findBean(beans, type)
+        .filter(bean -> !(bean instanceof StateManager && NodeProxy.isProxy(bean)));
   }
 
   /** Returns the only bean of a type, or the primary one. */

@@ -1,6 +1,7 @@
 package io.cusinart.spring.internal;
 
 import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.state.StateManager;
 import io.cusinart.spring.CusinartCustomizer;
 import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
@@ -18,12 +19,16 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** The beans of the starter. */
 @AutoConfiguration
 @Conditional(CusinartAutoConfiguration.Enabled.class)
 final class CusinartAutoConfiguration {
+
+  /** Qualified, so that it is not the name of one of the application's beans. */
+  private static final String STATE_MANAGER = "io.cusinart.spring.stateManager";
 
   private static final String HEALTH_INDICATOR = "cusinartHealthIndicator";
   private static final String BOOT_4_HEALTH =
@@ -56,7 +61,17 @@ final class CusinartAutoConfiguration {
 
   @Bean(destroyMethod = "")
   ExecutionEngine cusinartEngine(NodeLifecycle lifecycle) {
-    return EngineProxy.of(lifecycle::engine);
+    return NodeProxy.of(ExecutionEngine.class, () -> lifecycle.node().engine());
+  }
+
+  /** A fallback, because a later auto-configuration may also define one. */
+  @Bean(name = STATE_MANAGER, destroyMethod = "")
+  @Fallback
+  @ConditionalOnClass(name = "io.cusinart.state.StatePlugin")
+  @ConditionalOnMissingBean(StateManager.class)
+  StateManager stateManager(NodeLifecycle lifecycle) {
+    return NodeProxy.of(
+        StateManager.class, () -> lifecycle.node().services().service(StateManager.class));
   }
 
   /** The health indicator for Spring Boot 4. */

@@ -1,6 +1,5 @@
 package io.cusinart.spring.internal;
 
-import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import java.time.Duration;
@@ -29,7 +28,7 @@ final class NodeLifecycle implements SmartLifecycle {
 
   private static final String NOT_RUNNING =
       "the application's node is not running: it starts after all beans have been created, and stops"
-          + " before they are destroyed; use the engine later, such as in an ApplicationRunner";
+          + " before they are destroyed; use the engine or the state later, such as in an ApplicationRunner";
 
   private final Supplier<NodeLauncher> launchers;
   private final ApplicationEventPublisher events;
@@ -109,12 +108,12 @@ final class NodeLifecycle implements SmartLifecycle {
   }
 
   /**
-   * Returns the engine of the node. Waits while the node starts, because it may already run a task
-   * whose bean submits further tasks.
+   * Returns the node. Waits while it starts, because it may already run a task whose bean submits
+   * further tasks.
    *
    * @throws RuntimeFailure.Unavailable if there is no node
    */
-  ExecutionEngine engine() {
+  Cusinart node() {
     if (node == null) {
       awaitTransition();
     }
@@ -122,7 +121,7 @@ final class NodeLifecycle implements SmartLifecycle {
     if (current == null) {
       throw new RuntimeFailure.Unavailable(NOT_RUNNING, Duration.ofSeconds(1));
     }
-    return current.engine();
+    return current;
   }
 
   private void awaitTransition() {

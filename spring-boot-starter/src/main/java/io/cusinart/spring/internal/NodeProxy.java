@@ -1,6 +1,5 @@
 package io.cusinart.spring.internal;
 
-import io.cusinart.api.ExecutionEngine;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -9,23 +8,29 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine that beans receive before there is a node. It passes each call to the engine of the
- * current node, including the default methods, which that engine overrides. Thread-safe.
+ * The engine or service that beans receive before there is a node. It passes each call to the
+ * object of the current node, including the default methods, which that object may override.
+ * Thread-safe.
  */
-final class EngineProxy implements InvocationHandler {
+final class NodeProxy implements InvocationHandler {
 
-  private final Supplier<ExecutionEngine> current;
+  private final Class<?> type;
+  private final Supplier<?> current;
 
-  private EngineProxy(Supplier<ExecutionEngine> current) {
+  private NodeProxy(Class<?> type, Supplier<?> current) {
+    this.type = type;
     this.current = current;
   }
 
-  static ExecutionEngine of(Supplier<ExecutionEngine> current) {
-    return (ExecutionEngine)
+  static <T> T of(Class<T> type, Supplier<T> current) {
+    return type.cast(
         Proxy.newProxyInstance(
-            ExecutionEngine.class.getClassLoader(),
-            new Class<?>[] {ExecutionEngine.class},
-            new EngineProxy(current));
+            type.getClassLoader(), new Class<?>[] {type}, new NodeProxy(type, current)));
+  }
+
+  static boolean isProxy(Object bean) {
+    return Proxy.isProxyClass(bean.getClass())
+        && Proxy.getInvocationHandler(bean) instanceof NodeProxy;
   }
 
   @Override
@@ -36,7 +41,7 @@ final class EngineProxy implements InvocationHandler {
       return switch (method.getName()) {
         case "equals" -> proxy == arguments[0];
         case "hashCode" -> System.identityHashCode(proxy);
-        default -> "the ExecutionEngine of the application";
+        default -> "the " + type.getSimpleName() + " of the application";
       };
     }
     try {
