@@ -31,6 +31,9 @@ final class CodeCommand implements Callable<Integer> {
       description = "Number of builds, 1 to 10000. Default: ${DEFAULT-VALUE}.")
   private int reloads;
 
+  @Option(names = "--kernels", description = "Measures only the CPU time of the kernels.")
+  private boolean kernelsOnly;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -38,9 +41,11 @@ final class CodeCommand implements Callable<Integer> {
     BenchPlan.checkRange("--reloads", reloads, 1, 10_000);
     PrintWriter out = spec.commandLine().getOut();
     Machine.lines().forEach(out::println);
-    out.println("workers: 3; one client; all on this machine; each build is a jar of 100 KB");
     Path launcher = Path.of(System.getProperty("bench.home", "."), "cusinart").toAbsolutePath();
-    CodeMeasurement.run(reloads, launcher, JVM_ARGS, out::println);
+    if (!kernelsOnly) {
+      out.println("workers: 3; one client; all on this machine; each build is a jar of 100 KB");
+      CodeMeasurement.run(reloads, launcher, JVM_ARGS, out::println);
+    }
     KernelMeasurement.run(launcher, out::println);
     return 0;
   }

@@ -1,8 +1,10 @@
 package io.cusinart.benchmarks.code;
 
 import io.cusinart.benchmarks.harness.MeasurementFailure;
-import io.cusinart.core.datadir.TemporaryDirectory;
-import java.io.BufferedReader;
+import io.cusinart.benchmarks.measure.BenchJvms;
+import io.cusinart.benchmarks.measure.Launcher;
+import io.cusinart.testkit.process.JavaCommand;
+import io.cusinart.testkit.process.JavaProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,10 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Compares the CPU time of four kernels in {@code main} under {@code submit} and {@code java}. */
+/**
+ * Compares the CPU time of kernels in a compiled program under {@code java} with that under {@code
+ * submit} and in a task. Two controls without Cusinart show the effect of earlier code on the JIT
+ * compiler's type profiles.
+ */
 public final class KernelMeasurement {
   private static final int ROUNDS = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -30,7 +35,7 @@ public final class KernelMeasurement {
         }
       }
 
-      long matrix() {
+      static long matrix() {
         int n = 700;
         double[][] a = new double[n][n];
         double[][] product = new double[n][n];
@@ -48,89 +53,165 @@ public final class KernelMeasurement {
         return (long) product[1][1];
       }
 
-      long streams() {
+      static long streams() {
         return LongStream.range(0, 200)
             .map(i -> LongStream.range(i, 1_000_000).filter(x -> x % 3 == 0).map(x -> x * x).sum())
             .sum();
       }
 
-      long trees() {
+      static long trees() {
         Tree kept = Tree.of(19);
         return LongStream.range(0, 2_500).map(_ -> Tree.of(14).size()).sum() + kept.size();
       }
 
-      long map() {
+      static long map() {
         var map = new HashMap<Integer, String>();
         IntStream.range(0, 3_000_000).forEach(i -> map.put(i, "v" + i));
         return map.size();
       }
 
-      Duration cpuTime() {
+      static Duration cpuTime() {
         return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
       }
 
-      void measure(String name, LongSupplier kernel) {
-        Duration before = cpuTime();
-        long result = kernel.getAsLong();
-        IO.println("kernel " + name + " " + cpuTime().minus(before).toMillis() + " " + result);
+      static long groups() {
+        long groups = 0;
+        for (int i = 0; i < 50; i++) {
+          groups += IntStream.range(0, 1_000_000).boxed()
+              .collect(Collectors.groupingBy(n -> n % 1_000, Collectors.counting())).size();
+        }
+        return groups;
       }
 
-      void main() {
-        measure("matrix", this::matrix);
-        measure("streams", this::streams);
-        measure("trees", this::trees);
-        measure("map", this::map);
+      static long regex() {
+        Pattern address = Pattern.compile("([a-z0-9]+)@([a-z]+)[.](com|org)");
+        long found = 0;
+        for (int i = 0; i < 1_500_000; i++) {
+          found += address.matcher("mail to user" + i + "@example.org now").find() ? 1 : 0;
+        }
+        return found;
+      }
+
+      static void useOtherTypes() {
+        for (int i = 0; i < 1_500; i++) {
+          List<String> words = List.of("a", "bb", "c" + i);
+          words.stream().collect(Collectors.groupingBy(w -> w, Collectors.joining()));
+          words.stream().collect(Collectors.groupingBy(w -> 1L, Collectors.toSet()));
+          IntStream.range(0, 3).mapToObj(words::get).collect(Collectors.toSet());
+          IntStream.range(0, 3).mapToObj(n -> 1L).filter(n -> true).count();
+          for (String pattern : List.of("[a-c]+[0-9]*x?", "(.*)-( *|b)$", "^[^z]+(?:a|.)")) {
+            Pattern.compile(pattern).matcher("abc12-b").find();
+          }
+        }
+      }
+
+      static String measure(String name, LongSupplier kernel) {
+        Duration before = cpuTime();
+        long result = kernel.getAsLong();
+        return "kernel " + name + " " + cpuTime().minus(before).toMillis() + " " + result;
+      }
+
+      static List<String> measureAll() {
+        return List.of(
+            measure("matrix", () -> matrix()),
+            measure("groups", () -> groups()),
+            measure("regex", () -> regex()),
+            measure("streams", () -> streams()),
+            measure("trees", () -> trees()),
+            measure("map", () -> map()));
       }
       """;
 
-  private KernelMeasurement() {}
+  private static final String IN_MAIN =
+      """
+      void main(String[] arguments) {
+        if (arguments.length > 0) {
+          useOtherTypes();
+        }
+        measureAll().forEach(IO::println);
+      }
+      """;
+
+  private static final String IN_TASK =
+      """
+      void main() {
+        try (var cluster = io.cusinart.core.Cusinart.connect()) {
+          cluster.engine().mapAll((_, _) -> measureAll(), List.of(0)).getFirst().forEach(IO::println);
+        }
+      }
+      """;
+
+  private static final String BASELINE = "compiled";
+
+  private final Launcher launcher;
+
+  /** The milliseconds of all rounds, by kernel and way to run it. */
+  private final Map<String, Map<String, Long>> sums = new LinkedHashMap<>();
+
+  private KernelMeasurement(Launcher launcher) {
+    this.launcher = launcher;
+  }
 
   /**
-   * Prints a line for each kernel, with the sums of all rounds.
+   * Prints a line for each kernel, with the means of all rounds.
    *
    * @param launcher the {@code cusinart} command
    */
   public static void run(Path launcher, Consumer<String> out) throws IOException {
-    Path directory = TemporaryDirectory.create();
-    try {
-      String source = Files.writeString(directory.resolve("Kernels.java"), PROGRAM).toString();
-      String java = Path.of(System.getProperty("java.home", ""), "bin", "java").toString();
-      var plain = new LinkedHashMap<String, Long>();
-      var submitted = new LinkedHashMap<String, Long>();
-      for (int round = 0; round < ROUNDS; round++) {
-        addCpuMillis(List.of(java, source), plain);
-        addCpuMillis(List.of(launcher.toString(), "submit", source), submitted);
+    var measurement = new KernelMeasurement(new Launcher(launcher.resolveSibling("")));
+    measurement.launcher.createCaches(out);
+    for (int round = 0; round < ROUNDS; round++) {
+      try (var jvms = new BenchJvms("kernels")) {
+        measurement.runRound(jvms);
       }
-      plain.forEach((kernel, millis) ->
-          out.accept(
-              String.format(
-                  Locale.ROOT,
-                  "kernel %s: %d ms of CPU time under java, %.2f times that under submit",
-                  kernel,
-                  millis / ROUNDS,
-                  (double) submitted.getOrDefault(kernel, 0L) / millis)));
+    }
+    measurement.sums.forEach((kernel, ways) -> out.accept(describe(kernel, ways)));
+  }
+
+  private static String describe(String kernel, Map<String, Long> ways) {
+    long baseline = ways.getOrDefault(BASELINE, 0L);
+    var line = new StringBuilder("kernel " + kernel + ": " + baseline / ROUNDS + " ms of CPU time");
+    ways.forEach((way, millis) ->
+        line.append(String.format(Locale.ROOT, ", %s %.2f", way, (double) millis / baseline)));
+    return line.toString();
+  }
+
+  private void runRound(BenchJvms jvms) throws IOException {
+    Path folder = jvms.directory();
+    String inMain = Files.writeString(folder.resolve("Kernels.java"), PROGRAM + IN_MAIN).toString();
+    String inTask = Files.writeString(folder.resolve("Task.java"), PROGRAM + IN_TASK).toString();
+    String classes = folder.resolve("classes").toString();
+    awaitSuccess(
+        jvms.start(JavaCommand.of("com.sun.tools.javac.Main").withArgs("-d", classes, inMain)));
+    JavaCommand compiled = JavaCommand.of("Kernels").withClassPath(classes).unwatched();
+    add(BASELINE, jvms.start(compiled));
+    add("after other types", jvms.start(compiled.withArgs("other-types")));
+    add("from source", jvms.start(JavaCommand.of(inMain).withClassPath(".").unwatched()));
+    add("under submit", jvms.start(launcher.isolatedCommand(List.of("submit", inMain), folder)));
+    JavaProcess up = jvms.start(launcher.isolatedCommand(List.of("up", "--nodes", "1"), folder));
+    try {
+      var _ = up.awaitLine(line -> line.contains(" up;"), "its node", TIMEOUT);
+      add("in a task", jvms.start(launcher.isolatedCommand(List.of("submit", inTask), folder)));
     } finally {
-      TemporaryDirectory.delete(directory);
+      up.terminate();
+      var _ = up.awaitExit(TIMEOUT);
     }
   }
 
-  private static void addCpuMillis(List<String> command, Map<String, Long> sums)
-      throws IOException {
-    Process program = new ProcessBuilder(command).redirectErrorStream(true).start();
-    var _ =
-        program
-            .onExit()
-            .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-            .exceptionally(_ -> program.destroyForcibly());
-    try (BufferedReader output = program.inputReader()) {
-      List<String> lines = output.lines().toList();
-      if (program.onExit().join().exitValue() != 0) {
-        throw new MeasurementFailure("%s has failed after printing %s".formatted(command, lines));
+  private void add(String way, JavaProcess program) {
+    awaitSuccess(program);
+    for (String line : program.lines()) {
+      if (line.startsWith("kernel ")) {
+        String[] words = line.split(" ", -1);
+        sums.computeIfAbsent(words[1], _ -> new LinkedHashMap<>())
+            .merge(way, Long.parseLong(words[2]), Long::sum);
       }
-      lines.stream()
-          .filter(line -> line.startsWith("kernel "))
-          .map(line -> line.split(" ", -1))
-          .forEach(words -> sums.merge(words[1], Long.parseLong(words[2]), Long::sum));
+    }
+  }
+
+  private static void awaitSuccess(JavaProcess program) {
+    if (program.awaitExit(TIMEOUT) != 0) {
+      throw new MeasurementFailure(program + " has failed after printing " + program.lines());
     }
   }
 }
