@@ -27,6 +27,9 @@ public final class IgniteJobs implements JobPeer {
   /** A node sends no further steal request until its last has expired. The default is 1 s. */
   private static final int STEAL_REQUEST_MILLIS = 20;
 
+  /** A broken node is idle and steals jobs back. With the default of 5, the whole task fails. */
+  private static final int FAILOVER_ATTEMPTS = 20;
+
   @Override
   public String version() {
     return new IgnitePeer().version();
@@ -40,7 +43,9 @@ public final class IgniteJobs implements JobPeer {
         "JobStealingCollisionSpi with activeJobsThreshold "
             + JobScenario.THREADS
             + " and waitJobsThreshold 0; JobStealingFailoverSpi",
-        "retries: the compute task answers an exception with ComputeJobResultPolicy.FAILOVER",
+        "retries: the compute task answers an exception with ComputeJobResultPolicy.FAILOVER;"
+            + " maximumFailoverAttempts "
+            + FAILOVER_ATTEMPTS,
         "metricsUpdateFrequency "
             + METRICS_MILLIS
             + " ms and messageExpireTime "
@@ -73,7 +78,8 @@ public final class IgniteJobs implements JobPeer {
             .setPublicThreadPoolSize(IgniteConfiguration.DFLT_PUBLIC_THREAD_CNT)
             .setMetricsUpdateFrequency(METRICS_MILLIS)
             .setCollisionSpi(stealing)
-            .setFailoverSpi(new JobStealingFailoverSpi()));
+            .setFailoverSpi(
+                new JobStealingFailoverSpi().setMaximumFailoverAttempts(FAILOVER_ATTEMPTS)));
   }
 
   private record Client(Ignite ignite) implements Submitter {
