@@ -152,7 +152,8 @@ final class ArchitectureTest {
         .haveNameMatching(
             "io\\.cusinart\\.core\\.(health\\.(NodeHealth|HealthRules|CheckState)|probes\\.HealthPages"
                 + "|internal\\.monitoring\\.(SwimDetector|MonitoredMember|MonitoringRing|LocalHealth)"
-                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy)"
+                + "|events\\.(MembershipDiff|HealthIssueDiff)|membership\\.MemberRoles|execution\\.(TaskQueue|NestedQueue|TaskSlots|MemoryLedger|PoolAdmission|PredictionAccuracy"
+                + "|ProgramQueues|ProgramThreads|StuckLimit)"
                 + "|serialization\\.ClassPolicy)(\\$.*)?")
         .should(PureCode.bePure())
         .check(Code.MAIN);

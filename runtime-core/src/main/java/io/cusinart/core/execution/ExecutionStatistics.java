@@ -86,7 +86,7 @@ final class ExecutionStatistics {
         new Utilization(
             "tasks ignore their cancellation",
             counts.stuck(),
-            limits.lanes().maxStuck(),
+            counts.maxStuck(),
             "cusinart.execution.max-stuck",
             "fix the computation and restart the node"));
   }

@@ -41,12 +41,14 @@ final class PoolAdmission {
     this.threads = threads;
     this.limits = limits;
     this.queue = new NestedQueue<>(queueBound, maxBacklogNanos());
+    queue.programThreads().setPoolThreads(threads);
   }
 
   /** Changes the limits. Waiting tasks stay. */
   void adapt(int newThreads, int queueBound, LaneSettings newLimits) {
     threads = newThreads;
     limits = newLimits;
+    queue.programThreads().setPoolThreads(threads);
     queue.setLimits(queueBound, maxBacklogNanos());
   }
 
@@ -59,16 +61,8 @@ final class PoolAdmission {
     return queue;
   }
 
-  /** Tests if the limit of bodies that ignore their cancellation is reached. */
-  boolean isFull(int stuck) {
-    return stuck >= limits.maxStuck();
-  }
-
   /** Adds a task to the queue if the result is {@code ADMITTED}. */
-  Result offer(TaskAttempt attempt, int stuck) {
-    if (isFull(stuck)) {
-      return Result.STUCK;
-    }
+  Result offer(TaskAttempt attempt) {
     if (attempt.task().remainingNanos() < minWaitNanos(attempt)) {
       return Result.DEADLINE_UNREACHABLE;
     }
@@ -85,8 +79,7 @@ final class PoolAdmission {
    * to find out is to run the task.
    */
   long minWaitNanos(TaskAttempt attempt) {
-    return accuracy.reliablyExpected(queue.levelOf(attempt).aheadNanos(attempt.priority()))
-        / threads;
+    return accuracy.reliablyExpected(queue.levelOf(attempt).aheadNanos(attempt)) / threads;
   }
 
   /**

@@ -25,18 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, CallingBody {
 
-  /** The right to run, which a body holds except while it waits for tasks. */
-  interface Slot {
-    /** Releases the slot, so that other bodies may run. */
-    void release();
-
-    /** Takes the slot back, so that the body can continue. */
-    void reclaim();
-
-    /** Returns how long the body has waited for tasks so far. */
-    long waitedNanos();
-  }
-
   /** A listener that is called when an attempt has ended, before its last reply is sent. */
   interface EndListener {
     /** The attempt of this task has ended; {@code ranNanos} is 0 if it never started. */
@@ -69,7 +57,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private long interruptedNanos;
   private long lastProgressNanos;
   private @Nullable BatchCursor cursor;
-  private volatile @Nullable Slot slot;
+  private volatile @Nullable BodySlot slot;
 
   TaskAttempt(
       Request.RunTask task, ReplySender replies, AttemptContext context, EndListener listener) {
@@ -84,7 +72,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   }
 
   /** Runs the attempt on the calling thread, which holds this slot. */
-  void runIn(Slot newSlot) {
+  void runIn(BodySlot newSlot) {
     slot = newSlot;
     BodyThreads.mark(this);
     try {
@@ -341,6 +329,11 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     return task.predictedNanos();
   }
 
+  @Override
+  public long program() {
+    return task.originOrNone().programOf(id());
+  }
+
   /** Tests if the deadline has passed. */
   boolean isOverdue(long nowNanos) {
     return clock.isOverdue(nowNanos);
@@ -357,7 +350,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   }
 
   private long waitedNanos() {
-    Slot held = slot;
+    BodySlot held = slot;
     return held == null ? 0 : held.waitedNanos();
   }
 
@@ -456,7 +449,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public void releaseSlot() {
-    Slot held = slot;
+    BodySlot held = slot;
     if (held != null && runsOnCurrentThread()) {
       held.release();
     }
@@ -464,7 +457,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
 
   @Override
   public void reclaimSlot() {
-    Slot released = slot;
+    BodySlot released = slot;
     if (released != null && runsOnCurrentThread()) {
       released.reclaim();
     }

@@ -4,19 +4,20 @@ import io.cusinart.api.Priority;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The waiting tasks of one depth in a worker pool, by priority. Pure; not thread-safe.
  *
- * <p>Each priority has a first-in, first-out flow. The flows share predicted run time by their
- * weights (start-time fair queueing, Goyal, Vin and Cheng 1996): a flow advances by the run time of
- * each task that it delivers, divided by its weight, and the flow that is furthest behind delivers
- * the next one. Thus each flow gets its share of run time, whether its tasks are long or short. No
- * flow starves: the time that a flow waits for its next task is limited by the run time of its
- * previous task and by the weights. While a flow is empty, it does not accumulate a claim to run
- * time.
+ * <p>Each priority has a flow, which {@link ProgramQueues} divides among the programs. The flows
+ * share predicted run time by their weights (start-time fair queueing, Goyal, Vin and Cheng 1996):
+ * a flow advances by the run time of each task that it delivers, divided by its weight, and the
+ * flow that is furthest behind delivers the next one. Thus each flow gets its share of run time,
+ * whether its tasks are long or short. No flow starves: the time that a flow waits for its next
+ * task is limited by the run time of its previous task and by the weights. While a flow is empty,
+ * it does not accumulate a claim to run time.
  *
  * <p>Both the number of tasks and the sum of their predicted run times are limited. An empty queue
  * accepts any task, even if its predicted run time exceeds the limit, because otherwise no node
@@ -35,6 +36,9 @@ final class TaskQueue<E extends TaskQueue.Entry> {
 
     /** Returns the predicted run time. */
     long predictedNanos();
+
+    /** Returns the incarnation of the program on whose behalf the task runs. */
+    long program();
   }
 
   /**
@@ -43,23 +47,24 @@ final class TaskQueue<E extends TaskQueue.Entry> {
    */
   private static final long MIN_COST_NANOS = 1_000;
 
-  private static final class PriorityFlow<E> {
+  private static final class PriorityFlow<E extends Entry> {
     final double weight;
-    final LinkedHashSet<E> waiting = new LinkedHashSet<>();
+    final ProgramQueues<E> waiting;
     double startTag;
-    long waitingNanos;
+    long errorNanos;
 
-    PriorityFlow(double weight) {
+    PriorityFlow(double weight, ProgramQueues<E> waiting) {
+      this.waiting = waiting;
       this.weight = weight;
     }
   }
 
   private int maxTasks;
   private long maxNanos;
-  private final PriorityFlow<E> high = new PriorityFlow<>(8);
-  private final PriorityFlow<E> normal = new PriorityFlow<>(4);
-  private final PriorityFlow<E> low = new PriorityFlow<>(1);
-  private final List<PriorityFlow<E>> flows = List.of(high, normal, low);
+  private final PriorityFlow<E> high;
+  private final PriorityFlow<E> normal;
+  private final PriorityFlow<E> low;
+  private final List<PriorityFlow<E>> flows;
   private final LinkedHashSet<E> deferred = new LinkedHashSet<>();
   private final LinkedHashSet<E> resumed = new LinkedHashSet<>();
   private double virtualTime;
@@ -70,9 +75,13 @@ final class TaskQueue<E extends TaskQueue.Entry> {
    * Creates an empty queue with limits for the number of tasks and the sum of their predicted run
    * times.
    */
-  TaskQueue(int maxTasks, long maxNanos) {
+  TaskQueue(int maxTasks, long maxNanos, ProgramThreads threads) {
     this.maxTasks = maxTasks;
     this.maxNanos = maxNanos;
+    this.high = new PriorityFlow<>(8, new ProgramQueues<E>(threads, this::cost));
+    this.normal = new PriorityFlow<>(4, new ProgramQueues<E>(threads, this::cost));
+    this.low = new PriorityFlow<>(1, new ProgramQueues<E>(threads, this::cost));
+    this.flows = List.of(high, normal, low);
   }
 
   /** Changes the limits. Waiting tasks stay, even beyond the new limits. */
@@ -82,8 +91,7 @@ final class TaskQueue<E extends TaskQueue.Entry> {
     waitingNanos = Stream.concat(deferred.stream(), resumed.stream()).mapToLong(this::cost).sum();
     // Recalculates the cost of the waiting tasks, which is capped by the limit that has changed.
     for (PriorityFlow<E> flow : flows) {
-      flow.waitingNanos = flow.waiting.stream().mapToLong(this::cost).sum();
-      waitingNanos += flow.waitingNanos;
+      waitingNanos += flow.waiting.recalculateCosts();
     }
   }
 
@@ -100,7 +108,11 @@ final class TaskQueue<E extends TaskQueue.Entry> {
    * would block its flow forever.
    */
   private long cost(Entry entry) {
-    return Math.clamp(entry.predictedNanos(), MIN_COST_NANOS, Math.max(MIN_COST_NANOS, maxNanos));
+    return clampCost(entry.predictedNanos());
+  }
+
+  private long clampCost(long nanos) {
+    return Math.clamp(nanos, MIN_COST_NANOS, Math.max(MIN_COST_NANOS, maxNanos));
   }
 
   /**
@@ -126,7 +138,6 @@ final class TaskQueue<E extends TaskQueue.Entry> {
       flow.startTag = Math.max(flow.startTag, virtualTime);
     }
     flow.waiting.add(entry);
-    flow.waitingNanos += cost(entry);
     size++;
     waitingNanos += cost(entry);
     return true;
@@ -161,38 +172,58 @@ final class TaskQueue<E extends TaskQueue.Entry> {
       countRemoval(first);
       return first;
     }
+    PriorityFlow<E> next = nextFlow();
+    if (next == null) {
+      return null;
+    }
+    E entry = next.waiting.removeNext();
+    countRemoval(entry);
+    virtualTime = next.startTag;
+    next.startTag += clampCost(cost(entry) + next.errorNanos) / next.weight;
+    if (size == 0) {
+      // The next tasks may be unrelated.
+      next.errorNanos = 0;
+    }
+    return entry;
+  }
+
+  private @Nullable PriorityFlow<E> nextFlow() {
     PriorityFlow<E> next = null;
     for (PriorityFlow<E> flow : flows) {
       if (!flow.waiting.isEmpty() && (next == null || flow.startTag < next.startTag)) {
         next = flow;
       }
     }
-    if (next == null) {
-      return null;
-    }
-    E entry = next.waiting.removeFirst();
-    countRemoval(next, entry);
-    virtualTime = next.startTag;
-    next.startTag += cost(entry) / next.weight;
-    return entry;
+    return next;
+  }
+
+  /**
+   * Returns the program of the task that {@link #poll} would return, of which there must be one.
+   */
+  long nextProgram() {
+    return resumed.isEmpty()
+        ? Objects.requireNonNull(nextFlow()).waiting.nextProgram()
+        : resumed.getFirst().program();
+  }
+
+  /**
+   * Corrects the charge for the next tasks of a flow by the error of this prediction. A charge in
+   * arrears would stop the flow for long after many of its tasks have ended together.
+   */
+  void recordRun(Priority priority, long predictedNanos, long ranNanos) {
+    flowOf(priority).errorNanos = clampCost(ranNanos) - clampCost(predictedNanos);
   }
 
   /** Removes a task. Returns false if it does not wait. */
   boolean remove(E entry) {
-    PriorityFlow<E> flow = flowOf(entry.priority());
-    boolean waited = flow.waiting.remove(entry);
+    boolean waited =
+        flowOf(entry.priority()).waiting.remove(entry)
+            || deferred.remove(entry)
+            || resumed.remove(entry);
     if (waited) {
-      countRemoval(flow, entry);
-    } else if (deferred.remove(entry) || resumed.remove(entry)) {
       countRemoval(entry);
-      return true;
     }
     return waited;
-  }
-
-  private void countRemoval(PriorityFlow<E> flow, E entry) {
-    flow.waitingNanos -= cost(entry);
-    countRemoval(entry);
   }
 
   private void countRemoval(E entry) {
@@ -222,9 +253,9 @@ final class TaskQueue<E extends TaskQueue.Entry> {
 
   /**
    * Returns the predicted run time of the tasks that are sure to run before a new one, which are
-   * those of the same priority.
+   * those of the same program and priority.
    */
-  long aheadNanos(Priority priority) {
-    return flowOf(priority).waitingNanos;
+  long aheadNanos(Entry entry) {
+    return flowOf(entry.priority()).waiting.waitingNanos(entry.program());
   }
 }

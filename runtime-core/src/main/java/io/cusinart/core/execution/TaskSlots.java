@@ -105,9 +105,12 @@ final class TaskSlots<E extends NestedQueue.Entry> {
   /**
    * Returns how many tasks a submitter should keep here, including those that wait for nested
    * tasks. While these leave slots idle they count twice, so that their number grows quickly.
+   *
+   * @param awaitingCode waiting bodies that are not parents; further tasks would wait for the same
+   *     code, and then all run at once
    */
-  int window() {
-    int parents = Arrays.stream(waiting).max().orElse(0);
+  int window(int awaitingCode) {
+    int parents = Math.max(0, Arrays.stream(waiting).max().orElse(0) - awaitingCode);
     return slots + spare + (idle() > 0 ? 2 * parents : parents);
   }
 

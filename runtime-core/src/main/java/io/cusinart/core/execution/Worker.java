@@ -10,6 +10,7 @@ final class Worker {
 
   final Thread thread;
   final UsedBuilds builds = new UsedBuilds();
+  final ProgramThreads.Member share;
 
   /** The running attempt, or null between two attempts. */
   @Nullable TaskAttempt current;
@@ -40,7 +41,8 @@ final class Worker {
   /** Start of the current wait, or 0 if the body does not wait. */
   private volatile long waitingSinceNanos;
 
-  Worker(Thread thread) {
+  Worker(Thread thread, ProgramThreads.Member share) {
+    this.share = share;
     this.thread = thread;
   }
 
@@ -49,10 +51,20 @@ final class Worker {
     current = next;
     waiting = false;
     announced = false;
+    setOccupying(true);
     // Few bodies wait for tasks; the others are spared the volatile writes.
     if (waitedNanos != 0 || waitingSinceNanos != 0) {
       waitedNanos = 0;
       waitingSinceNanos = 0;
+    }
+  }
+
+  /** Sets whether the body, if it holds a slot, counts towards the share of its program. */
+  void setOccupying(boolean occupying) {
+    if (occupying && current != null && !stuck && !waiting) {
+      share.occupy(current.program());
+    } else {
+      share.release();
     }
   }
 
@@ -77,6 +89,7 @@ final class Worker {
   @SuppressWarnings("NonAtomicVolatileUpdate") // written under the pool's lock only
   void setWaiting(boolean newWaiting, long nowNanos) {
     waiting = newWaiting;
+    setOccupying(true);
     if (newWaiting) {
       waitingSinceNanos = nowNanos;
     } else {

@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
 import io.cusinart.core.settings.LaneSettings;
 import java.time.Duration;
 import java.util.List;
@@ -49,10 +50,22 @@ final class WorkerPool {
    *     pool does not grow for parked bodies
    * @param queueBound number of tasks that may wait
    */
-  record Size(int threads, int maxThreads, int queueBound) {}
+  record Size(int threads, int maxThreads, int queueBound) {
+    /** Tests if this is the size of a cpu pool, which grows for parked bodies. */
+    boolean grows() {
+      return maxThreads > threads;
+    }
+  }
 
-  /** Numbers of waiting tasks, running bodies, and bodies that ignore their cancellation. */
-  record Counts(int queued, int running, int stuck) {
+  /**
+   * Numbers of waiting tasks, running bodies, and bodies that ignore their cancellation, with the
+   * limit of those.
+   */
+  record Counts(int queued, int running, int stuck, int maxStuck) {
+    boolean isAtStuckLimit() {
+      return stuck >= maxStuck;
+    }
+
     /** Tests if no task waits and none runs, apart from those that ignore their cancellation. */
     boolean isIdle() {
       return queued == 0 && running == 0;
@@ -72,6 +85,7 @@ final class WorkerPool {
   private final WorkerRegistry workers;
   private final IdleThreads idle;
   private final BusyTime busyTime = new BusyTime(System::nanoTime);
+  private final StuckLimit stuckLimit = new StuckLimit();
   private LaneSettings limits;
   private boolean closed;
 
@@ -97,6 +111,11 @@ final class WorkerPool {
     this.idle =
         new IdleThreads(
             queue, slots, workers, lock.newCondition(), () -> factory.newThread(this::runAttempts));
+    adaptStuckLimit();
+  }
+
+  private void adaptStuckLimit() {
+    stuckLimit.adapt(limits.maxStuck(), size.grows() ? size.threads() : 0);
   }
 
   private <T extends @Nullable Object> T locked(Supplier<T> action) {
@@ -122,6 +141,7 @@ final class WorkerPool {
     locked(() -> {
       size = newSize;
       limits = newLimits;
+      adaptStuckLimit();
       slots.setSlots(newSize.threads());
       slots.setMaxWaiting(newLimits.maxWaiting());
       admission.adapt(newSize.threads(), newSize.queueBound(), newLimits);
@@ -137,7 +157,8 @@ final class WorkerPool {
       if (closed) {
         return PoolAdmission.Result.CLOSED;
       }
-      PoolAdmission.Result result = admission.offer(attempt, workers.stuckCount());
+      PoolAdmission.Result result =
+          isAtStuckLimit() ? PoolAdmission.Result.STUCK : admission.offer(attempt);
       if (result == PoolAdmission.Result.ADMITTED) {
         idle.wakeOrStartThread();
       }
@@ -193,8 +214,11 @@ final class WorkerPool {
   }
 
   /** Records a run time with its prediction, to learn how accurate predictions are. */
-  void recordRun(long predictedNanos, long ranNanos) {
-    locked(() -> admission.recordRun(predictedNanos, ranNanos));
+  void recordRun(Request.RunTask task, long ranNanos) {
+    locked(() -> {
+      admission.recordRun(task.predictedNanos(), ranNanos);
+      queue.recordRun(task.depth(), task.priority(), task.predictedNanos(), ranNanos);
+    });
   }
 
   /** Returns the total time for which threads have been occupied by bodies. */
@@ -204,12 +228,14 @@ final class WorkerPool {
 
   /** Returns the capacity that is reported to submitters. */
   Reply.Pool capacity() {
-    return locked(() -> new Reply.Pool(slots.window(), slots.idle(), queue.size()));
+    return locked(() ->
+        new Reply.Pool(slots.window(workers.countAwaitingCode()), slots.idle(), queue.size()));
   }
 
   /** Returns the current counts. */
   Counts counts() {
-    return locked(() -> new Counts(queue.size(), workers.runningCount(), workers.stuckCount()));
+    return locked(() ->
+        new Counts(queue.size(), workers.runningCount(), workers.stuckCount(), stuckLimit.value()));
   }
 
   /** Returns how many bodies have run, or are predicted to run, for longer than this. */
@@ -223,7 +249,7 @@ final class WorkerPool {
   }
 
   private void runAttempts() {
-    var self = new Worker(Thread.currentThread());
+    var self = new Worker(Thread.currentThread(), queue.programThreads().newMember());
     var slot = new Slot(self);
     var before = ThreadStateSnapshot.of(self.thread);
     try {
@@ -303,7 +329,7 @@ final class WorkerPool {
   }
 
   /** The slot of the body that a thread runs. */
-  private final class Slot implements TaskAttempt.Slot {
+  private final class Slot implements BodySlot {
     private final Worker worker;
 
     Slot(Worker worker) {
@@ -378,7 +404,7 @@ final class WorkerPool {
     }
     lock.lock();
     try {
-      workers.detachStuck(limits);
+      workers.detachStuck(stuckLimit);
       idle.detectWaits();
       addSlots();
       countBusyThreads();
@@ -395,9 +421,9 @@ final class WorkerPool {
 
   /** Adds a slot for each parked body, and spare slots if nested tasks seem to be blocked. */
   private void addSlots() {
-    int parked = workers.countParked();
+    int parked = workers.countParked(size.maxThreads() - size.threads());
     boolean allParked = parked == slots.running();
-    if (size.maxThreads() > size.threads()) {
+    if (size.grows()) {
       int wanted = allParked ? 2 * parked : parked;
       slots.setSlots(size.threads() + Math.min(wanted, size.maxThreads() - size.threads()));
     }
@@ -410,6 +436,10 @@ final class WorkerPool {
    * Tests if the limit of stuck bodies is reached and abandoned bodies hold all remaining threads.
    */
   private boolean hasOnlyStuckThreads() {
-    return admission.isFull(workers.stuckCount()) && workers.countAbandoned() >= slots.count();
+    return isAtStuckLimit() && workers.countAbandoned() >= slots.count();
+  }
+
+  private boolean isAtStuckLimit() {
+    return workers.stuckCount() >= stuckLimit.value();
   }
 }

@@ -419,13 +419,12 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   /** Returns the usage of the cpu pool since its creation. */
   public PoolUsage usage() {
     int threads = settings.effectiveCpuThreads();
-    int stuck = Math.max(cpu.counts().stuck(), blocking.counts().stuck());
     return new PoolUsage(
         threads,
         System.nanoTime() - createdNanos,
         cpu.busyNanos(),
         cpu.backlog().toNanos() * threads + backlogs.totalNanos(),
-        stuck >= settings.lanes().maxStuck(),
+        cpu.counts().isAtStuckLimit() || blocking.counts().isAtStuckLimit(),
         blocking.counts().running());
   }
 
@@ -479,7 +478,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private void onEnd(Request.RunTask task, long ranNanos) {
     statistics.removeBacklog(task);
     if (ranNanos > 0) {
-      poolOf(task).recordRun(task.predictedNanos(), ranNanos);
+      poolOf(task).recordRun(task, ranNanos);
       // The elements that were recalled from a batch count where they run.
       TaskAttempt batch = task.count() > 1 ? attempts.get(task.key()) : null;
       statistics.recordRun(batch == null ? task.count() : batch.cursor().started(), ranNanos);

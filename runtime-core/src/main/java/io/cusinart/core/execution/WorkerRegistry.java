@@ -1,6 +1,5 @@
 package io.cusinart.core.execution;
 
-import io.cusinart.core.settings.LaneSettings;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,6 +42,7 @@ final class WorkerRegistry {
     if (workers.remove(worker)) {
       releaseEndedSlot(worker);
       worker.setCurrent(null);
+      worker.share.leave();
       stuck -= worker.stuck ? 1 : 0;
     }
   }
@@ -72,9 +72,30 @@ final class WorkerRegistry {
     return stuck;
   }
 
-  /** Returns the number of parked bodies that do not wait for tasks. Called once each sweep. */
-  int countParked() {
-    return (int) workers.stream().filter(Worker::staysParked).count();
+  /**
+   * Returns the number of parked bodies that do not wait for tasks. Called once each sweep.
+   *
+   * @param maxReplaced the number of them for which the pool adds slots; up to it, they take
+   *     nothing from other programs
+   */
+  int countParked(int maxReplaced) {
+    int parked = 0;
+    for (Worker worker : workers) {
+      boolean stays = worker.staysParked();
+      parked += stays ? 1 : 0;
+      worker.setOccupying(!stays || parked > maxReplaced);
+    }
+    return parked;
+  }
+
+  /** Returns the number of bodies that have released their slots until their code is here. */
+  int countAwaitingCode() {
+    return (int)
+        workers.stream()
+            .filter(each ->
+                each.isWaiting()
+                    && Objects.requireNonNull(each.current).body().computationClass().isEmpty())
+            .count();
   }
 
   /** Returns the number of abandoned bodies whose threads still count for the pool. */
@@ -138,14 +159,16 @@ final class WorkerRegistry {
    * Stops counting threads that are occupied by abandoned bodies, up to the limit, so that new
    * threads can replace them.
    */
-  void detachStuck(LaneSettings limits) {
+  void detachStuck(StuckLimit limit) {
+    limit.observe(stuck, (int) running().filter(TaskAttempt::cancelled).count());
     for (Worker worker : workers) {
       TaskAttempt attempt = worker.current;
-      if (attempt != null && attempt.isAbandoned() && !worker.stuck && stuck < limits.maxStuck()) {
+      if (attempt != null && attempt.isAbandoned() && !worker.stuck && stuck < limit.value()) {
         releaseEndedSlot(worker);
         worker.stuck = true;
+        worker.setOccupying(false);
         stuck++;
-        warnOfStuck(attempt, worker.thread.getStackTrace(), limits.maxStuck());
+        warnOfStuck(attempt, worker.thread.getStackTrace(), limit.value());
       }
     }
   }

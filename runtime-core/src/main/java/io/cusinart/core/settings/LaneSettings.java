@@ -9,7 +9,8 @@ import java.time.Duration;
  * @param backlogBound the total predicted run time of the tasks that may wait in a pool, per thread
  * @param stuckAfter how long a task may continue after it was interrupted, before the pool replaces
  *     its thread
- * @param maxStuck the number of such tasks beyond which the pool rejects new ones
+ * @param maxStuck the number of such tasks beyond which the pool rejects new ones; the default of
+ *     16 rises with the size of the pool and of a cancelled job
  * @param maxWaiting the number of tasks in each pool that may wait for tasks of their own
  */
 public record LaneSettings(

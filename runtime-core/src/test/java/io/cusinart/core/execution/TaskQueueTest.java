@@ -27,6 +27,11 @@ final class TaskQueueTest {
     }
 
     @Override
+    public long program() {
+      return 1;
+    }
+
+    @Override
     public Priority priority() {
       return priority;
     }
@@ -61,7 +66,7 @@ final class TaskQueueTest {
   @Test
   void prioritiesShareRunTimeByTheirWeights() {
     withRandomSeeds(random -> {
-      var queue = new TaskQueue<WaitingTask>(1_000_000, Long.MAX_VALUE / 4);
+      var queue = new TaskQueue<WaitingTask>(1_000_000, Long.MAX_VALUE / 4, new ProgramThreads());
       for (Priority priority : Priority.values()) {
         long most = random.nextLong(200_000, 5 * MILLI);
         for (long left = 20_000 * MILLI; left > 0; ) {
@@ -90,7 +95,7 @@ final class TaskQueueTest {
   /** Turns red when the highest priority always goes first. */
   @Test
   void floodOfUrgentTasksDoesNotStarveALowOne() {
-    var queue = new TaskQueue<WaitingTask>(1_000, Long.MAX_VALUE / 4);
+    var queue = new TaskQueue<WaitingTask>(1_000, Long.MAX_VALUE / 4, new ProgramThreads());
     WaitingTask before = waiting(Priority.LOW, MILLI);
     WaitingTask low = waiting(Priority.LOW, MILLI);
     queue.offer(before);
@@ -109,7 +114,7 @@ final class TaskQueueTest {
   /** Turns red when an idle priority accumulates credit. */
   @Test
   void idlePriorityAccumulatesNoCredit() {
-    var queue = new TaskQueue<WaitingTask>(1_000, Long.MAX_VALUE / 4);
+    var queue = new TaskQueue<WaitingTask>(1_000, Long.MAX_VALUE / 4, new ProgramThreads());
     for (int i = 0; i < 500; i++) {
       queue.offer(waiting(Priority.HIGH, MILLI));
       queue.poll();
@@ -131,7 +136,7 @@ final class TaskQueueTest {
    */
   @Test
   void absurdPredictionDoesNotBlockItsPriority() {
-    var queue = new TaskQueue<WaitingTask>(1_000, 10 * MILLI);
+    var queue = new TaskQueue<WaitingTask>(1_000, 10 * MILLI, new ProgramThreads());
     queue.offer(waiting(Priority.HIGH, Long.MAX_VALUE));
     queue.poll();
     for (int i = 0; i < 5; i++) {
@@ -146,7 +151,7 @@ final class TaskQueueTest {
   /** Turns red when the sum of predicted run times has no limit. */
   @Test
   void predictedRunTimeIsLimitedButAnEmptyQueueTakesAnyTask() {
-    var queue = new TaskQueue<WaitingTask>(1_000, 10 * MILLI);
+    var queue = new TaskQueue<WaitingTask>(1_000, 10 * MILLI, new ProgramThreads());
 
     assertThat(queue.offer(waiting(Priority.NORMAL, 50 * MILLI))).isTrue();
     WaitingTask second = waiting(Priority.HIGH, MILLI);
@@ -160,7 +165,7 @@ final class TaskQueueTest {
 
   @Test
   void numberOfWaitingTasksIsLimited() {
-    var queue = new TaskQueue<WaitingTask>(1, 10 * MILLI);
+    var queue = new TaskQueue<WaitingTask>(1, 10 * MILLI, new ProgramThreads());
 
     assertThat(queue.offer(waiting(Priority.NORMAL, 0))).isTrue();
     assertThat(queue.hasMaxTasks()).isTrue();
@@ -175,7 +180,7 @@ final class TaskQueueTest {
   void eachPriorityIsFirstInFirstOutAndSumsStayCorrect() {
     withRandomSeeds(random -> {
       long most = 200 * MILLI;
-      var queue = new TaskQueue<WaitingTask>(40, most);
+      var queue = new TaskQueue<WaitingTask>(40, most, new ProgramThreads());
       List<WaitingTask> model = new ArrayList<>();
       for (int i = 0; i < 2_000; i++) {
         switch (random.nextInt(5)) {
@@ -201,7 +206,7 @@ final class TaskQueueTest {
         assertThat(queue.size()).isEqualTo(model.size());
         assertThat(queue.waitingNanos()).isEqualTo(sum(model));
         for (Priority priority : Priority.values()) {
-          assertThat(queue.aheadNanos(priority)).isEqualTo(sum(of(priority, model)));
+          assertThat(queue.aheadNanos(waiting(priority, 0))).isEqualTo(sum(of(priority, model)));
         }
       }
       assertThat(queue.drain()).containsExactlyInAnyOrderElementsOf(model);
@@ -234,13 +239,13 @@ final class TaskQueueTest {
    */
   @Test
   void changedLimitsRecomputeTheBacklog() {
-    var queue = new TaskQueue<WaitingTask>(10, 10 * MILLI);
+    var queue = new TaskQueue<WaitingTask>(10, 10 * MILLI, new ProgramThreads());
     queue.offer(waiting(Priority.NORMAL, 50 * MILLI));
 
     queue.setLimits(2, 100 * MILLI);
 
     assertThat(queue.waitingNanos()).isEqualTo(50 * MILLI);
-    assertThat(queue.aheadNanos(Priority.NORMAL)).isEqualTo(50 * MILLI);
+    assertThat(queue.aheadNanos(waiting(Priority.NORMAL, 0))).isEqualTo(50 * MILLI);
     assertThat(queue.offer(waiting(Priority.LOW, 50 * MILLI))).isTrue();
     assertThat(queue.hasMaxTasks()).isTrue();
     queue.setLimits(10, 5 * MILLI);

@@ -49,6 +49,11 @@ final class TaskSlotsSimulationTest {
     }
 
     @Override
+    public long program() {
+      return 1;
+    }
+
+    @Override
     public Priority priority() {
       return Priority.NORMAL;
     }

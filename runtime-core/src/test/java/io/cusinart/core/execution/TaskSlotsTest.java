@@ -9,6 +9,11 @@ final class TaskSlotsTest {
 
   private record Task(String name, int depth) implements NestedQueue.Entry {
     @Override
+    public long program() {
+      return 1;
+    }
+
+    @Override
     public Priority priority() {
       return Priority.NORMAL;
     }

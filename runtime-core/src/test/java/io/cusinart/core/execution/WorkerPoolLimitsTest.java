@@ -256,6 +256,51 @@ final class WorkerPoolLimitsTest {
     awaitCompletion(9);
   }
 
+  private void useDefaultStuckLimit(int cpuThreads) {
+    pools.adapt(
+        SmallWorkerPools.settings(1_000, new LaneSettings(Duration.ofSeconds(60), STUCK_AFTER, 16))
+            .withCpuThreads(cpuThreads)
+            .withBlockingThreads(40));
+  }
+
+  @Test
+  void poolOfSixteenThreadsToleratesFourStuckBodiesForEach() throws Exception {
+    useDefaultStuckLimit(16);
+    startStuckBodies(64);
+
+    assertThat(reject(order(99).computing(new Size())).detail()).startsWith("64 tasks ignore");
+    assertThat(pools.usage().stuck()).isTrue();
+  }
+
+  @Test
+  void cancellationOfOneBlockingJobDoesNotReachTheDefaultLimit() throws Exception {
+    useDefaultStuckLimit(1);
+    for (int i = 0; i < 40; i++) {
+      offer(order(i).blocking().computing(new Uninterruptible()));
+    }
+    started.acquire(40);
+    for (int i = 0; i < 40; i++) {
+      pools.cancel(Orders.key(i));
+    }
+    sweepAfterStuckTimeout();
+    replies.clear();
+
+    assertThat(pools.usage().stuck()).isFalse();
+    offer(order(99).blocking().computing(new Size()));
+    awaitCompletion(99);
+  }
+
+  @Test
+  void onlyRunningTasksThatOutlastADrainAreLong() throws Exception {
+    run(new Gated(), 1);
+    offer(predicted(2, Duration.ofHours(1)).computing(new Gated()));
+    assertThat(pools.countLongTasks()).isZero();
+
+    gate.release();
+    started.acquire();
+    assertThat(pools.countLongTasks()).isOne();
+  }
+
   /** Turns red when tasks wait for a thread that will never be free. */
   @Test
   void tasksBehindTheLastStuckBodyAreReturnedUnstarted() throws Exception {

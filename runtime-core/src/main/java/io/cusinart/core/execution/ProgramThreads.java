@@ -1,0 +1,77 @@
+package io.cusinart.core.execution;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Counts the threads of a worker pool that each program occupies. Pure; not thread-safe. */
+final class ProgramThreads {
+
+  private static final class Count {
+    final long program;
+    int threads;
+    int members;
+
+    Count(long program) {
+      this.program = program;
+    }
+  }
+
+  /** A thread of the pool. It keeps the count of its last program, to spare a look-up per task. */
+  final class Member {
+    private @Nullable Count count;
+    private boolean occupied;
+
+    /** Counts the thread for this program, and for no other. */
+    void occupy(long program) {
+      release();
+      Count next = count;
+      if (next == null || next.program != program) {
+        leave();
+        next = counts.computeIfAbsent(program, Count::new);
+        next.members++;
+        count = next;
+      }
+      next.threads++;
+      occupied = true;
+    }
+
+    /** Counts the thread for no program. */
+    void release() {
+      if (occupied && count != null) {
+        count.threads--;
+      }
+      occupied = false;
+    }
+
+    /** Releases the thread and forgets its last program. */
+    void leave() {
+      release();
+      if (count != null && --count.members == 0) {
+        counts.remove(count.program);
+      }
+      count = null;
+    }
+  }
+
+  private final Map<Long, Count> counts = new HashMap<>();
+  private int poolThreads = 1;
+
+  Member newMember() {
+    return new Member();
+  }
+
+  void setPoolThreads(int threads) {
+    poolThreads = threads;
+  }
+
+  /** Tests if the pool has several threads, so that programs can have a share each. */
+  boolean isDivisible() {
+    return poolThreads > 1;
+  }
+
+  int threadsOf(long program) {
+    Count count = counts.get(program);
+    return count == null ? 0 : count.threads;
+  }
+}

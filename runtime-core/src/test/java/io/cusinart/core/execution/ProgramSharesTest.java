@@ -1,0 +1,111 @@
+package io.cusinart.core.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.Priority;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import org.junit.jupiter.api.Test;
+
+/** Programs with endless tasks compete for the simulated threads of one pool. */
+final class ProgramSharesTest {
+  private static final long MILLI = 1_000_000;
+
+  private record Program(long id, Priority priority, int depth, long millis, long predictedMillis) {
+    Program(long id, long millis) {
+      this(id, Priority.NORMAL, 0, millis, millis);
+    }
+  }
+
+  private record Task(Program of, long sequence) implements NestedQueue.Entry {
+    @Override
+    public long program() {
+      return of.id();
+    }
+
+    @Override
+    public Priority priority() {
+      return of.priority();
+    }
+
+    @Override
+    public int depth() {
+      return of.depth();
+    }
+
+    @Override
+    public long predictedNanos() {
+      return of.predictedMillis() * MILLI;
+    }
+  }
+
+  private record Running(Task task, ProgramThreads.Member thread, long endMillis) {}
+
+  /** Returns the percentage of the run time that the last program gets. */
+  private static long shareOfLast(int threads, Program... programs) {
+    var queue = new NestedQueue<Task>(1_000, Long.MAX_VALUE / 4);
+    queue.programThreads().setPoolThreads(threads);
+    long sequence = 0;
+    for (Program each : programs) {
+      for (int i = 0; i < 2 * threads; i++) {
+        queue.offer(new Task(each, sequence++));
+      }
+    }
+    var running = new PriorityQueue<>(Comparator.comparingLong(Running::endMillis));
+    long now = 0;
+    long ofLast = 0;
+    while (now < 600_000) {
+      while (running.size() < threads) {
+        Task next = Objects.requireNonNull(queue.poll(_ -> true));
+        ProgramThreads.Member thread = queue.programThreads().newMember();
+        thread.occupy(next.program());
+        running.add(new Running(next, thread, now + next.of().millis()));
+      }
+      Running ended = running.remove();
+      Program of = ended.task().of();
+      now = ended.endMillis();
+      ended.thread().leave();
+      queue.recordRun(
+          of.depth(), of.priority(), ended.task().predictedNanos(), of.millis() * MILLI);
+      queue.offer(new Task(of, sequence++));
+      ofLast += of.equals(programs[programs.length - 1]) ? of.millis() : 0;
+    }
+    return 100 * ofLast / (now * threads);
+  }
+
+  @Test
+  void programsShareTheThreadsWhateverTheirPredictions() {
+    var unmeasured = new Program(1, Priority.NORMAL, 0, 6_000, 10);
+    assertThat(shareOfLast(2, unmeasured, new Program(2, 400))).isBetween(45L, 55L);
+    assertThat(shareOfLast(16, unmeasured, new Program(2, 400))).isBetween(45L, 55L);
+  }
+
+  @Test
+  void nestedTasksCountTowardsTheShareOfTheirProgram() {
+    var nested = new Program(1, Priority.NORMAL, 1, 6_000, 6_000);
+    assertThat(shareOfLast(16, nested, new Program(2, 400))).isBetween(45L, 55L);
+  }
+
+  @Test
+  void noneOfMoreProgramsThanThreadsStarves() {
+    assertThat(shareOfLast(2, new Program(1, 400), new Program(2, 400), new Program(3, 6_000)))
+        .isBetween(20L, 45L);
+    assertThat(shareOfLast(2, new Program(1, 6_000), new Program(2, 7_000), new Program(3, 400)))
+        .isBetween(20L, 45L);
+  }
+
+  @Test
+  void programsTakeTurnsOnASingleThread() {
+    assertThat(shareOfLast(1, new Program(1, 900), new Program(2, 100))).isBetween(9L, 11L);
+  }
+
+  @Test
+  void priorityIsChargedTheTimeThatItsTasksHaveRun() {
+    var understated = new Program(1, Priority.LOW, 0, 6_000, 10);
+    assertThat(shareOfLast(2, understated, new Program(2, Priority.HIGH, 0, 400, 400)))
+        .isBetween(75L, 92L);
+    assertThat(shareOfLast(16, understated, new Program(2, Priority.HIGH, 0, 400, 400)))
+        .isBetween(75L, 92L);
+  }
+}
