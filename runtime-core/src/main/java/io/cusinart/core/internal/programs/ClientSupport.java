@@ -37,6 +37,7 @@ public final class ClientSupport {
   private final String host;
   private final CodeSettings settings;
   private final BuildServer server;
+  private final ProgramWarnings warnings = new ProgramWarnings();
   private final PeerClient<ProgramMessage, ProgramMessage> workers;
 
   /** Starts the services, and marks the client's tasks with its build. */
@@ -59,6 +60,10 @@ public final class ClientSupport {
   }
 
   private CompletionStage<ProgramMessage> onRequest(PeerId from, ProgramMessage request) {
+    if (request instanceof ProgramMessage.Warning warning) {
+      warnings.log(from, warning);
+      return CompletableFuture.completedStage(request);
+    }
     if (!(request instanceof ProgramMessage.GetEnvironment)) {
       throw new RuntimeFailure.Invalid("a client does not answer this request");
     }

@@ -30,6 +30,7 @@ final class ProgramLifecycle {
 
   private final KernelServices kernel;
   private final LongConsumer onEnded;
+  private final ProgramWarnings warnings = new ProgramWarnings();
   private final PeerClient<ProgramMessage, ProgramMessage> programs;
   private final Map<Long, CompletableFuture<ProgramEnvironment>> environments =
       new ConcurrentHashMap<>();
@@ -50,6 +51,10 @@ final class ProgramLifecycle {
   }
 
   private CompletionStage<ProgramMessage> onRequest(PeerId from, ProgramMessage request) {
+    if (request instanceof ProgramMessage.Warning warning) {
+      warnings.log(from, warning);
+      return CompletableFuture.completedStage(request);
+    }
     if (!(request instanceof ProgramMessage.Ended)) {
       throw new RuntimeFailure.Invalid("a worker does not answer this request");
     }
@@ -67,6 +72,17 @@ final class ProgramLifecycle {
               .collect(Collectors.toSet());
       members.stream().filter(each -> !now.contains(each)).forEach(this::end);
       members = now;
+    }
+  }
+
+  /** Sends a warning to a program, which may run in this worker. It may be lost. */
+  void warn(long program, String kind, String text) {
+    var warning = new ProgramMessage.Warning(kind, text);
+    MembershipView view = kernel.membership().now();
+    if (program == view.self().incarnation()) {
+      warnings.log(view.self(), warning);
+    } else {
+      var _ = view.member(program).map(peer -> programs.call(peer, warning));
     }
   }
 

@@ -11,7 +11,8 @@ sealed interface ProgramMessage {
   PeerProtocol<ProgramMessage, ProgramMessage> PROTOCOL =
       new PeerProtocol<>(
           "cusinart-program",
-          RecordCodec.of(ProgramMessage.class),
+          // Older nodes refuse a type that they do not know, but take a new variant as malformed.
+          RecordCodec.of(ProgramMessage.class, Warning.class),
           RecordCodec.of(ProgramMessage.class),
           new PeerProtocol.Limits(Duration.ofSeconds(30), 100, 1 << 20, 4L << 20));
 
@@ -24,4 +25,7 @@ sealed interface ProgramMessage {
 
   /** Tells a worker that the sender is about to leave. The reply is the same message. */
   record Ended() implements ProgramMessage {}
+
+  /** Tells a program of a problem of its tasks. The reply is the same message. */
+  record Warning(String kind, String text) implements ProgramMessage {}
 }
