@@ -101,7 +101,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     context.heap().onEnded(task.key());
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
-      replies.tell(withLoad(reply));
+      replies.tell(body.withWrites(withLoad(reply)));
       context.services().scopes().get().recordEnd(new RunningAttempt(this), reply);
     }
   }
@@ -151,7 +151,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
         return;
       }
     }
-    replies.tell(reply);
+    replies.tell(body.withWrites(reply));
   }
 
   /** Returns the request that this attempt carries out. */
