@@ -47,7 +47,11 @@ final class ArchitectureTest {
     return classes()
         .that()
         .resideInAnyPackage(
-            root + ".scheduling", root + ".balancing", root + ".task", root + ".settings")
+            root + ".scheduling",
+            root + ".internal.placement",
+            root + ".balancing",
+            root + ".task",
+            root + ".settings")
         .and()
         .haveNameNotMatching(
             Pattern.quote(root) + "\\.settings\\.(ReferenceConf|ProgramClassLoader)(\\$.*)?")
@@ -60,7 +64,8 @@ final class ArchitectureTest {
   private static ArchRule decidingPackagesSeeValuesOnly(String root) {
     return classes()
         .that()
-        .resideInAnyPackage(root + ".scheduling", root + ".balancing", root + ".task")
+        .resideInAnyPackage(
+            root + ".scheduling", root + ".internal.placement", root + ".balancing", root + ".task")
         .should()
         .onlyDependOnClassesThat(
             com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage(
@@ -68,6 +73,7 @@ final class ArchitectureTest {
                     "org.jspecify..",
                     API,
                     root + ".scheduling",
+                    root + ".internal.placement",
                     root + ".balancing",
                     root + ".task",
                     root + ".settings")
