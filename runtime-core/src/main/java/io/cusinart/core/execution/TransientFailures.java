@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
+import io.cusinart.core.internal.faults.NodeFaults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -52,6 +53,7 @@ final class TransientFailures {
 
   private static long delayOf(RuntimeFailure.Unavailable failure) {
     Duration delay = Objects.requireNonNullElse(failure.retryAfter(), Duration.ZERO);
-    return Math.clamp(TimeUnit.NANOSECONDS.convert(delay), 1, MAX_DELAY_NANOS);
+    long nanos = TimeUnit.NANOSECONDS.convert(delay);
+    return nanos <= NodeFaults.RETRY_NANOS ? 1 : Math.min(nanos, MAX_DELAY_NANOS);
   }
 }

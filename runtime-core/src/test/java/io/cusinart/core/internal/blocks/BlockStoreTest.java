@@ -8,6 +8,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.settings.NodeSettings;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -196,5 +197,24 @@ final class BlockStoreTest {
         .isFalse();
     assertThat(summarize.apply(List.of(1, 2, 3)).matches(summarize.apply(List.of(1, 3, 2))))
         .isFalse();
+  }
+
+  @Test
+  void aDiskBelowItsReserveIsAProblemBeforeAnyWrite() {
+    var files = new SpillFiles(Optional.of(directory), 1, Long.MAX_VALUE);
+
+    assertThat(files.findProblem(0).orElseThrow()).contains("must stay free");
+  }
+
+  @Test
+  void aFailedWriteIsAProblemForALimitedTime() {
+    var files = new SpillFiles(Optional.of(directory), 1, 0);
+    var value = new StoredValue(key(1), 1, StoredValue.Kind.ORIGINAL);
+    long before = System.nanoTime();
+
+    assertThatThrownBy(() -> files.append(value, List.of(), 0, 2)).isInstanceOf(IOException.class);
+
+    assertThat(files.findProblem(before)).contains("they would take more than 1 bytes there");
+    assertThat(files.findProblem(System.nanoTime() + SpillFiles.FAILURE_LASTS.toNanos())).isEmpty();
   }
 }
