@@ -43,4 +43,7 @@ public interface TaskScopes {
   default PerWorker.Store perWorkerValuesOf(Request.RunTask task) {
     throw new RuntimeFailure.Invalid("this node keeps no PerWorker values");
   }
+
+  /** Has a program log a warning, unless it has logged one of this kind. Does not block. */
+  default void warnProgram(long program, String kind, String text) {}
 }

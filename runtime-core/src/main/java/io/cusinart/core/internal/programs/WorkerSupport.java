@@ -119,6 +119,11 @@ public final class WorkerSupport implements TaskScopes {
     return values.storeOf(task.originOrNone().programOf(task.key().task()));
   }
 
+  @Override
+  public void warnProgram(long program, String kind, String text) {
+    programs.warn(program, kind, text);
+  }
+
   private void endProgram(long program) {
     builds.endProgram(program);
     worker.shared().endProgram(program);
