@@ -7,6 +7,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Priority;
 import io.cusinart.api.Target;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.Decision;
@@ -99,7 +100,9 @@ public final class JobSimulation {
     this.nodes = Stream.generate(Node::new).limit(job.workers()).toList();
     this.scheduler = TaskScheduler.create(settings);
     this.costs = CostModel.create(settings);
-    this.binding = new LateBinding(windows, worker -> nodes.get((int) worker), costs);
+    this.binding =
+        new LateBinding(
+            windows, worker -> nodes.get((int) worker), costs, new FailureStreaks(() -> now));
   }
 
   /** Returns the duration of a job divided by its duration with one ideal shared queue. */

@@ -1,6 +1,7 @@
 package io.cusinart.core.scheduling;
 
 import io.cusinart.api.Target;
+import io.cusinart.core.internal.placement.AvoidedNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,8 +17,10 @@ import java.util.random.RandomGenerator;
  * @param nodes sorted as in the view
  * @param retried whether nodes are included that were already tried
  * @param busy the first {@link #LARGEST_SAMPLE} nodes that were drawn but have no capacity
+ * @param avoided the first {@link #LARGEST_SAMPLE} nodes that were drawn but fail the computation
  */
-record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
+record Candidates(
+    List<NodeView> nodes, boolean retried, List<NodeView> busy, List<AvoidedNode> avoided) {
 
   /** Maximum number of eligible nodes for which all are used instead of a sample. */
   static final int ALL_UP_TO = 4;
@@ -29,7 +32,7 @@ record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
   static final int LARGEST_SAMPLE = 16;
 
   Candidates(List<NodeView> nodes, boolean retried) {
-    this(nodes, retried, List.of());
+    this(nodes, retried, List.of(), List.of());
   }
 
   /** Returns the candidates that pass a test of their capacity. */
@@ -50,13 +53,13 @@ record Candidates(List<NodeView> nodes, boolean retried, List<NodeView> busy) {
         full.add(node);
       }
     }
-    return new Candidates(free, retried, full);
+    return new Candidates(free, retried, full, avoided);
   }
 
   /** Returns the candidates that pass a test, or all if none does. */
   Candidates preferring(Predicate<NodeView> test) {
     List<NodeView> passed = nodes.stream().filter(test).toList();
-    return passed.isEmpty() ? this : new Candidates(passed, retried, busy);
+    return passed.isEmpty() ? this : new Candidates(passed, retried, busy, avoided);
   }
 
   /** Returns the candidates that report the task's declared memory as free, or all if none does. */

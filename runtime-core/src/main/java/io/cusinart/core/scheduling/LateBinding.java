@@ -1,6 +1,9 @@
 package io.cusinart.core.scheduling;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.scheduling.WorkerWindows.Lane;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +17,8 @@ import java.util.random.RandomGenerator;
  * capacity. A task is held if there is none, so that it can go to whichever worker is free first,
  * including one that has not joined yet. The cost-aware strategy also holds a task back from a slow
  * worker if faster ones would finish it sooner, together with all tasks behind it.
+ *
+ * <p>Workers on which the computation fails or hangs are left out, see {@link Avoidance}.
  *
  * <p>A task that declares memory prefers the workers where it fits beside the submitter's other
  * tasks, and among these the ones that report enough free heap. On any other, it waits in the
@@ -121,13 +126,22 @@ public final class LateBinding {
   private final WorkerWindows windows;
   private final Outstanding outstanding;
   private final CostModel costs;
+  private final FailureStreaks failures;
   private final AtomicLong turns = new AtomicLong();
+  private final AtomicLong immediateTurns = new AtomicLong();
+
+  /** Creates the policy of a submitter that records no failures. */
+  public LateBinding(WorkerWindows windows, Outstanding outstanding, CostModel costs) {
+    this(windows, outstanding, costs, new FailureStreaks(() -> 0));
+  }
 
   /** Creates the policy of one submitter. */
-  public LateBinding(WorkerWindows windows, Outstanding outstanding, CostModel costs) {
+  public LateBinding(
+      WorkerWindows windows, Outstanding outstanding, CostModel costs, FailureStreaks failures) {
     this.windows = windows;
     this.outstanding = outstanding;
     this.costs = costs;
+    this.failures = failures;
   }
 
   /** Returns how many tasks or batches a map has in flight, held ones included. */
@@ -154,10 +168,67 @@ public final class LateBinding {
     if (!demand.position().first()) {
       return Optional.empty();
     }
-    Optional<Decision> decision = placeAmong(drawn, scheduler, view, demand, random);
-    return decision.isPresent() || all || view.upCount() <= Candidates.ALL_UP_TO
+    boolean sample = !all && view.upCount() > Candidates.ALL_UP_TO;
+    Optional<Decision> decision = placeOrProbe(drawn, sample, scheduler, view, demand, random);
+    return decision.isPresent() || !sample
         ? decision
-        : placeAmong(Candidates.draw(view, request, true, random), scheduler, view, demand, random);
+        : placeOrProbe(
+            Candidates.draw(view, request, true, random), false, scheduler, view, demand, random);
+  }
+
+  /** Places a resolved task regardless of the workers' capacity. */
+  public Decision placeNow(
+      TaskScheduler scheduler, ClusterView view, TaskRequest request, RandomGenerator random) {
+    ComputationHealth health = failures.of(request.computation());
+    Candidates drawn =
+        Candidates.draw(view, request, scheduler.wantsAll() || health != null, random);
+    if (drawn.nodes().isEmpty()) {
+      return scheduler.noNode(view, request);
+    }
+    if (health != null) {
+      drawn = new Avoidance(health, request, drawn, false, failures.nowNanos()).safest();
+    }
+    return scheduler.chooseAmong(
+        view,
+        drawn.preferringFreeHeap(request),
+        ExpectedRun.of(request, costs),
+        outstanding,
+        immediateTurns.getAndIncrement(),
+        random);
+  }
+
+  /** Returns whether a computation may be held back from workers that others can use. */
+  public boolean isRestricted(String computation) {
+    return failures.of(computation) != null;
+  }
+
+  /** Returns whether a worker gets only one task for each thread, because they may all fail. */
+  public boolean isDoubtful(String computation, long incarnation) {
+    ComputationHealth health = failures.of(computation);
+    return health != null && health.standing(incarnation) == Standing.DOUBTFUL;
+  }
+
+  private Optional<Decision> placeOrProbe(
+      Candidates drawn,
+      boolean sample,
+      TaskScheduler scheduler,
+      ClusterView view,
+      Demand demand,
+      RandomGenerator random) {
+    ComputationHealth health = failures.of(demand.request().computation());
+    if (health == null) {
+      return placeAmong(drawn, scheduler, view, demand, random);
+    }
+    long now = failures.nowNanos();
+    var avoidance = new Avoidance(health, demand.request(), drawn, sample, now);
+    Avoidance.Selection selected =
+        avoidance.select(node -> windows.hasCapacity(node, demand.lane()));
+    if (placeAmong(selected.probed(), scheduler, view, demand, random).orElse(null)
+        instanceof Decision.Chosen probe) {
+      health.probeSent(probe.node().incarnation(), now);
+      return Optional.of(probe);
+    }
+    return placeAmong(selected.allowed(), scheduler, view, demand, random);
   }
 
   private Optional<Decision> placeAmong(
@@ -229,6 +300,7 @@ public final class LateBinding {
         && demand.position().workBehind() > view.upCount()) {
       return false;
     }
+    ComputationHealth health = failures.of(demand.request().computation());
     double threads = 0;
     double tasksPerNano = 0;
     double tasksAhead = 0;
@@ -238,7 +310,8 @@ public final class LateBinding {
       double runNanos = (double) Math.max(1, expected.nanosOn(incarnation));
       if (runNanos * SLOWER <= slowNanos
           && IneligibilityReason.of(node, demand.request()) == IneligibilityReason.NONE
-          && !windows.hasCapacity(node, demand.lane())) {
+          && !windows.hasCapacity(node, demand.lane())
+          && (health == null || health.standing(incarnation) == Standing.HEALTHY)) {
         int size = windows.threads(node, demand.lane());
         threads += size;
         tasksPerNano += size / runNanos;

@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.Placement;
 import io.cusinart.core.balancing.ScoredNode;
+import io.cusinart.core.internal.placement.AvoidedNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +85,11 @@ public final class PlacementTrace {
   }
 
   private Optional<String> vetoOf(NodeView node) {
+    for (AvoidedNode avoided : drawn.avoided()) {
+      if (avoided.incarnation() == node.info().incarnation()) {
+        return Optional.of("is avoided, because " + avoided.reason());
+      }
+    }
     if (drawn.busy().contains(node)) {
       return Optional.of("has no free thread");
     }

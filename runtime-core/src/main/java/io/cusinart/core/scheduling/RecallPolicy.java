@@ -39,7 +39,7 @@ public final class RecallPolicy {
 
   /** Returns whether tasks wait in a worker's pool, such as behind those of another submitter. */
   public boolean hasQueue(long incarnation, Lane lane) {
-    return windows.pool(incarnation, lane.blocking()).queued() > 0;
+    return windows.hasQueue(incarnation, lane.blocking());
   }
 
   /** Returns whether an eligible worker could start the task now. */

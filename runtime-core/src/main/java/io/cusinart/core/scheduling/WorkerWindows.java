@@ -180,6 +180,11 @@ public final class WorkerWindows {
     return blocking ? window.blocking : window.cpu;
   }
 
+  /** Returns whether the worker has reported tasks that wait in a pool. */
+  public boolean hasQueue(long incarnation, boolean blocking) {
+    return pool(incarnation, blocking).queued() > 0;
+  }
+
   long horizonNanos(long incarnation) {
     return of(incarnation).horizonNanos;
   }

@@ -1,6 +1,8 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.Exclusions;
@@ -13,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Chooses the node for an attempt and the route to its executor. Thread-safe. */
 final class AttemptPlacer {
@@ -37,15 +38,16 @@ final class AttemptPlacer {
   final IncompatibleClasses incompatible = new IncompatibleClasses();
   final WorkerWindows windows;
   final ResultSizes resultSizes = new ResultSizes();
-  private final LateBinding binding;
-  private final AtomicLong placements = new AtomicLong();
+  final FailureStreaks failures = new FailureStreaks(System::nanoTime);
+  final LateBinding binding;
   private volatile Routes routes = Routes.NONE;
 
   /** Creates a placer without routes. */
   AttemptPlacer(PendingTasks.Dependencies dependencies) {
     this.dependencies = dependencies;
     this.windows = new WorkerWindows(dependencies.settings().blockingThreads());
-    this.binding = new LateBinding(windows, dependencies.outstanding(), dependencies.costs());
+    this.binding =
+        new LateBinding(windows, dependencies.outstanding(), dependencies.costs(), failures);
   }
 
   void updateRoutes(Routes newRoutes) {
@@ -58,11 +60,15 @@ final class AttemptPlacer {
     dependencies.costs().forget(incarnation);
     incompatible.forget(incarnation);
     windows.forget(incarnation);
+    failures.forget(incarnation);
   }
 
   /** Reserves a part of the chosen worker's window, by run time and by the size of the results. */
   WorkerWindows.Reservation reserve(PendingTask entry, Decision.Chosen chosen) {
-    boolean trusted = !entry.recalled && (entry.group == null || !entry.group.awaitsFirstResult());
+    boolean trusted =
+        !entry.recalled
+            && (entry.group == null || !entry.group.awaitsFirstResult())
+            && !binding.isDoubtful(entry.task.name(), chosen.node().incarnation());
     WorkerWindows.Reservation reservation = windows.reserve(chosen, entry.lane(), trusted);
     reservation.coverResults(resultSizes.expectedBytes(entry.task.name()) * entry.task.outcomes());
     if (entry.group != null) {
@@ -70,6 +76,12 @@ final class AttemptPlacer {
       reservation.coverResults(entry.group.storedBytes());
     }
     return reservation;
+  }
+
+  /** Returns the workers that the task avoids if it can. */
+  Set<Long> suspectsOf(PendingTask entry) {
+    ComputationHealth health = failures.of(entry.task.name());
+    return health == null ? Set.of() : health.suspects();
   }
 
   Routes routes() {
@@ -198,15 +210,10 @@ final class AttemptPlacer {
 
   /** Places a task regardless of the workers' capacity. */
   private Decision place(ClusterView view, PendingTask entry, Set<Long> avoid) {
-    return dependencies
-        .scheduler()
-        .get()
-        .place(
-            view,
-            describe(entry, avoid),
-            dependencies.outstanding(),
-            dependencies.costs(),
-            placements.getAndIncrement(),
-            ThreadLocalRandom.current());
+    return binding.placeNow(
+        dependencies.scheduler().get(),
+        view,
+        requestFor(entry, avoid),
+        ThreadLocalRandom.current());
   }
 }

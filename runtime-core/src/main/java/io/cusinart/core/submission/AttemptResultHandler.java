@@ -6,6 +6,7 @@ import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
@@ -32,6 +33,7 @@ final class AttemptResultHandler {
   private final PendingTasks.Dependencies dependencies;
   private final Map<TaskId, PendingTask> entries;
   private final TaskDriver driver;
+  private final FailureMonitor failures;
   private final WaitTimes waits;
   private final WorkerWindows windows;
   private final ResultSizes resultSizes;
@@ -42,6 +44,7 @@ final class AttemptResultHandler {
       PendingTasks.Dependencies dependencies,
       Map<TaskId, PendingTask> entries,
       TaskDriver driver,
+      FailureMonitor failures,
       WaitTimes waits,
       AttemptPlacer placer) {
     this.windows = placer.windows;
@@ -49,14 +52,18 @@ final class AttemptResultHandler {
     this.dependencies = dependencies;
     this.entries = entries;
     this.driver = driver;
+    this.failures = failures;
     this.waits = waits;
     this.costs = new CostRecorder(dependencies.costs(), System.nanoTime());
   }
 
-  /** Returns the time for which a task delays the tasks behind it, or 0 if none was measured. */
+  /**
+   * Returns the time for which a task delays the tasks behind it, or 0 if it must be sent alone.
+   */
   long learnedNanos(String computation, long inputBytes, ComputationCost cost) {
     long runNanos = costs.learnedNanos(computation, inputBytes, cost);
-    return runNanos == 0
+    ComputationHealth health = failures.streaks().of(computation);
+    return runNanos == 0 || (health != null && health.claimSingleTask(System.nanoTime()))
         ? 0
         : Math.max(runNanos + waits.meanNanos(computation), resultSizes.transferNanos(computation));
   }
@@ -74,6 +81,7 @@ final class AttemptResultHandler {
     }
     synchronized (entry) {
       recordReply(entry, key, timing);
+      failures.attemptEnded(entry, key, outcome);
       entry.releaseCharge(key.number(), dependencies.outstanding());
       TaskAction action =
           entry.machine.attemptEnded(
@@ -134,6 +142,7 @@ final class AttemptResultHandler {
         driver.countDropped(results.count());
         return;
       }
+      failures.elementsEnded(entry, key, results);
       TaskBatch.Receipts receipts = entry.elementReceipts(System.nanoTime());
       NodeId node = dependencies.views().nameOf(key.incarnation());
       if (entry.machine.startedOrLost() == 1) {

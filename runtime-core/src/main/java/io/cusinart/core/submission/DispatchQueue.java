@@ -38,15 +38,22 @@ final class DispatchQueue {
 
   private static final Object NO_JOB = new Object();
 
+  /** The computation is empty unless it avoids workers, and shares its flow with others. */
   private record Constraint(
-      WorkerWindows.Lane lane, Target target, long memoryClass, Exclusions excluded) {}
+      WorkerWindows.Lane lane,
+      Target target,
+      long memoryClass,
+      Exclusions excluded,
+      String computation) {}
 
   private final HeldTasks<PendingTask> held = new HeldTasks<>();
   private final CostModel costs;
+  private final AttemptPlacer placer;
   private final DrainLock drainLock = new DrainLock();
   private volatile boolean empty = true;
 
-  DispatchQueue(CostModel costs) {
+  DispatchQueue(CostModel costs, AttemptPlacer placer) {
+    this.placer = placer;
     this.costs = costs;
   }
 
@@ -117,12 +124,14 @@ final class DispatchQueue {
   /** Holds a task. One that is held already keeps its place unless its constraint has changed. */
   void hold(PendingTask entry, TaskRequest request, long nowNanos) {
     entry.machine.hold();
+    boolean mixed = entry.group == null || !entry.group.isMap();
     var constraint =
         new Constraint(
             entry.lane(),
             request.owner().<Target>map(Target.Node::new).orElse(request.target()),
             Long.highestOneBit(request.cost().memoryBytes()),
-            request.excluded());
+            request.excluded(),
+            mixed && !placer.suspectsOf(entry).isEmpty() ? request.computation() : "");
     if (entry.ticket != null && entry.ticket.flow().constraint().equals(constraint)) {
       return;
     }
@@ -218,7 +227,8 @@ final class DispatchQueue {
         round.skip(ticket);
       } else if (offerToHolders(next.get(), offer) || offer.test(next.get())) {
         offers++;
-      } else if (waitsForHolders(ticket.task())) {
+      } else if (waitsForHolders(ticket.task())
+          || placer.binding.isRestricted(ticket.task().task.name())) {
         round.skip(ticket);
       } else {
         round.block(ticket);

@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.balancing.ScoredNode;
+import io.cusinart.core.internal.placement.Lateness;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.task.RetryBudget;
@@ -28,17 +29,25 @@ final class HedgingPolicy {
   private final CostModel costs;
   private final WaitTimes waits;
   private volatile RetryBudget budget;
+  private volatile boolean enabled;
   private final AtomicLong started = new AtomicLong();
 
   HedgingPolicy(CostModel costs, WaitTimes waits, double fraction, long nowNanos) {
     this.costs = costs;
     this.waits = waits;
+    this.enabled = fraction > 0;
     this.budget = RetryBudget.forHedges(nowNanos, fraction);
   }
 
   /** Replaces the budget by a full one. */
   void setBudget(double fraction, long nowNanos) {
+    enabled = fraction > 0;
     budget = RetryBudget.forHedges(nowNanos, fraction);
+  }
+
+  /** Returns false if a budget of zero forbids all hedges. */
+  boolean isEnabled() {
+    return enabled;
   }
 
   /** Increases the budget for one submitted task. */
@@ -76,7 +85,30 @@ final class HedgingPolicy {
         total = each.totalNanos();
       }
     }
-    total += waits.meanNanos(task.name());
+    return lateAfterNanos(total + waits.meanNanos(task.name()));
+  }
+
+  /**
+   * Sets the time at which an attempt is late, if it was sent before its run time was measured.
+   * Such an attempt is among the first on its node and may load classes, so it gets at least a
+   * second.
+   */
+  void predictIfUnknown(PendingTask entry, PendingTask.Charge sent) {
+    EncodedTask task = entry.task;
+    if (task.options().hedged() && !entry.timers.hasLateTime() && task.isPredictable(costs)) {
+      long nanos = Math.max(Lateness.MIN_OVERDUE_NANOS, lateAfterNanos(expectedNanos(task, sent)));
+      entry.timers.setLateTime(nanos, sent.sentNanos());
+    }
+  }
+
+  /** Returns the current prediction of the time from sending an attempt to its result. */
+  long expectedNanos(EncodedTask task, PendingTask.Charge sent) {
+    double factor = task.cost().blocking() ? 1 : costs.nodeFactor(sent.incarnation());
+    long otherNanos = waits.meanNanos(task.name());
+    return (long) (factor * (double) task.predictNanos(costs) + (double) otherNanos);
+  }
+
+  private static long lateAfterNanos(long total) {
     return Math.max(MIN_LATE_NANOS, total > NEVER / LATE_FACTOR ? NEVER : LATE_FACTOR * total);
   }
 }

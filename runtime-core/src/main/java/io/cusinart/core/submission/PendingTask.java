@@ -235,6 +235,16 @@ public final class PendingTask {
     return charges.size() == 1 ? charges.getFirst() : null;
   }
 
+  /** Returns the charge of an attempt, or null if it has ended or its node was suspected. */
+  @Nullable Charge chargeOf(AttemptKey key) {
+    for (Charge charge : charges) {
+      if (charge.attempt() == key.number() && charge.incarnation() == key.incarnation()) {
+        return charge;
+      }
+    }
+    return null;
+  }
+
   /** Returns whether the attempt may be recalled, which is tried only once. */
   boolean mayRecall(int attempt) {
     return !immediate

@@ -6,6 +6,7 @@ import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
@@ -68,6 +69,7 @@ public final class PendingTasks {
   private final HeapWarnings heapWarnings;
   private final InFlightLimiter inFlight;
   private final HedgingPolicy hedges;
+  private final FailureMonitor failures;
   private final TaskDriver driver;
   private final TaskSweeper sweeper;
   private final AttemptResultHandler results;
@@ -97,14 +99,18 @@ public final class PendingTasks {
     this.placer = new AttemptPlacer(dependencies);
     this.inFlight = new InFlightLimiter(limits, completions, now);
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
-    this.queue = new DispatchQueue(dependencies.costs());
+    this.queue = new DispatchQueue(dependencies.costs(), placer);
+    var warnings = new TaskWarnings(dependencies.views());
+    this.failures =
+        new FailureMonitor(placer.failures, placer.windows, dependencies.costs(), hedges, warnings);
     this.rebalancer = new Rebalancer(dependencies, placer);
     this.heapWarnings = new HeapWarnings(dependencies.views());
     this.driver =
-        new TaskDriver(dependencies, placer, queue, hedges, inspector, session, this::forgetEnded);
+        new TaskDriver(
+            dependencies, placer, queue, failures, inspector, session, this::forgetEnded);
     this.sweeper = new TaskSweeper(entries.values(), driver, placer);
-    this.results = new AttemptResultHandler(dependencies, entries, driver, waits, placer);
-    this.metrics = new TaskMetrics(registry, this::tasksOut);
+    this.results = new AttemptResultHandler(dependencies, entries, driver, failures, waits, placer);
+    this.metrics = new TaskMetrics(registry, this::tasksOut, placer.failures);
   }
 
   private void forgetEnded(PendingTask entry) {
@@ -173,7 +179,7 @@ public final class PendingTasks {
 
   /**
    * Returns the time for which a task delays the tasks behind it in a batch: its predicted run time
-   * on an average node plus its wait for nested tasks; 0 if no run was measured.
+   * on an average node plus its wait for nested tasks; 0 if none was measured or a probe is due.
    */
   public long learnedNanos(String computation, long inputBytes, ComputationCost cost) {
     return results.learnedNanos(computation, inputBytes, cost);
@@ -197,6 +203,11 @@ public final class PendingTasks {
   /** Returns how many tasks outside jobs got a result from the result store since the last call. */
   public long takeReusedCount() {
     return results.takeReusedCount();
+  }
+
+  /** Returns the workers that are avoided for the computations used in the last 30 s. */
+  public List<AvoidedNode> avoidedNodes() {
+    return placer.failures.avoided();
   }
 
   /** Returns the number of hedges started. */
@@ -252,6 +263,7 @@ public final class PendingTasks {
   }
 
   private void startTask(PendingTask entry) {
+    failures.warnings().checkTimeout(entry.task);
     entries.put(entry.id, entry);
     dependencies.budget().deposit();
     hedges.deposit();
@@ -463,6 +475,7 @@ public final class PendingTasks {
   /** Handles deadlines, retries and hedges that are due, and asks for attempts that may be lost. */
   public void sweep(long nowNanos) {
     pauses.tick(System.currentTimeMillis());
+    failures.sweep(entries.values(), nowNanos);
     sweeper.sweep(nowNanos);
     dispatchHeld();
     rebalancer.sweep(entries.values(), nowNanos);

@@ -9,7 +9,6 @@ import io.cusinart.core.scheduling.RecallPolicy;
 import io.cusinart.core.scheduling.WorkerWindows;
 import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Watches the attempts on workers and the held tasks: recalls attempts as {@link RecallPolicy}
@@ -105,7 +104,7 @@ final class Rebalancer {
     }
     long patienceNanos = entry.task.options().timeout().toNanos() / TIMEOUT_PARTS;
     return (entry.group != null && nowNanos - sent.sentNanos() >= patienceNanos)
-        || policy.hasIdleWorker(placer.requestFor(entry, Set.of()), entry.lane());
+        || policy.hasIdleWorker(placer.requestFor(entry, placer.suspectsOf(entry)), entry.lane());
   }
 
   private void report(double backlogNanos) {

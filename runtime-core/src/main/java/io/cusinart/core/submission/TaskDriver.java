@@ -38,6 +38,7 @@ final class TaskDriver {
   private final PendingTasks.Dependencies dependencies;
   private final AttemptPlacer placer;
   private final DispatchQueue queue;
+  private final FailureMonitor failures;
   private final HedgingPolicy hedges;
   private final DeadlineAdmission deadlines;
   private final TaskInspector inspector;
@@ -56,14 +57,15 @@ final class TaskDriver {
       PendingTasks.Dependencies dependencies,
       AttemptPlacer placer,
       DispatchQueue queue,
-      HedgingPolicy hedges,
+      FailureMonitor failures,
       TaskInspector inspector,
       StateSession session,
       Consumer<PendingTask> onEnd) {
     this.dependencies = dependencies;
     this.placer = placer;
     this.queue = queue;
-    this.hedges = hedges;
+    this.failures = failures;
+    this.hedges = failures.hedges();
     this.deadlines = new DeadlineAdmission(dependencies.costs());
     this.inspector = inspector;
     this.session = session;
@@ -123,6 +125,7 @@ final class TaskDriver {
         entry.group.recordNoWorker();
         reject(entry, Outcome.Reason.NO_ELIGIBLE_NODE, detail, Duration.ofSeconds(1));
       }
+      failures.deadlinePassed(entry, nowNanos);
       var _ = cancel(entry, Outcome.Cause.DEADLINE);
     }
   }
@@ -185,12 +188,22 @@ final class TaskDriver {
    */
   void hedgeIfLate(PendingTask entry, long nowNanos) {
     synchronized (entry) {
-      if (entry.timers.isLate(nowNanos) && entry.machine.mayHedge() && hedges.withdraw(nowNanos)) {
+      if (entry.timers.isLate(nowNanos)
+          && entry.machine.mayHedge()
+          && withdrawHedge(entry, nowNanos)) {
         int before = entry.machine.outstanding().size();
         applyEvent(entry, TaskStateMachine::startHedge);
         hedges.countStarted(entry.machine.outstanding().size() - before);
       }
     }
+  }
+
+  /** A worker that hangs can have more tasks than there are hedges, so these count as moves. */
+  private boolean withdrawHedge(PendingTask entry, long nowNanos) {
+    return hedges.withdraw(nowNanos)
+        || (hedges.isEnabled()
+            && failures.isOnOutlier(entry, nowNanos)
+            && dependencies.budget().withdraw(nowNanos));
   }
 
   /** Retries a move that the budget did not allow when the node became suspected. */

@@ -1,5 +1,6 @@
 package io.cusinart.core.submission;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,6 +31,7 @@ public final class TaskGroup {
   private final AtomicLong receivedBytes = new AtomicLong();
   private final AtomicLong largestResultBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
+  private final AtomicBoolean stalled = new AtomicBoolean();
   private volatile long storedBytes;
   private volatile boolean dispatched;
   private volatile boolean hasResult;
@@ -55,7 +57,17 @@ public final class TaskGroup {
 
   /** Returns whether a map has had a worker, so that it waits if all its workers are gone. */
   boolean isUnderWay() {
-    return dispatched && kind != Kind.EXECUTOR && kind != Kind.SHARED;
+    return dispatched && isMap();
+  }
+
+  /** Returns whether all tasks have the same computation. */
+  boolean isMap() {
+    return kind != Kind.EXECUTOR && kind != Kind.SHARED;
+  }
+
+  /** Records that a task has stalled. Returns whether it is the first input of a map that has. */
+  boolean recordStall() {
+    return isMap() && !stalled.getAndSet(true);
   }
 
   /** Returns the number of results that workers have read from the result store. */

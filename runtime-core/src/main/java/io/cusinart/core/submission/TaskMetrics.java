@@ -1,6 +1,8 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.Receipt;
+import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.task.PendingElements;
@@ -35,7 +37,7 @@ final class TaskMetrics {
   private final Metrics.Counter lost;
   private final Metrics.Counter repeated;
 
-  TaskMetrics(Metrics metrics, DoubleSupplier pending) {
+  TaskMetrics(Metrics metrics, DoubleSupplier pending, FailureStreaks failures) {
     enabled = !metrics.equals(Metrics.NONE);
     completed = OutcomeMeters.of(metrics, "completed");
     failed = OutcomeMeters.of(metrics, "failed");
@@ -47,6 +49,13 @@ final class TaskMetrics {
     repeated = metrics.counter("cusinart_attempts_repeated_total", "Attempts after a task's first");
     var _ =
         metrics.gauge("cusinart_tasks_pending", "Tasks submitted here without an outcome", pending);
+    var _ =
+        metrics.gauge(
+            "cusinart_nodes_avoided",
+            "Workers that tasks submitted here avoid, because they fail or hang there",
+            () ->
+                (double)
+                    failures.avoided().stream().map(AvoidedNode::incarnation).distinct().count());
   }
 
   /** Returns a sink that records the outcome of a task and passes it on. */

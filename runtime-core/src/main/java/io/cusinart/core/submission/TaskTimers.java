@@ -16,6 +16,7 @@ final class TaskTimers {
   private long lateNanos = UNSET;
   private long queriedNanos;
   private long graceEndsNanos = UNSET;
+  private int overdueAttempt;
 
   private static boolean hasPassed(long nanos, long nowNanos) {
     return nanos != UNSET && nowNanos - nanos >= 0;
@@ -54,7 +55,23 @@ final class TaskTimers {
    */
   void attemptSent(long lateAfterNanos, long nowNanos) {
     queriedNanos = nowNanos;
-    lateNanos = lateAfterNanos == HedgingPolicy.NEVER ? UNSET : nowNanos + lateAfterNanos;
+    setLateTime(lateAfterNanos, nowNanos);
+  }
+
+  boolean hasLateTime() {
+    return lateNanos != UNSET;
+  }
+
+  /** Sets the time after which the latest attempt is late, or {@link HedgingPolicy#NEVER}. */
+  void setLateTime(long lateAfterNanos, long sentNanos) {
+    lateNanos = lateAfterNanos == HedgingPolicy.NEVER ? UNSET : sentNanos + lateAfterNanos;
+  }
+
+  /** Records that an attempt is overdue. Returns false if that was known. */
+  boolean markOverdue(int attempt) {
+    boolean first = attempt > overdueAttempt;
+    overdueAttempt = Math.max(overdueAttempt, attempt);
+    return first;
   }
 
   /** Returns whether the latest attempt has run long enough to be hedged. */

@@ -1,0 +1,5 @@
+/** What a submitter learns from failed and overdue attempts. The classes are pure. */
+@NullMarked
+package io.cusinart.core.internal.placement;
+
+import org.jspecify.annotations.NullMarked;

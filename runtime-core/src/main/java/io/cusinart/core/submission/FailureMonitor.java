@@ -1,0 +1,168 @@
+package io.cusinart.core.submission;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Target;
+import io.cusinart.core.internal.faults.NodeFaults;
+import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.internal.placement.Lateness;
+import io.cusinart.core.internal.placement.Standing;
+import io.cusinart.core.protocol.AttemptKey;
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.scheduling.CostModel;
+import io.cusinart.core.scheduling.WorkerWindows;
+import io.cusinart.core.task.AttemptResult;
+import java.util.Collection;
+
+/**
+ * Tells the {@link FailureStreaks} which attempts succeed, fail or are overdue. Thread-safe.
+ * Methods that take a task need its lock.
+ */
+record FailureMonitor(
+    FailureStreaks streaks,
+    WorkerWindows windows,
+    CostModel costs,
+    HedgingPolicy hedges,
+    TaskWarnings warnings) {
+
+  /** Released workers give the reason for a full pool only as text. */
+  private static final String STUCK = "execution.max-stuck";
+
+  private static final String UNUSABLE = RuntimeFailure.Invalid.class.getName();
+
+  void attemptEnded(PendingTask entry, AttemptKey key, AttemptResult result) {
+    PendingTask.Charge sent = entry.chargeOf(key);
+    if (sent == null) {
+      return;
+    }
+    switch (result) {
+      case AttemptResult.Returned _ -> succeeded(entry, sent);
+      case AttemptResult.Failed failed -> {
+        // The deferred failures of a batch have been counted with their replies.
+        if (entry.batch == null || entry.batch.deferred().isEmpty()) {
+          String exception =
+              failed.cause() instanceof RuntimeFailure.ComputationFailed thrown
+                  ? thrown.remoteType()
+                  : UNUSABLE;
+          failed(entry, sent, exception, failed.retryAfterNanos());
+        }
+      }
+      case AttemptResult.Refused refused -> {
+        if (refused.detail().contains(STUCK)) {
+          overdue(entry, sent);
+        }
+      }
+      case AttemptResult.GivenUp _ -> {}
+    }
+  }
+
+  /** Counts a reply as one failure if all its elements have failed, and otherwise as a success. */
+  void elementsEnded(PendingTask entry, AttemptKey key, Reply.Results results) {
+    PendingTask.Charge sent = entry.chargeOf(key);
+    if (sent == null || results.count() <= 0) {
+      return;
+    }
+    if (results.flaws().size() < results.count()) {
+      succeeded(entry, sent);
+    } else {
+      Reply.Flaw last = results.flaws().getLast();
+      failed(entry, sent, last.type().isEmpty() ? UNUSABLE : last.type(), last.retryAfterNanos());
+    }
+  }
+
+  private void succeeded(PendingTask entry, PendingTask.Charge sent) {
+    streaks.succeeded(entry.task.name(), sent.incarnation(), sent.sentNanos());
+  }
+
+  private void failed(
+      PendingTask entry, PendingTask.Charge sent, String exception, long retryAfterNanos) {
+    boolean unavailable = retryAfterNanos > 0 && retryAfterNanos != NodeFaults.RETRY_NANOS;
+    if (!unavailable && isEvidence(entry)) {
+      streaks.failed(entry.task.name(), sent.incarnation(), sent.sentNanos(), exception);
+      warnIfBroken(entry, sent);
+    }
+  }
+
+  private void overdue(PendingTask entry, PendingTask.Charge sent) {
+    if (isEvidence(entry) && entry.timers.markOverdue(sent.attempt())) {
+      streaks.overdue(entry.task.name(), sent.incarnation(), sent.sentNanos());
+      warnIfBroken(entry, sent);
+    }
+  }
+
+  /** The inputs that a caller sends to a certain worker cannot be compared with those of others. */
+  private static boolean isEvidence(PendingTask entry) {
+    Target target = entry.task.options().target();
+    return !entry.machine.isCancelled()
+        && !(target instanceof Target.Node || target instanceof Target.OwnerOf);
+  }
+
+  private void warnIfBroken(PendingTask entry, PendingTask.Charge sent) {
+    ComputationHealth health = streaks.of(entry.task.name());
+    if (health != null && health.standing(sent.incarnation()) == Standing.BROKEN) {
+      health.streakOf(sent.incarnation()).ifPresent(node -> warnings.avoided(entry.task, node));
+    }
+  }
+
+  /** Counts the attempt of a task that is about to be cancelled, if it had most of the time. */
+  void deadlinePassed(PendingTask entry, long nowNanos) {
+    PendingTask.Charge sent = entry.onlyCharge();
+    if (sent != null
+        && nowNanos - sent.sentNanos() > entry.task.options().timeout().toNanos() / 2) {
+      stalled(entry, sent, nowNanos);
+    }
+  }
+
+  private void stalled(PendingTask entry, PendingTask.Charge sent, long nowNanos) {
+    overdue(entry, sent);
+    ComputationHealth health = streaks.of(entry.task.name());
+    if (health != null && isEvidence(entry)) {
+      health.stalled(sent.incarnation(), nowNanos);
+    }
+  }
+
+  /** Returns whether the task's attempt is on a worker that has been avoided for some time. */
+  boolean isOnOutlier(PendingTask entry, long nowNanos) {
+    PendingTask.Charge sent = entry.onlyCharge();
+    ComputationHealth health = streaks.of(entry.task.name());
+    return sent != null && health != null && health.isOutlier(sent.incarnation(), nowNanos);
+  }
+
+  /**
+   * Examines all attempts. It precedes the hedges, so that none goes to a worker that hangs too.
+   */
+  void sweep(Collection<PendingTask> entries, long nowNanos) {
+    for (PendingTask entry : entries) {
+      synchronized (entry) {
+        PendingTask.Charge sent = entry.onlyCharge();
+        if (sent != null && !entry.machine.isCancelled()) {
+          examine(entry, sent, nowNanos);
+        }
+      }
+    }
+  }
+
+  private void examine(PendingTask entry, PendingTask.Charge sent, long nowNanos) {
+    hedges.predictIfUnknown(entry, sent);
+    long ageNanos = nowNanos - sent.sentNanos();
+    // In a queue, the attempt may be waiting for the tasks of another submitter.
+    boolean queued = windows.hasQueue(sent.incarnation(), entry.task.cost().blocking());
+    Lateness lateness = queued ? Lateness.IN_TIME : latenessOf(entry.task, sent, ageNanos);
+    ComputationHealth health = streaks.of(entry.task.name());
+    if (lateness == Lateness.STALLED) {
+      stalled(entry, sent, nowNanos);
+      warnings.stalled(entry, sent.incarnation(), ageNanos);
+    } else if (lateness == Lateness.OVERDUE || entry.timers.isLate(nowNanos)) {
+      overdue(entry, sent);
+    } else if (health != null) {
+      health.running(sent.incarnation(), sent.sentNanos(), queued, nowNanos);
+    }
+  }
+
+  private Lateness latenessOf(EncodedTask task, PendingTask.Charge sent, long ageNanos) {
+    return ageNanos >= Lateness.MIN_OVERDUE_NANOS
+            && costs.isMeasured(task.name(), task.inputBytes(), task.cost())
+        ? Lateness.of(ageNanos, hedges.expectedNanos(task, sent))
+        : Lateness.IN_TIME;
+  }
+}

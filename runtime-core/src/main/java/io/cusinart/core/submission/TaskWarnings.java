@@ -1,0 +1,73 @@
+package io.cusinart.core.submission;
+
+import io.cusinart.core.internal.placement.AvoidedNode;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the warnings of a submitter about its tasks, each only once. Thread-safe. */
+final class TaskWarnings {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TaskWarnings.class);
+  private static final int MAX_REMEMBERED = 1_024;
+  private static final String HEDGE = "; Options.withHedging runs late tasks on another node too";
+  private static final String RETRY =
+      "; Options.withRetryOfFailures runs failed tasks on another node";
+
+  private final ClusterViewBuilder views;
+  private final SequencedSet<String> logged = new LinkedHashSet<>();
+
+  TaskWarnings(ClusterViewBuilder views) {
+    this.views = views;
+  }
+
+  private synchronized boolean isFirst(String subject) {
+    if (logged.size() > MAX_REMEMBERED) {
+      logged.removeFirst();
+    }
+    return logged.add(subject);
+  }
+
+  void avoided(EncodedTask task, AvoidedNode node) {
+    if (isFirst(node.incarnation() + " " + task.name())) {
+      String retry = task.options().retryFailures() ? "" : RETRY;
+      LOG.warn(
+          "Node [{}] is avoided for [{}] until a task succeeds there: {}{}",
+          views.nameOf(node.incarnation()),
+          task.name(),
+          node.reason(),
+          node.kind() == AvoidedNode.Kind.FAILS ? retry : hedgeAdvice(task));
+    }
+  }
+
+  private static String hedgeAdvice(EncodedTask task) {
+    return task.options().hedged() ? "" : HEDGE;
+  }
+
+  /** Warns of the first input of a job that takes far longer than predicted. */
+  void stalled(PendingTask entry, long incarnation, long ageNanos) {
+    if (entry.group != null && entry.group.recordStall()) {
+      LOG.warn(
+          "An input of [{}] has run for {} s on node [{}], over ten times as long as predicted; `cusinart stack {}` shows what it does{}",
+          entry.task.name(),
+          TimeUnit.NANOSECONDS.toSeconds(ageNanos),
+          views.nameOf(incarnation),
+          entry.id,
+          hedgeAdvice(entry.task));
+    }
+  }
+
+  /** Warns if a task declares more time than its timeout allows. */
+  void checkTimeout(EncodedTask task) {
+    if (task.cost().cpuTime().compareTo(task.options().timeout()) > 0
+        && isFirst("timeout " + task.name())) {
+      LOG.warn(
+          "A task of [{}] declares a run time of {} ms, but is cancelled after {} ms; allow more time with Options.withTimeout",
+          task.name(),
+          TimeUnit.MILLISECONDS.convert(task.cost().cpuTime()),
+          task.options().timeout().toMillis());
+    }
+  }
+}
