@@ -33,6 +33,7 @@ public final class ClusterView {
   /** Index of the submitter's own node in {@link #up}, or -1. */
   private final int home;
 
+  private final int processors;
   private final long leastHeapFreeBytes;
 
   /**
@@ -50,6 +51,7 @@ public final class ClusterView {
             .filter(node -> node.info().worker() && node.info().state() == NodeState.UP)
             .toArray(NodeView[]::new);
     this.allUp = List.of(up);
+    this.processors = Math.max(1, allUp.stream().mapToInt(NodeView::processors).sum());
     this.home = homeAmong(up, self);
     this.leastHeapFreeBytes =
         sorted.stream()
@@ -99,15 +101,11 @@ public final class ClusterView {
    * reported its load counts as one processor.
    */
   public int processors() {
-    int sum = 0;
-    for (NodeView node : up) {
-      sum += node.processors();
-    }
-    return Math.max(1, sum);
+    return processors;
   }
 
   /** Returns the number of workers that are up; only these can be eligible. */
-  int upCount() {
+  public int upCount() {
     return up.length;
   }
 

@@ -1,6 +1,7 @@
 package io.cusinart.core.scheduling;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The flow-control windows of one submitter, which limit its tasks on each worker. Thread-safe.
@@ -51,6 +52,7 @@ public final class WorkerWindows {
     private final AtomicLong declared;
     private long share;
     private long memoryBytes;
+    private HeldTasks.@Nullable Usage usage;
 
     private Reservation(AtomicLong used, long share, AtomicLong declared, long memoryBytes) {
       this.used = used;
@@ -77,6 +79,12 @@ public final class WorkerWindows {
       }
     }
 
+    /** Counts this part of the window as used by a flow, until it is released. */
+    public void countIn(HeldTasks.Usage flow) {
+      usage = flow;
+      flow.add((double) share / THREAD);
+    }
+
     /** Frees this part of the window. Idempotent. */
     public void release() {
       resize(0);
@@ -91,6 +99,9 @@ public final class WorkerWindows {
     }
 
     private void resize(long newShare) {
+      if (usage != null) {
+        usage.add((double) (newShare - share) / THREAD);
+      }
       used.addAndGet(newShare - share);
       share = newShare;
     }

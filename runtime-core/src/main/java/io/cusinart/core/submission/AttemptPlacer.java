@@ -6,6 +6,7 @@ import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.Exclusions;
+import io.cusinart.core.scheduling.HeldTasks;
 import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.scheduling.TaskRequest;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the node for an attempt and the route to its executor. Thread-safe. */
 final class AttemptPlacer {
@@ -64,7 +66,8 @@ final class AttemptPlacer {
   }
 
   /** Reserves a part of the chosen worker's window, by run time and by the size of the results. */
-  WorkerWindows.Reservation reserve(PendingTask entry, Decision.Chosen chosen) {
+  WorkerWindows.Reservation reserve(
+      PendingTask entry, Decision.Chosen chosen, HeldTasks.@Nullable Usage usage) {
     boolean trusted =
         !entry.recalled
             && (entry.group == null || !entry.group.awaitsFirstResult())
@@ -74,6 +77,14 @@ final class AttemptPlacer {
     if (entry.group != null) {
       // Sources that are queued on a worker cannot be passed by the tasks that free their results.
       reservation.coverResults(entry.group.storedBytes());
+    }
+    if (usage != null) {
+      ClusterView view = dependencies.views().view();
+      usage.setPoolThreads(
+          entry.task.cost().blocking()
+              ? view.upCount() * dependencies.settings().blockingThreads()
+              : view.processors());
+      reservation.countIn(usage);
     }
     return reservation;
   }

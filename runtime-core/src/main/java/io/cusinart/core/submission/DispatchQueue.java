@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the tasks for which no worker has capacity, in the order that {@link HeldTasks} decides.
@@ -165,14 +166,18 @@ final class DispatchQueue {
     }
   }
 
-  /** Removes a task that is about to be sent, if it is held. */
-  void dispatched(PendingTask entry, long predictedNanos, long nowNanos) {
+  /**
+   * Removes a task that is about to be sent. Returns its flow's usage, or null if it is not held.
+   */
+  HeldTasks.@Nullable Usage dispatched(PendingTask entry, long predictedNanos, long nowNanos) {
     HeldTasks.Ticket<PendingTask> ticket = entry.endHold(nowNanos);
-    if (ticket != null) {
-      synchronized (held) {
-        held.dispatched(ticket, predictedNanos, nowNanos);
-        empty = held.isEmpty();
-      }
+    if (ticket == null) {
+      return null;
+    }
+    synchronized (held) {
+      HeldTasks.Usage usage = held.dispatched(ticket, predictedNanos, nowNanos);
+      empty = held.isEmpty();
+      return usage;
     }
   }
 

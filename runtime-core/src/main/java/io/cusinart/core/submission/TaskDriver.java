@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the actions that the {@link TaskStateMachine} of a task decides on: placing, sending,
@@ -245,13 +246,13 @@ final class TaskDriver {
     switch (placement) {
       case Result.Held(TaskRequest request) -> hold(entry, request, now);
       case Result.Placed(Decision.Chosen chosen, ExecutorRoute route) -> {
-        queue.dispatched(entry, chosen.predictedBaseNanos(), now);
+        HeldTasks.Usage usage = queue.dispatched(entry, chosen.predictedBaseNanos(), now);
         if (entry.group != null && attempt == 1) {
           entry.group.recordDispatch();
           entry.deadline.restart(now);
         }
         if (attempt > 1 || isInTime(entry, chosen, now)) {
-          send(entry, attempt, chosen, route, now);
+          send(entry, attempt, chosen, route, usage, now);
         }
       }
       case Result.NotPlaced notPlaced -> {
@@ -322,7 +323,12 @@ final class TaskDriver {
   }
 
   private void send(
-      PendingTask entry, int attempt, Decision.Chosen chosen, ExecutorRoute route, long now) {
+      PendingTask entry,
+      int attempt,
+      Decision.Chosen chosen,
+      ExecutorRoute route,
+      HeldTasks.@Nullable Usage usage,
+      long now) {
     long incarnation = chosen.node().incarnation();
     TaskAction action = entry.machine.attemptPlaced(chosen.node().id(), incarnation);
     if (!(action instanceof TaskAction.Send)) {
@@ -340,7 +346,7 @@ final class TaskDriver {
       return;
     }
     entry.chargeAttempt(
-        attempt, chosen, dependencies.outstanding(), placer.reserve(entry, chosen), now);
+        attempt, chosen, dependencies.outstanding(), placer.reserve(entry, chosen, usage), now);
     if (attempt > 1 && (!entry.recalled || entry.machine.startedOrLost() > 1)) {
       redispatched.incrementAndGet();
     }
