@@ -1,6 +1,7 @@
 package io.cusinart.api;
 
 import java.util.concurrent.CancellationException;
+import java.util.regex.Pattern;
 
 /**
  * The outcome of one input of a job.
@@ -12,6 +13,12 @@ import java.util.concurrent.CancellationException;
  * @param <O> type of the result
  */
 public record InputOutcome<I, O>(long index, I input, Outcome<O> outcome) {
+
+  /** The exceptions that often depend on a node's files, network or libraries. */
+  private static final Pattern NODE_SPECIFIC =
+      Pattern.compile(
+          "java\\.((io|nio\\.file|net)\\..+|lang\\.(UnsatisfiedLink|NoClassDefFound|ExceptionInInitializer)Error)");
+
   /** Returns whether the task has a result. */
   public boolean isCompleted() {
     return outcome instanceof Outcome.Completed;
@@ -29,6 +36,14 @@ public record InputOutcome<I, O>(long index, I input, Outcome<O> outcome) {
   }
 
   private String withIndex(RuntimeException failure) {
-    return failure.getMessage() + " (input at index " + index + ")";
+    return failure.getMessage() + retryAdvice(failure) + " (input at index " + index + ")";
+  }
+
+  private String retryAdvice(RuntimeException failure) {
+    return failure instanceof RuntimeFailure.ComputationFailed failed
+            && outcome.receipt().attempts().size() == 1
+            && NODE_SPECIFIC.matcher(failed.remoteType()).matches()
+        ? "; if only this node is at fault, use Options.withRetryOfFailures"
+        : "";
   }
 }

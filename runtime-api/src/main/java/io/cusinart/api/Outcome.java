@@ -102,12 +102,20 @@ public sealed interface Outcome<O> {
                           receipt.task(),
                           by,
                           by == Cause.DEADLINE
-                              ? "; allow more time with Options.withTimeout"
+                              ? "; allow more time with Options.withTimeout" + describeNode(receipt)
                               : "")));
       case Unknown<O>(String detail, Receipt receipt) ->
           throw CallerFrames.thrownHere(
               new RuntimeFailure.Indeterminate(
                   "task %s may or may not have run: %s".formatted(receipt.task(), detail)));
     };
+  }
+
+  private static String describeNode(Receipt receipt) {
+    return receipt.attempts().reversed().stream()
+        .filter(attempt -> attempt.end() == Receipt.End.CANCELLED)
+        .map(attempt -> ", or check node " + attempt.node() + ", which had the task")
+        .findFirst()
+        .orElse("");
   }
 }
