@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
  * <p>The strategy chooses among the eligible workers whose {@linkplain WorkerWindows window} has
  * capacity. A task is held if there is none, so that it can go to whichever worker is free first,
  * including one that has not joined yet. The cost-aware strategy also holds a task back from a slow
- * worker if faster ones would finish it sooner, together with all tasks behind it.
+ * or distant worker if faster ones would finish it sooner, together with all tasks behind it.
  *
  * <p>Workers on which the computation fails or hangs are left out, see {@link Avoidance}.
  *
@@ -45,6 +45,9 @@ public final class LateBinding {
   private static final int MARGIN_FACTOR = 4;
 
   private static final long MAX_MARGIN_NANOS = 1_000_000_000;
+
+  /** Time in transit from which a task may wait for a nearer worker without a known run time. */
+  private static final long SLOW_LINK_NANOS = 500_000_000;
 
   /** The number of tasks or batches that a map may have in flight on any cluster. */
   public static final int MIN_LOOK_AHEAD = 1_024;
@@ -130,6 +133,9 @@ public final class LateBinding {
   private final AtomicLong turns = new AtomicLong();
   private final AtomicLong immediateTurns = new AtomicLong();
 
+  /** The computation that has last been held by its {@link GrowthLimit}. */
+  private volatile String limited = "";
+
   /** Creates the policy of a submitter that records no failures. */
   public LateBinding(WorkerWindows windows, Outstanding outstanding, CostModel costs) {
     this(windows, outstanding, costs, new FailureStreaks(() -> 0));
@@ -193,13 +199,14 @@ public final class LateBinding {
         drawn.preferringFreeHeap(request),
         ExpectedRun.of(request, costs),
         outstanding,
+        windows,
         immediateTurns.getAndIncrement(),
         random);
   }
 
   /** Returns whether a computation may be held back from workers that others can use. */
   public boolean isRestricted(String computation) {
-    return failures.of(computation) != null;
+    return failures.of(computation) != null || computation.equals(limited);
   }
 
   /** Returns whether a worker gets only one task for each thread, because they may all fail. */
@@ -216,30 +223,34 @@ public final class LateBinding {
       Demand demand,
       RandomGenerator random) {
     ComputationHealth health = failures.of(demand.request().computation());
+    var capacity = new GrowthLimit(windows, view, demand, health);
     if (health == null) {
-      return placeAmong(drawn, scheduler, view, demand, random);
+      return placeAmong(drawn, capacity, scheduler, view, demand, random);
     }
     long now = failures.nowNanos();
     var avoidance = new Avoidance(health, demand.request(), drawn, sample, now);
-    Avoidance.Selection selected =
-        avoidance.select(node -> windows.hasCapacity(node, demand.lane()));
-    if (placeAmong(selected.probed(), scheduler, view, demand, random).orElse(null)
+    Avoidance.Selection selected = avoidance.select(capacity);
+    if (placeAmong(selected.probed(), capacity, scheduler, view, demand, random).orElse(null)
         instanceof Decision.Chosen probe) {
       health.probeSent(probe.node().incarnation(), now);
       return Optional.of(probe);
     }
-    return placeAmong(selected.allowed(), scheduler, view, demand, random);
+    return placeAmong(selected.allowed(), capacity, scheduler, view, demand, random);
   }
 
   private Optional<Decision> placeAmong(
       Candidates drawn,
+      GrowthLimit capacity,
       TaskScheduler scheduler,
       ClusterView view,
       Demand demand,
       RandomGenerator random) {
     Lane lane = demand.lane();
     long memoryBytes = demand.request().cost().memoryBytes();
-    Candidates free = drawn.available(node -> windows.hasCapacity(node, lane));
+    Candidates free = drawn.available(capacity);
+    if (capacity.wasReached()) {
+      limited = demand.request().computation();
+    }
     boolean delayed = demand.delay().applies() && hasHolder(drawn, demand);
     if (delayed) {
       drawn.nodes().forEach(node -> windows.observeCapacity(node, lane, demand.delay().nowNanos()));
@@ -265,7 +276,8 @@ public final class LateBinding {
     }
     var expected = ExpectedRun.of(demand.request(), costs);
     Decision.Chosen chosen =
-        scheduler.chooseAmong(view, free, expected, outstanding, turns.getAndIncrement(), random);
+        scheduler.chooseAmong(
+            view, free, expected, outstanding, windows, turns.getAndIncrement(), random);
     return scheduler.isCostAware() && isWaitingQuicker(view, demand, expected, chosen)
         ? Optional.empty()
         : Optional.of(chosen);
@@ -290,8 +302,10 @@ public final class LateBinding {
    */
   private boolean isWaitingQuicker(
       ClusterView view, Demand demand, ExpectedRun expected, Decision.Chosen chosen) {
-    long slowNanos = chosen.predictedRunNanos();
-    if (!expected.measured()
+    int bytes = demand.request().encodedBytes();
+    long linkNanos = windows.link(chosen.node().incarnation()).measuredNanos(bytes);
+    long slowNanos = chosen.predictedRunNanos() + linkNanos;
+    if ((!expected.measured() && linkNanos < SLOW_LINK_NANOS)
         || slowNanos < windows.horizonNanos(chosen.node().incarnation())
         || demand.position().stalledNanos() >= slowNanos) {
       return false;
@@ -308,13 +322,14 @@ public final class LateBinding {
       NodeView node = view.up(i);
       long incarnation = node.info().incarnation();
       double runNanos = (double) Math.max(1, expected.nanosOn(incarnation));
-      if (runNanos * SLOWER <= slowNanos
+      double totalNanos = runNanos + (double) windows.link(incarnation).measuredNanos(bytes);
+      if (totalNanos * SLOWER <= slowNanos
           && IneligibilityReason.of(node, demand.request()) == IneligibilityReason.NONE
           && !windows.hasCapacity(node, demand.lane())
           && (health == null || health.standing(incarnation) == Standing.HEALTHY)) {
         int size = windows.threads(node, demand.lane());
         threads += size;
-        tasksPerNano += size / runNanos;
+        tasksPerNano += size / totalNanos;
         // On average, half of the work that a worker has is done already.
         tasksAhead += outstanding.nanosOn(incarnation) / runNanos / 2;
         tasksAhead += windows.pool(incarnation, demand.lane().blocking()).queued();

@@ -43,9 +43,8 @@ public final class PlacementTrace {
     return measured;
   }
 
-  /** Returns the memory that the task declares. */
-  long memoryBytes() {
-    return request.cost().memoryBytes();
+  TaskRequest request() {
+    return request;
   }
 
   /** Returns the name of the strategy that chose the node. */

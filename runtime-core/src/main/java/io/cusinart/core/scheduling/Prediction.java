@@ -3,6 +3,7 @@ package io.cusinart.core.scheduling;
 import io.cusinart.core.balancing.ScoredNode;
 import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.settings.SchedulingSettings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Predicts the times of one task on one node: queue wait, transfer and run. Immutable.
@@ -37,15 +38,27 @@ final class Prediction {
    * Returns the node with the predicted times.
    *
    * @param runNanos predicted run time on that node
+   * @param link the measurements of its link, or null to assume the settings
    */
   ScoredNode score(
-      NodeView node, boolean self, TaskRequest request, Outstanding outstanding, long runNanos) {
+      NodeView node,
+      boolean self,
+      TaskRequest request,
+      Outstanding outstanding,
+      long runNanos,
+      @Nullable LinkEstimate link) {
     long incarnation = node.info().incarnation();
     Outstanding.Work out = outstanding.on(incarnation);
     int tasksOut = out.tasks();
     long wait = request.cost().blocking() ? 0 : queueWait(node, out.nanos(), tasksOut);
-    long transfer = self ? 0 : transferNanos(request.encodedBytes());
+    long transfer = self ? 0 : transferNanos(request.encodedBytes(), link);
     return new ScoredNode(node.info(), node.load(), self, tasksOut, wait, transfer, runNanos);
+  }
+
+  private long transferNanos(long bytes, @Nullable LinkEstimate link) {
+    return link == null
+        ? transferNanos(bytes)
+        : link.transferNanos(bytes, latencyNanos, nanosPerByte);
   }
 
   /** Returns the time for sending this many bytes to another node. */

@@ -48,6 +48,8 @@ public final class RecallPolicy {
         .anyMatch(node ->
             windows.isIdleFor(node, lane, request.cost().memoryBytes())
                 && windows.hasCapacity(node, lane)
+                && windows.longTasksIfGrown(node, lane, request.computation())
+                    < GrowthLimit.FACTOR * node.processors()
                 && IneligibilityReason.of(node, request) == IneligibilityReason.NONE);
   }
 }

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param computation class name of the computation, for which its cost is learned
  * @param inputBytes size with which the work grows: as declared, or that of the encoded input
- * @param encodedBytes bytes to be sent to the node
+ * @param encodedBytes bytes to be sent to the node, plus those of the expected results
  * @param cost the declared cost
  * @param target the nodes that may run it
  * @param owner the node selected by {@link Target.OwnerOf}, as looked up by the scheduler; empty

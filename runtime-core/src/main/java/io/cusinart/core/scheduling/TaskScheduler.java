@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides on which node a task runs. Immutable and thread-safe.
@@ -158,7 +159,8 @@ public final class TaskScheduler {
     if (drawn.nodes().isEmpty()) {
       return noNode(view, request);
     }
-    return chooseAmong(view, drawn, ExpectedRun.of(request, costs), outstanding, turn, random);
+    return chooseAmong(
+        view, drawn, ExpectedRun.of(request, costs), outstanding, null, turn, random);
   }
 
   /** Adds the owner of the key to a request whose target names a key. */
@@ -185,13 +187,15 @@ public final class TaskScheduler {
       Candidates drawn,
       ExpectedRun expected,
       Outstanding outstanding,
+      @Nullable WorkerWindows links,
       long turn,
       RandomGenerator random) {
     TaskRequest request = expected.request();
     var scored = new ArrayList<ScoredNode>(drawn.nodes().size());
     for (NodeView node : drawn.nodes()) {
       long run = expected.nanosOn(node.info().incarnation());
-      scored.add(prediction.score(node, view.isHome(node), request, outstanding, run));
+      LinkEstimate link = links == null ? null : links.link(node.info().incarnation());
+      scored.add(prediction.score(node, view.isHome(node), request, outstanding, run, link));
     }
     List<ScoredNode> candidates = Collections.unmodifiableList(scored);
     Choice choice = choose(candidates, turn, random);

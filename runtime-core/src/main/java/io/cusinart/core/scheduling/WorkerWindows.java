@@ -1,5 +1,7 @@
 package io.cusinart.core.scheduling;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * unless it is measured to be shorter than the <i>horizon</i> of ten round trips: then it takes
  * that fraction of a thread. Long tasks therefore do not queue on a worker, and short ones queue
  * just enough to keep it busy while replies and requests are in transit. A task also takes the
- * fraction of 2 MiB that its results are expected to fill, if that is more.
+ * fraction of 2 MiB that its results are expected to fill, or of 500 ms for which it occupies the
+ * link, if that is more.
  */
 public final class WorkerWindows {
   private static final long THREAD = 1_024;
@@ -19,6 +22,7 @@ public final class WorkerWindows {
   private static final int ROUND_TRIPS_PER_HORIZON = 10;
   private static final long MIN_HORIZON_NANOS = 20_000_000;
   private static final long MAX_HORIZON_NANOS = 500_000_000;
+  private static final long LINK_HALF_LIFE_NANOS = 30_000_000_000L;
   private static final long BUSY = Long.MIN_VALUE;
 
   /**
@@ -30,6 +34,11 @@ public final class WorkerWindows {
    * @param isolated whether a worker gets only one of these tasks at a time
    */
   public record Lane(boolean blocking, int depth, boolean isolated) {
+    /** Returns the lane in whose window an isolated task takes a thread too. */
+    private Lane shared() {
+      return isolated ? new Lane(blocking, depth, false) : this;
+    }
+
     private long key() {
       return 4L * depth + (isolated ? 2 : blocking ? 1 : 0);
     }
@@ -48,17 +57,53 @@ public final class WorkerWindows {
 
   /** The part of a window that one attempt takes. Not thread-safe. */
   public static final class Reservation {
-    private final AtomicLong used;
-    private final AtomicLong declared;
+    private final Window window;
+    private final LaneLoad load;
+    private final @Nullable LaneLoad isolated;
+    private final String computation;
+    private final long bytesAhead;
+    private final long transferNanos;
+    private final boolean pipelined;
     private long share;
     private long memoryBytes;
+    private long bytesInFlight;
     private HeldTasks.@Nullable Usage usage;
 
-    private Reservation(AtomicLong used, long share, AtomicLong declared, long memoryBytes) {
-      this.used = used;
-      this.declared = declared;
+    private Reservation(Window window, Lane lane, TaskRequest request, long share) {
+      this.window = window;
+      this.load = window.load(lane.shared());
+      this.isolated = lane.isolated() ? window.load(lane) : null;
+      this.computation = request.computation();
+      this.bytesAhead = window.link.bytesInFlight.get();
+      this.transferNanos = window.link.measuredNanos(request.encodedBytes());
+      this.pipelined = share < THREAD && load.used.get() > 0;
+      if (!computation.equals(load.lastComputation)) {
+        load.lastComputation = computation;
+      }
+      if (request.encodedBytes() > LinkEstimate.SMALL_BYTES) {
+        bytesInFlight = request.encodedBytes();
+        window.link.bytesInFlight.addAndGet(bytesInFlight);
+      }
       resize(share);
-      declare(memoryBytes);
+      declare(request.cost().memoryBytes());
+    }
+
+    /** Returns the attempt's predicted time in transit, as far as its link was measured. */
+    public long transferNanos() {
+      return transferNanos;
+    }
+
+    /** Learns from the time in transit and the total size of the attempt's request and a reply. */
+    public void observeTransit(long nanos, long bytes) {
+      boolean loaded = bytesAhead + bytes > LinkEstimate.LARGE_BYTES;
+      if (!loaded) {
+        window.link.observeLatency(nanos, pipelined);
+      } else if (bytes > LinkEstimate.SMALL_BYTES) {
+        window.link.observeRate(Math.max(nanos, 2), bytesAhead + bytes);
+      }
+      if (bytes <= LinkEstimate.LARGE_BYTES) {
+        window.observeRoundTrip(nanos);
+      }
     }
 
     /** Returns whether the attempt takes less than a thread, so that it may have to queue. */
@@ -89,11 +134,15 @@ public final class WorkerWindows {
     public void release() {
       resize(0);
       declare(0);
+      if (bytesInFlight > 0) {
+        window.link.bytesInFlight.addAndGet(-bytesInFlight);
+        bytesInFlight = 0;
+      }
     }
 
     private void declare(long newBytes) {
       if (newBytes != memoryBytes) {
-        declared.addAndGet(newBytes - memoryBytes);
+        window.declaredBytes.addAndGet(newBytes - memoryBytes);
         memoryBytes = newBytes;
       }
     }
@@ -102,26 +151,53 @@ public final class WorkerWindows {
       if (usage != null) {
         usage.add((double) (newShare - share) / THREAD);
       }
-      used.addAndGet(newShare - share);
+      load.used.addAndGet(newShare - share);
+      if (isolated != null) {
+        isolated.used.addAndGet(newShare - share);
+      }
+      if ((newShare == THREAD) != (share == THREAD)) {
+        load.longTasks.merge(
+            computation, newShare == THREAD ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
+      }
       share = newShare;
     }
   }
 
+  private static final class LaneLoad {
+    final AtomicLong used = new AtomicLong();
+
+    /** The number of attempts that take a whole thread, by computation. */
+    final Map<String, Integer> longTasks = new ConcurrentHashMap<>();
+
+    volatile String lastComputation = "";
+  }
+
   private static final class Window {
-    final CopyOnWriteLongMap<AtomicLong> usedByLane = new CopyOnWriteLongMap<>();
+    final LinkEstimate link = new LinkEstimate();
+    final CopyOnWriteLongMap<LaneLoad> loadByLane = new CopyOnWriteLongMap<>();
     final AtomicLong declaredBytes = new AtomicLong();
     volatile long horizonNanos = MIN_HORIZON_NANOS;
     volatile long freeSinceNanos = BUSY;
     volatile Pool cpu = Pool.UNKNOWN;
     volatile Pool blocking = Pool.UNKNOWN;
 
-    AtomicLong used(Lane lane) {
-      return usedByLane.computeIfAbsent(lane.key(), AtomicLong::new);
+    LaneLoad load(Lane lane) {
+      return loadByLane.computeIfAbsent(lane.key(), LaneLoad::new);
+    }
+
+    void observeRoundTrip(long nanos) {
+      long horizon = horizonNanos;
+      long most = Math.min(2 * horizon, MAX_HORIZON_NANOS);
+      long sample = Math.clamp(nanos * ROUND_TRIPS_PER_HORIZON, MIN_HORIZON_NANOS, most);
+      if (sample != horizon) {
+        horizonNanos = horizon + Math.floorDiv(sample - horizon, sample < horizon ? 2 : 8);
+      }
     }
   }
 
   private final CopyOnWriteLongMap<Window> windows = new CopyOnWriteLongMap<>();
   private final int assumedBlockingThreads;
+  private long linkPeriod;
 
   /** Creates empty windows. Blocking pools have the assumed size until workers report theirs. */
   public WorkerWindows(int assumedBlockingThreads) {
@@ -134,8 +210,38 @@ public final class WorkerWindows {
 
   /** Returns whether the worker may be sent another task of this lane. */
   boolean hasCapacity(NodeView node, Lane lane) {
-    long used = of(node.info().incarnation()).used(lane).get();
+    long used = of(node.info().incarnation()).load(lane).used.get();
+    if (lane.isolated()) {
+      return used < THREAD && hasCapacity(node, lane.shared());
+    }
     return used < THREAD || used < THREAD * threads(node, lane);
+  }
+
+  /** Returns how many threads a computation takes in a cpu pool that has grown, otherwise 0. */
+  int longTasksIfGrown(NodeView node, Lane lane, String computation) {
+    Window window = of(node.info().incarnation());
+    return window.cpu.threads() <= node.processors() || lane.blocking() || node.load().isEmpty()
+        ? 0
+        : window.load(lane).longTasks.getOrDefault(computation, 0);
+  }
+
+  /** Returns whether the worker has a long task of this computation, or its latest task was one. */
+  boolean runs(NodeView node, Lane lane, String computation) {
+    LaneLoad load = of(node.info().incarnation()).load(lane);
+    return load.lastComputation.equals(computation) || load.longTasks.containsKey(computation);
+  }
+
+  LinkEstimate link(long incarnation) {
+    return of(incarnation).link;
+  }
+
+  /** Lets the estimates of unused links decay. Must be called regularly, by one thread. */
+  public void ageLinks(long nowNanos) {
+    long period = Math.floorDiv(nowNanos, LINK_HALF_LIFE_NANOS);
+    if (period != linkPeriod) {
+      linkPeriod = period;
+      windows.values().forEach(window -> window.link.decay());
+    }
   }
 
   /** Notes whether the worker has capacity, for {@link #freeNanos}. */
@@ -210,11 +316,11 @@ public final class WorkerWindows {
     long horizon = window.horizonNanos;
     boolean predictable = trusted && !lane.isolated() && chosen.evidence().measured();
     long nanos = predictable ? Math.min(chosen.predictedRunNanos(), horizon) : horizon;
-    return new Reservation(
-        window.used(lane),
-        Math.max(1, THREAD * nanos / horizon),
-        window.declaredBytes,
-        chosen.evidence().memoryBytes());
+    TaskRequest request = chosen.evidence().request();
+    long linkNanos =
+        Math.min(window.link.occupancyNanos(request.encodedBytes()), MAX_HORIZON_NANOS);
+    long share = Math.max(THREAD * nanos / horizon, THREAD * linkNanos / MAX_HORIZON_NANOS);
+    return new Reservation(window, lane, request, Math.max(1, share));
   }
 
   /**
@@ -222,13 +328,7 @@ public final class WorkerWindows {
    * warm-up only ever lengthen a sample.
    */
   public void observeRoundTrip(long incarnation, long nanos) {
-    Window window = of(incarnation);
-    long horizon = window.horizonNanos;
-    long most = Math.min(2 * horizon, MAX_HORIZON_NANOS);
-    long sample = Math.clamp(nanos * ROUND_TRIPS_PER_HORIZON, MIN_HORIZON_NANOS, most);
-    if (sample != horizon) {
-      window.horizonNanos = horizon + Math.floorDiv(sample - horizon, sample < horizon ? 2 : 8);
-    }
+    of(incarnation).observeRoundTrip(nanos);
   }
 
   /** Records the state of a worker's pools. */

@@ -208,10 +208,11 @@ final class AttemptPlacer {
 
   private TaskRequest describe(PendingTask entry, Set<Long> avoid) {
     EncodedTask task = entry.task;
+    long bytes = task.encodedBytes() + resultSizes.expectedBytes(task.name()) * task.outcomes();
     return new TaskRequest(
         task.name(),
         task.inputBytes(),
-        task.encodedBytes(),
+        Math.clamp(bytes, 0, Integer.MAX_VALUE),
         task.cost(),
         task.options().target(),
         Optional.empty(),

@@ -11,7 +11,6 @@ import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
 import io.cusinart.core.protocol.Reply.Timing;
-import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.task.AttemptResult;
@@ -35,7 +34,6 @@ final class AttemptResultHandler {
   private final TaskDriver driver;
   private final FailureMonitor failures;
   private final WaitTimes waits;
-  private final WorkerWindows windows;
   private final ResultSizes resultSizes;
   private final CostRecorder costs;
   private final AtomicLong reusedBySingleTasks = new AtomicLong();
@@ -47,7 +45,6 @@ final class AttemptResultHandler {
       FailureMonitor failures,
       WaitTimes waits,
       AttemptPlacer placer) {
-    this.windows = placer.windows;
     this.resultSizes = placer.resultSizes;
     this.dependencies = dependencies;
     this.entries = entries;
@@ -80,7 +77,7 @@ final class AttemptResultHandler {
       return;
     }
     synchronized (entry) {
-      recordReply(entry, key, timing);
+      recordReply(entry, key, timing, result);
       failures.attemptEnded(entry, key, outcome);
       entry.releaseCharge(key.number(), dependencies.outstanding());
       TaskAction action =
@@ -136,7 +133,7 @@ final class AttemptResultHandler {
       return;
     }
     synchronized (entry) {
-      recordReply(entry, key, timing);
+      recordReply(entry, key, timing, results.values());
       TaskBatch batch = entry.batch;
       if (batch == null || !entry.machine.accepts(key.number(), key.incarnation())) {
         driver.countDropped(results.count());
@@ -193,13 +190,13 @@ final class AttemptResultHandler {
   }
 
   /** Checks the deadline, and records the round trip. */
-  private void recordReply(PendingTask entry, AttemptKey key, Timing timing) {
+  private void recordReply(PendingTask entry, AttemptKey key, Timing timing, Payload results) {
     long now = System.nanoTime();
     driver.cancelIfOverdue(entry, now);
     PendingTask.Charge sent = entry.onlyCharge();
     if (sent != null && sent.attempt() == key.number() && timing.ranNanos() > 0) {
-      windows.observeRoundTrip(
-          sent.incarnation(), now - sent.sentNanos() - timing.queuedNanos() - timing.ranNanos());
+      long transitNanos = now - sent.sentNanos() - timing.queuedNanos() - timing.ranNanos();
+      sent.reservation().observeTransit(transitNanos, (long) entry.requestBytes() + results.size());
     }
   }
 

@@ -147,6 +147,7 @@ final class DispatchQueue {
     var ticket = new HeldTasks.Ticket<>(entry, flow, sizeOf(entry), entry.id.sequence(), nanos);
     boolean deferred = awaitsLookAhead(entry);
     entry.startHold(ticket, nowNanos);
+    countUnsent(entry, 1);
     synchronized (held) {
       // A task behind others is offered by the drain that sends them.
       deferred |= entry.group == null && mayBePlacedOnEventLoop(entry) && held.hasFlow(flow);
@@ -156,6 +157,12 @@ final class DispatchQueue {
     if (!deferred) {
       // A worker may have become free between the placement and now.
       requestDrain();
+    }
+  }
+
+  private static void countUnsent(PendingTask entry, int change) {
+    if (entry.group != null && entry.wasNeverSent()) {
+      entry.group.addUnsent(change);
     }
   }
 
@@ -174,6 +181,7 @@ final class DispatchQueue {
     if (ticket == null) {
       return null;
     }
+    countUnsent(entry, -1);
     synchronized (held) {
       HeldTasks.Usage usage = held.dispatched(ticket, predictedNanos, nowNanos);
       empty = held.isEmpty();
@@ -185,6 +193,7 @@ final class DispatchQueue {
   void remove(PendingTask entry, long nowNanos) {
     HeldTasks.Ticket<PendingTask> ticket = entry.endHold(nowNanos);
     if (ticket != null) {
+      countUnsent(entry, -1);
       synchronized (held) {
         held.remove(ticket);
         empty = held.isEmpty();

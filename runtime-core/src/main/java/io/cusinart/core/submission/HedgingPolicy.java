@@ -104,7 +104,7 @@ final class HedgingPolicy {
   /** Returns the current prediction of the time from sending an attempt to its result. */
   long expectedNanos(EncodedTask task, PendingTask.Charge sent) {
     double factor = task.cost().blocking() ? 1 : costs.nodeFactor(sent.incarnation());
-    long otherNanos = waits.meanNanos(task.name());
+    long otherNanos = waits.meanNanos(task.name()) + sent.reservation().transferNanos();
     return (long) (factor * (double) task.predictNanos(costs) + (double) otherNanos);
   }
 

@@ -206,8 +206,13 @@ public final class PendingTask {
     return group == null && depth == 0 && !wasHeld && wasNeverSent();
   }
 
+  /**
+   * A task that may crash its node runs apart from other such tasks, while that idles no thread.
+   */
   WorkerWindows.Lane lane() {
-    return new WorkerWindows.Lane(task.cost().blocking(), depth, machine.blame().diedOfHeap());
+    boolean suspect = group != null && machine.mayHaveKilledNode() && group.hasUnsentTasks();
+    return new WorkerWindows.Lane(
+        task.cost().blocking(), depth, suspect || machine.blame().diedOfHeap());
   }
 
   void startHold(HeldTasks.Ticket<PendingTask> newTicket, long nowNanos) {

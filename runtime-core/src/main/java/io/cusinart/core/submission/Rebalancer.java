@@ -47,6 +47,7 @@ final class Rebalancer {
   }
 
   void sweep(Collection<PendingTask> entries, long nowNanos) {
+    placer.windows.ageLinks(nowNanos);
     var policy = new RecallPolicy(placer.windows, dependencies.views().view());
     boolean reportDue = !subscribed || nowNanos - reportedNanos >= REPORT_INTERVAL_NANOS;
     boolean waiting = false;

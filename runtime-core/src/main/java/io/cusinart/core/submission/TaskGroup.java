@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -32,6 +33,7 @@ public final class TaskGroup {
   private final AtomicLong largestResultBytes = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicBoolean stalled = new AtomicBoolean();
+  private final AtomicInteger unsent = new AtomicInteger();
   private volatile long storedBytes;
   private volatile boolean dispatched;
   private volatile boolean hasResult;
@@ -44,6 +46,15 @@ public final class TaskGroup {
   /** Returns the call that has started the job. */
   public Kind kind() {
     return kind;
+  }
+
+  /** Changes the number of held tasks that have never been sent. */
+  void addUnsent(int change) {
+    unsent.addAndGet(change);
+  }
+
+  boolean hasUnsentTasks() {
+    return unsent.get() > 0;
   }
 
   void recordDispatch() {

@@ -78,12 +78,13 @@ class PredictionTest {
     var view = new NodeView(Views.info("a", 1), load, 0);
     Outstanding absurd = Views.out(_ -> Long.MAX_VALUE, _ -> Integer.MAX_VALUE);
 
-    ScoredNode scored = prediction.score(view, false, Views.task(1), absurd, ClampedNanos.LIMIT);
+    ScoredNode scored =
+        prediction.score(view, false, Views.task(1), absurd, ClampedNanos.LIMIT, null);
 
     assertThat(scored.totalNanos()).isGreaterThanOrEqualTo(ClampedNanos.LIMIT);
   }
 
   private ScoredNode score(NodeView node, boolean self, TaskRequest request) {
-    return prediction.score(node, self, request, Outstanding.NONE, MILLI);
+    return prediction.score(node, self, request, Outstanding.NONE, MILLI, null);
   }
 }

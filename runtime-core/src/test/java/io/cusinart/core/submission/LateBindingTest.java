@@ -12,6 +12,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.LogRecorder;
 import io.cusinart.core.balancing.BalancingStrategy;
 import io.cusinart.core.balancing.ScoredNode;
 import io.cusinart.core.protocol.AttemptKey;
@@ -38,6 +39,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Holding, dispatching and recalling tasks, with workers of one thread and no network. */
 final class LateBindingTest {
@@ -65,6 +67,8 @@ final class LateBindingTest {
               new RetryBudget(0),
               TaskStateMachine::new));
   private @Nullable TaskGroup group;
+
+  @RegisterExtension final LogRecorder log = new LogRecorder(TaskWarnings.class.getName());
 
   private void workers(long... incarnations) {
     var routes = new HashMap<Long, ExecutorRoute>();
@@ -142,6 +146,55 @@ final class LateBindingTest {
     completeLast();
 
     assertThat(sent()).extracting(AttemptKey::incarnation).containsExactly(A, B, B);
+  }
+
+  @Test
+  void anAttemptThatWasSentWithoutAPredictionIsHedgedOnceThereIsOne() {
+    workers(A, B);
+    submit(1, Options.DEFAULT.withHedging());
+    learn(Duration.ofMillis(100));
+    sweepAfter(Duration.ofSeconds(2));
+
+    assertThat(sent()).extracting(AttemptKey::incarnation).containsExactlyInAnyOrder(A, B);
+  }
+
+  @Test
+  void aJobWarnsOnceOfStalledInputs() {
+    group = new TaskGroup(TaskGroup.Kind.MAP);
+    workers(A, B);
+    learn(Duration.ofMillis(100));
+    submit(2, Options.DEFAULT);
+    sweepAfter(Duration.ofSeconds(31));
+
+    assertThat(log.lines())
+        .singleElement()
+        .asString()
+        .contains("on node [w", "cusinart stack", "withHedging");
+  }
+
+  @Test
+  void aDeclaredTimeAboveTheTimeoutCausesOneWarning() {
+    workers(A);
+    IntStream.of(5, 60, 61)
+        .forEach(each -> submit(ComputationCost.cpu(Duration.ofMinutes(each)), Options.DEFAULT));
+
+    assertThat(log.lines()).singleElement().asString().contains("3600000 ms", "withTimeout");
+  }
+
+  @Test
+  void theTasksOfADeadWorkerRunApartWhileTheirJobHasOtherInputs() {
+    int threads = kernel.execution().blockingThreads();
+    group = new TaskGroup(TaskGroup.Kind.MAP);
+    workers(A);
+    IntStream.range(0, 2 * threads)
+        .forEach(_ -> submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT));
+
+    workers(B);
+    assertThat(sent()).hasSize(2 * threads).filteredOn(key -> key.number() == 2).hasSize(1);
+
+    workers(B, B + 1);
+    tasks.dispatchHeld();
+    assertThat(sent()).hasSize(3 * threads);
   }
 
   @Test

@@ -1,0 +1,106 @@
+package io.cusinart.core.scheduling;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The measured latency and rate of the link to one worker, and the large messages in flight on it.
+ * Thread-safe; of concurrent samples, one may be lost.
+ */
+final class LinkEstimate {
+
+  /** The bytes in flight from which a round trip measures the rate, and not the latency. */
+  static final long LARGE_BYTES = 256 * 1_024;
+
+  /** Attempts up to this size are not counted as bytes in flight. */
+  static final long SMALL_BYTES = 16 * 1_024;
+
+  /** The rate by which windows are filled before a measurement: 4 MB/s. */
+  private static final double CAUTIOUS_NANOS_PER_BYTE = 250;
+
+  /** Shorter round trips differ by the scheduling of threads rather than by their links. */
+  private static final long MIN_LATENCY_NANOS = 2_000_000;
+
+  /** Pauses only ever lengthen a sample, so the latency is the minimum of this many. */
+  private static final int LATENCY_SAMPLES = 4;
+
+  /** The requests and expected results of the large attempts that are unanswered. */
+  final AtomicLong bytesInFlight = new AtomicLong();
+
+  // Both are 0 unless they are measured.
+  private volatile long latencyNanos;
+  private volatile double nanosPerByte;
+
+  /** True while long round trips are being collected. */
+  private volatile boolean rising;
+
+  // Guarded by this object.
+  private long leastNanos = Long.MAX_VALUE;
+  private int samples;
+  private boolean latencyIsFresh;
+  private boolean rateIsFresh;
+
+  /**
+   * Learns from the round trip of a small message.
+   *
+   * @param pipelined true if it may have waited behind many others, so that it is an upper bound
+   */
+  void observeLatency(long nanos, boolean pipelined) {
+    long sample = nanos < MIN_LATENCY_NANOS ? 0 : nanos;
+    if (sample < latencyNanos) {
+      latencyNanos = sample;
+    }
+    if (!pipelined && (sample > 0 || rising)) {
+      addLatencySample(sample);
+    }
+  }
+
+  private synchronized void addLatencySample(long nanos) {
+    latencyIsFresh = true;
+    leastNanos = Math.min(leastNanos, nanos);
+    rising = nanos > 0 && ++samples < LATENCY_SAMPLES;
+    if (!rising) {
+      latencyNanos = leastNanos;
+      leastNanos = Long.MAX_VALUE;
+      samples = 0;
+    }
+  }
+
+  /** Learns from the time in which this many bytes were transferred. */
+  synchronized void observeRate(long nanos, long bytes) {
+    double sample = (double) Math.max(nanos - latencyNanos, nanos / 2) / (double) bytes;
+    nanosPerByte = nanosPerByte == 0 ? sample : Math.sqrt(nanosPerByte * sample);
+    rateIsFresh = true;
+  }
+
+  /** Halves what was not measured since the last call, so that a slow link is tried again. */
+  synchronized void decay() {
+    latencyNanos = latencyIsFresh ? latencyNanos : latencyNanos / 2;
+    double halved = nanosPerByte < 1 ? 0 : nanosPerByte / 2;
+    nanosPerByte = rateIsFresh ? nanosPerByte : halved;
+    latencyIsFresh = false;
+    rateIsFresh = false;
+  }
+
+  /** Returns the time in transit of an attempt, with assumed values for what is not measured. */
+  long transferNanos(long bytes, double assumedLatencyNanos, double assumedNanosPerByte) {
+    double measured = nanosPerByte;
+    double sendNanos =
+        measured == 0
+            ? assumedNanosPerByte * (double) bytes
+            : measured * (double) (bytes + bytesInFlight.get());
+    return ClampedNanos.of(Math.max(assumedLatencyNanos, (double) latencyNanos) + sendNanos);
+  }
+
+  /** Returns the time for which an attempt of this size may occupy the link. */
+  long occupancyNanos(long bytes) {
+    double measured = nanosPerByte;
+    return bytes <= SMALL_BYTES
+        ? 0
+        : ClampedNanos.of((measured == 0 ? CAUTIOUS_NANOS_PER_BYTE : measured) * (double) bytes);
+  }
+
+  /** Returns the part of an attempt's time in transit that rests on measurements. */
+  long measuredNanos(long bytes) {
+    return transferNanos(bytes, 0, 0);
+  }
+}

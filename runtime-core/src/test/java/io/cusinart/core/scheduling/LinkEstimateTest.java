@@ -1,0 +1,74 @@
+package io.cusinart.core.scheduling;
+
+import static io.cusinart.core.scheduling.ManualSubmitter.LANE;
+import static io.cusinart.core.scheduling.ManualSubmitter.NAME;
+import static io.cusinart.core.scheduling.ManualSubmitter.demand;
+import static io.cusinart.core.scheduling.ManualSubmitter.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.api.ComputationCost;
+import io.cusinart.api.Target;
+import io.cusinart.core.scheduling.LateBinding.Demand;
+import io.cusinart.core.scheduling.LateBinding.Position;
+import io.cusinart.core.scheduling.ManualSubmitter.Sent;
+import org.junit.jupiter.api.Test;
+
+/** Tests placement with worker 1 behind a slow link. */
+final class LinkEstimateTest {
+  private static final int LARGE = 4_000_000;
+
+  private final ManualSubmitter submitter = new ManualSubmitter(3);
+
+  private void learnRun(long millis) {
+    for (int i = 0; i < 30; i++) {
+      submitter.costs.observe(NAME, 0, ComputationCost.UNKNOWN, 1 + i % 3, millis * Views.MILLI);
+    }
+  }
+
+  private void transfer(int bytes, long millis) {
+    Sent sent = submitter.send(demand(request(bytes, Target.node("w1")))).orElseThrow();
+    sent.reservation().observeTransit(millis * Views.MILLI, bytes);
+    sent.reservation().release();
+  }
+
+  @Test
+  void largeInputsWaitForNearWorkersUnlessManyFollow() {
+    learnRun(200);
+    transfer(LARGE, 3_200);
+    TaskRequest large = request(LARGE, Target.anywhere());
+
+    assertThat(submitter.fill(demand(large))).hasSize(4).doesNotContain(1L);
+    assertThat(submitter.fill(new Demand(large, LANE, new Position(true, 100, 0), false)))
+        .containsExactly(1L);
+    assertThat(submitter.windows.horizonNanos(1)).isEqualTo(submitter.windows.horizonNanos(2));
+  }
+
+  @Test
+  void shortTasksDoNotQueueUpOnASlowLink() {
+    learnRun(1);
+    transfer(LARGE, 3_200);
+    assertThat(submitter.fill(demand(request(200_000, Target.node("w1"))))).hasSize(7);
+  }
+
+  @Test
+  void onlySeveralLongRoundTripsInARowRaiseTheLatency() {
+    for (long millis : new long[] {900, 1, 60, 70, 500}) {
+      transfer(0, millis);
+    }
+    assertThat(submitter.windows.link(1).measuredNanos(0)).isZero();
+    transfer(0, 65);
+
+    assertThat(submitter.windows.link(1).measuredNanos(0)).isEqualTo(60 * Views.MILLI);
+    assertThat(submitter.fill(demand(request(0, Target.anywhere())))).endsWith(1L, 1L);
+  }
+
+  @Test
+  void anUnusedLinkIsTriedAgain() {
+    learnRun(200);
+    transfer(LARGE, 3_200);
+    for (int second = 0; second < 240; second++) {
+      submitter.windows.ageLinks(second * 1_000L * Views.MILLI);
+    }
+    assertThat(submitter.fill(demand(request(LARGE, Target.anywhere())))).contains(1L);
+  }
+}
