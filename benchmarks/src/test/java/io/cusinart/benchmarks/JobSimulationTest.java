@@ -20,9 +20,28 @@ final class JobSimulationTest {
   }
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REPAIRED")
   void everyJobIsCloseToTheIdealQueue(Scenario scenario) {
     assertThat(ratios(scenario).getMax()).isLessThan(1.05);
+  }
+
+  private static void assertCopes(Scenario scenario, int workers) {
+    JobSimulation.Result result = JobSimulation.simulate(scenario, workers, 1);
+    assertThat(result.lostInputs()).as("8 for each faulty worker").isLessThanOrEqualTo(2 * workers);
+    assertThat(result.ratioToIdeal()).isLessThan(1.15);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FAILING", "REPAIRED", "HANGING", "FAR", "BAD_INPUTS", "BAD_RUNS"})
+  void aHundredWorkersCopeWithFaults(Scenario scenario) {
+    assertCopes(scenario, 100);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FAILING", "REPAIRED", "HANGING", "FAR", "BAD_INPUTS", "BAD_RUNS"})
+  @Tag("long")
+  void aThousandWorkersCopeWithFaults(Scenario scenario) {
+    assertCopes(scenario, 1_000);
   }
 
   @Test

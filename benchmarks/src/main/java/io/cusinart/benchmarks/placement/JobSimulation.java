@@ -7,7 +7,9 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Priority;
 import io.cusinart.api.Target;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.internal.placement.Lateness;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.Decision;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,17 +40,26 @@ import java.util.stream.Stream;
 
 /**
  * A seeded discrete-event simulation of one {@code mapAll}. The queue, the windows, the strategy,
- * the cost model and the recall policy are the engine's own; workers, network and time are
- * simulated. Inputs are not batched. Not thread-safe.
+ * the cost model, the failure streaks and the recall policy are the engine's own; workers, network
+ * and time are simulated. Inputs are not batched. Not thread-safe.
  */
 public final class JobSimulation {
   private static final long ONE_WAY_NANOS = 500_000;
   private static final long WAKE_UP_NANOS = 500_000;
   private static final long SWEEP_NANOS = 50_000_000;
   private static final long TIME_LIMIT_NANOS = 3_600_000_000_000L;
+  private static final int MAX_SLOTS = 64;
   private static final String NAME = "job";
   private static final WorkerWindows.Lane LANE = new WorkerWindows.Lane(false, 0, false);
   private static final HeldTasks.FlowKey FLOW = new HeldTasks.FlowKey(NAME, Priority.NORMAL, LANE);
+
+  /**
+   * The result of a job.
+   *
+   * @param ratioToIdeal its duration divided by its duration with one ideal shared queue
+   * @param lostInputs the inputs that have failed or hung because of their worker
+   */
+  public record Result(double ratioToIdeal, int lostInputs) {}
 
   private record Event(long nanos, long serial, Runnable action) {}
 
@@ -56,6 +68,7 @@ public final class JobSimulation {
       int worker,
       long predictedNanos,
       long sentNanos,
+      long transitNanos,
       WorkerWindows.Reservation reservation) {}
 
   private static final class Node implements Outstanding.Work {
@@ -63,6 +76,9 @@ public final class JobSimulation {
     final Deque<Sent> queue = new ArrayDeque<>();
     long predictedNanos;
     int running;
+    int slots = SimulatedJob.THREADS;
+    long linkFreeNanos;
+    final Set<Sent> overdue = new HashSet<>();
 
     @Override
     public long nanos() {
@@ -80,6 +96,7 @@ public final class JobSimulation {
   private final List<Node> nodes;
   private final TaskScheduler scheduler;
   private final CostModel costs;
+  private final FailureStreaks failures;
   private final LateBinding binding;
   private final WorkerWindows windows = new WorkerWindows(1);
   private final HeldTasks<Integer> held = new HeldTasks<>();
@@ -91,6 +108,7 @@ public final class JobSimulation {
   private long serial;
   private int read;
   private int completed;
+  private int lost;
   private boolean dispatchRequested;
 
   private JobSimulation(SimulatedJob job, long seed) {
@@ -100,15 +118,21 @@ public final class JobSimulation {
     this.nodes = Stream.generate(Node::new).limit(job.workers()).toList();
     this.scheduler = TaskScheduler.create(settings);
     this.costs = CostModel.create(settings);
-    this.binding =
-        new LateBinding(
-            windows, worker -> nodes.get((int) worker), costs, new FailureStreaks(() -> now));
+    this.failures = new FailureStreaks(() -> now);
+    this.binding = new LateBinding(windows, worker -> nodes.get((int) worker), costs, failures);
   }
 
   /** Returns the duration of a job divided by its duration with one ideal shared queue. */
   public static double ratioToIdeal(SimulatedJob.Scenario scenario, int workers, long seed) {
+    return simulate(scenario, workers, seed).ratioToIdeal();
+  }
+
+  /** Runs a job without retries and hedging, which continues after failures. */
+  public static Result simulate(SimulatedJob.Scenario scenario, int workers, long seed) {
     SimulatedJob job = SimulatedJob.draw(scenario, workers, seed);
-    return (double) new JobSimulation(job, seed).run() / job.idealNanos();
+    var simulation = new JobSimulation(job, seed);
+    long nanos = simulation.run();
+    return new Result((double) nanos / job.idealNanos(), simulation.lost);
   }
 
   private long run() {
@@ -169,7 +193,9 @@ public final class JobSimulation {
     HeldTasks<Integer>.Round round = held.startRound();
     for (var head = round.next(now); head.isPresent(); head = round.next(now)) {
       HeldTasks.Ticket<Integer> ticket = head.get().ticket();
-      var request = new TaskRequest(NAME, 0, 0, costOf(ticket.task()), Target.anywhere(), Set.of());
+      var request =
+          new TaskRequest(
+              NAME, 0, job.inputBytes(), costOf(ticket.task()), Target.anywhere(), Set.of());
       var demand =
           new LateBinding.Demand(request, LANE, head.get().position(), recalled.get(ticket.task()));
       if (binding.place(scheduler, view, demand, random).orElse(null)
@@ -184,18 +210,21 @@ public final class JobSimulation {
 
   private void send(int task, Decision.Chosen chosen) {
     int worker = (int) chosen.node().incarnation();
+    Node node = nodes.get(worker);
+    node.linkFreeNanos = Math.max(now, node.linkFreeNanos) + job.transferNanos(worker);
     var sent =
         new Sent(
             task,
             worker,
             chosen.predictedRunNanos(),
             now,
-            windows.reserve(chosen, LANE, !recalled.get(task)));
-    Node node = nodes.get(worker);
+            node.linkFreeNanos - now + 2 * ONE_WAY_NANOS,
+            windows.reserve(
+                chosen, LANE, !recalled.get(task) && !binding.isDoubtful(NAME, worker)));
     node.unanswered.add(sent);
     node.predictedNanos += sent.predictedNanos();
     after(
-        ONE_WAY_NANOS,
+        sent.transitNanos() - ONE_WAY_NANOS,
         () -> {
           node.queue.add(sent);
           startNext(node);
@@ -203,24 +232,37 @@ public final class JobSimulation {
   }
 
   private void startNext(Node node) {
-    if (node.running == SimulatedJob.THREADS || node.queue.isEmpty()) {
+    if (node.running == node.slots || node.queue.isEmpty()) {
       return;
     }
     Sent sent = node.queue.remove();
-    long runNanos = job.runNanos(sent.task(), sent.worker(), now);
     node.running++;
+    if (job.hangs(sent.worker())) {
+      lost++;
+      completed++;
+      return;
+    }
+    boolean broken = job.isBroken(sent.worker(), now);
+    long runNanos = broken ? 0 : job.runNanos(sent.task(), sent.worker(), now);
+    lost += broken ? 1 : 0;
     after(
         runNanos,
         () -> {
           node.running--;
           startNext(node);
-          reply(
-              sent,
-              () -> {
-                costs.observe(NAME, 0, costOf(sent.task()), sent.worker(), runNanos);
-                completed++;
-              });
+          reply(sent, () -> recordEnd(sent, runNanos));
         });
+  }
+
+  private void recordEnd(Sent sent, long runNanos) {
+    completed++;
+    sent.reservation().observeTransit(sent.transitNanos(), job.inputBytes());
+    if (runNanos == 0) {
+      failures.failed(NAME, sent.worker(), sent.sentNanos(), "failure");
+    } else {
+      failures.succeeded(NAME, sent.worker(), sent.sentNanos());
+      costs.observe(NAME, 0, costOf(sent.task()), sent.worker(), runNanos);
+    }
   }
 
   private void reply(Sent sent, Runnable onSubmitter) {
@@ -237,9 +279,12 @@ public final class JobSimulation {
   }
 
   private void sweep() {
+    growParkedPools();
+    windows.ageLinks(now);
     var policy = new RecallPolicy(windows, view);
     for (Node node : nodes) {
       for (Sent sent : node.unanswered) {
+        examine(node, sent);
         if (sent.reservation().isPartial()
             && policy.isLate(sent.worker(), now - sent.sentNanos())) {
           sent.reservation().expand();
@@ -249,6 +294,31 @@ public final class JobSimulation {
     }
     requestDispatch();
     after(SWEEP_NANOS, this::sweep);
+  }
+
+  private void growParkedPools() {
+    for (int worker = 0; worker < nodes.size(); worker++) {
+      if (job.hangs(worker)) {
+        Node node = nodes.get(worker);
+        node.slots = Math.min(MAX_SLOTS, SimulatedJob.THREADS + 2 * node.running);
+        var pool = new WorkerWindows.Pool(node.slots, node.slots - node.running, 0);
+        windows.report(worker, pool, pool);
+      }
+    }
+  }
+
+  private void examine(Node node, Sent sent) {
+    ComputationCost cost = costOf(sent.task());
+    long expectedNanos = costs.predictBaseNanos(NAME, 0, cost) + sent.reservation().transferNanos();
+    ComputationHealth health = failures.of(NAME);
+    if (costs.isMeasured(NAME, 0, cost)
+        && Lateness.of(now - sent.sentNanos(), expectedNanos) != Lateness.IN_TIME) {
+      if (node.overdue.add(sent)) {
+        failures.overdue(NAME, sent.worker(), sent.sentNanos());
+      }
+    } else if (health != null) {
+      health.running(sent.worker(), sent.sentNanos(), !node.queue.isEmpty(), now);
+    }
   }
 
   private void recall(Node node, Sent sent) {

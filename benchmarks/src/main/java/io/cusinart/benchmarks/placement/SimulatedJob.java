@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 /**
  * The tasks and workers of a simulated job. Immutable.
  *
- * @param taskNanos run time of each task on a worker of normal speed
+ * @param taskNanos run time of each task on a worker of normal speed; 0 for a bad input
  */
 public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos) {
   static final int THREADS = 2;
@@ -32,7 +32,19 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
     /** Log-normal run times that are declared. */
     DECLARED,
     /** The first tenth of the tasks takes 0.1 ms, so that the following ones are mispredicted. */
-    MISPREDICTED
+    MISPREDICTED,
+    /** On a quarter of the workers, every task fails at once. */
+    FAILING,
+    /** That quarter is repaired after two seconds. */
+    REPAIRED,
+    /** On that quarter, every task parks forever. The job's time leaves these tasks out. */
+    HANGING,
+    /** Inputs have 4 MB, and that quarter is behind a link of 10 Mbit/s. */
+    FAR,
+    /** A third of the inputs, chosen at random, fails at once on any worker. */
+    BAD_INPUTS,
+    /** Five runs of inputs fail at once on any worker, with 1 to 16 inputs for each worker. */
+    BAD_RUNS
   }
 
   private record FreeThread(int worker, long nanos) {}
@@ -47,11 +59,37 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
           switch (scenario) {
             case UNDECLARED, DECLARED -> 150 * Math.exp(random.nextGaussian());
             case MISPREDICTED -> i < count / 10 ? 0.1 : random.nextDouble(150, 250);
-            case EQUAL, SLOW, SLOWDOWN, JOIN -> random.nextDouble(150, 250);
+            case BAD_INPUTS -> random.nextInt(3) == 0 ? 0 : random.nextDouble(150, 250);
+            case BAD_RUNS -> isInBadRun(i / workers) ? 0 : random.nextDouble(150, 250);
+            case EQUAL, SLOW, SLOWDOWN, JOIN, FAILING, REPAIRED, HANGING, FAR ->
+                random.nextDouble(150, 250);
           };
       tasks.add(Math.round(millis * 1e6));
     }
     return new SimulatedJob(scenario, workers, List.copyOf(tasks));
+  }
+
+  private static boolean isInBadRun(int percent) {
+    int position = percent % 20 - 3;
+    return position >= 0 && position < 1 << (percent / 20);
+  }
+
+  boolean isBroken(int worker, long nanos) {
+    return worker % 4 == 0
+        && (scenario == Scenario.FAILING || (scenario == Scenario.REPAIRED && nanos < EVENT_NANOS));
+  }
+
+  boolean hangs(int worker) {
+    return scenario == Scenario.HANGING && worker % 4 == 0;
+  }
+
+  int inputBytes() {
+    return scenario == Scenario.FAR ? 4_000_000 : 0;
+  }
+
+  /** Returns the time for which an input occupies the link to a worker. */
+  long transferNanos(int worker) {
+    return inputBytes() * (worker % 4 == 0 ? 800L : 1L);
   }
 
   long joinNanos(int worker) {
@@ -64,11 +102,17 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
     return taskNanos.get(task) * (slowed && worker % 4 == 0 ? SLOWDOWN : 1);
   }
 
-  /** Returns the job's duration if each free thread takes the next task without any delay. */
+  /**
+   * Returns the job's duration if each free thread of a sound worker takes the next task without
+   * any delay.
+   */
   long idealNanos() {
     var free = new PriorityQueue<FreeThread>(Comparator.comparingLong(FreeThread::nanos));
     for (int i = 0; i < workers * THREADS; i++) {
-      free.add(new FreeThread(i % workers, joinNanos(i % workers)));
+      int worker = i % workers;
+      if (!isBroken(worker, EVENT_NANOS) && !hangs(worker) && transferNanos(worker) < EVENT_NANOS) {
+        free.add(new FreeThread(worker, isBroken(worker, 0) ? EVENT_NANOS : joinNanos(worker)));
+      }
     }
     for (int task = 0; task < taskNanos.size(); task++) {
       FreeThread next = free.remove();
