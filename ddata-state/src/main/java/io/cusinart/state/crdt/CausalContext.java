@@ -1,5 +1,6 @@
 package io.cusinart.state.crdt;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -50,6 +51,24 @@ public final class CausalContext {
       throw new IllegalArgumentException("the replicas of the dots are out of order");
     }
     return new CausalContext(replicas, joined);
+  }
+
+  /** Creates a set from distinct dots in any order. */
+  public static CausalContext ofDots(List<Dot> dots) {
+    Dot[] sorted = dots.toArray(Dot[]::new);
+    Arrays.sort(sorted);
+    var ranges = new ArrayList<Range>();
+    int first = 0;
+    for (int i = 0; i < sorted.length; i++) {
+      Dot dot = sorted[i];
+      if (i + 1 == sorted.length
+          || sorted[i + 1].replica() != dot.replica()
+          || sorted[i + 1].number() > dot.number() + 1) {
+        ranges.add(new Range(dot.replica(), sorted[first].number(), dot.number()));
+        first = i + 1;
+      }
+    }
+    return ranges.isEmpty() ? NONE : of(ranges);
   }
 
   private static boolean isAscending(long[] replicas) {

@@ -35,6 +35,9 @@ public final class DeltaBuilder {
    */
   public static final long CLIENT = 0;
 
+  private static final int G_COUNTER = 1;
+  private static final int PN_COUNTER = 2;
+
   private final Bucket before;
   private final Author author;
   private final Map<EntryKey, List<Write>> changed = new TreeMap<>();
@@ -210,7 +213,8 @@ public final class DeltaBuilder {
     removeWrites(at, declarations(at, name.kind()));
   }
 
-  private void removeWrites(EntryKey key, List<Write> dropped) {
+  /** Removes these writes. A count must no longer grow, or its next increments are lost too. */
+  public void removeWrites(EntryKey key, List<Write> dropped) {
     dropped.forEach(each -> context = context.with(each.dot()));
     var left = new ArrayList<>(writesAt(key));
     left.removeAll(dropped);
@@ -278,6 +282,48 @@ public final class DeltaBuilder {
         add(key, sum, expires);
       } else if (old.stream().anyMatch(each -> !((Count) each.content()).isDeleted())) {
         declare(key, expires);
+      }
+    }
+  }
+
+  /** Returns whether a key is that of a counter. A declaration has a count too. */
+  public static boolean isCounter(EntryKey key) {
+    return key.kind() == G_COUNTER || key.kind() == PN_COUNTER;
+  }
+
+  /**
+   * Replaces counts that no longer grow by their sum, under the dot of the first. Only one replica
+   * may do so.
+   *
+   * @return false if nothing was changed, because the sum would overflow
+   */
+  public boolean foldCounts(EntryKey key, List<Write> parts) {
+    Count sum;
+    try {
+      sum = parts.stream().map(each -> (Count) each.content()).reduce(Count.ZERO, Count::sum);
+    } catch (ArithmeticException _) {
+      return false;
+    }
+    Dot dot = parts.getFirst().dot();
+    removeWrites(key, parts.subList(1, parts.size()));
+    context = context.with(dot);
+    writesAt(key).replaceAll(each -> each.dot().equals(dot) ? new Write(dot, sum) : each);
+    return true;
+  }
+
+  /**
+   * Writes again, with new dots, the own counts of an earlier version that are gone before their
+   * expiry. Workers that could not reach this one drop a count at the expiry that they know.
+   */
+  public void restoreDroppedCounts(EntryKey key, DotStore earlier) {
+    for (Write write : earlier.writes()) {
+      if (isOwn(write.dot())
+          && write.content() instanceof Count count
+          && !count.isDeleted()
+          && count.expiresAtMillis() > author.nowMillis()
+          && writesAt(key).stream().noneMatch(each -> isOwn(each.dot()))) {
+        removeWrites(key, List.of(write));
+        writesAt(key).add(new Write(nextDot(), count));
       }
     }
   }

@@ -55,7 +55,17 @@ public sealed interface DotValue {
       return new Count(increments, decrements, increments, decrements, expiresAtMillis);
     }
 
-    Count join(Count other) {
+    Count sum(Count other) {
+      return new Count(
+          Math.addExact(increments, other.increments),
+          Math.addExact(decrements, other.decrements),
+          deletedIncrements + other.deletedIncrements,
+          deletedDecrements + other.deletedDecrements,
+          Math.max(expiresAtMillis, other.expiresAtMillis));
+    }
+
+    /** Merges two versions of the same count. */
+    public Count join(Count other) {
       return new Count(
           Math.max(increments, other.increments),
           Math.max(decrements, other.decrements),

@@ -14,14 +14,9 @@ import java.util.concurrent.CompletableFuture;
  */
 record Batch(Bucket delta, Consistency level, CompletableFuture<Void> done) {
 
-  /**
-   * Creates a batch with a first change.
-   *
-   * @param awaited whether a caller waits for it, so that it needs a deadline
-   */
-  static Batch of(Bucket delta, Consistency level, boolean awaited) {
-    return new Batch(
-        delta, level, awaited ? ConsistencyTimeouts.newResult(level) : new CompletableFuture<>());
+  /** Creates a batch with a first change. */
+  static Batch of(Bucket delta, Consistency level) {
+    return new Batch(delta, level, ConsistencyTimeouts.newResult(level));
   }
 
   Batch with(Bucket more) {

@@ -1,21 +1,28 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.CausalContext;
 import io.cusinart.state.crdt.DeltaBuilder;
-import java.time.Duration;
+import io.cusinart.state.crdt.DotStore;
+import io.cusinart.state.crdt.EntryKey;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current version of a bucket, with the batches of changes that wait to be sent. Thread-safe.
@@ -23,7 +30,7 @@ import java.util.function.Supplier;
 final class BucketSlot {
 
   private final BucketId id;
-  private final Consumer<Bucket> changed;
+  private final Replica replica;
   private final Map<Consistency, Batch> waiting = new HashMap<>();
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Bucket bucket = Bucket.EMPTY;
@@ -43,17 +50,30 @@ final class BucketSlot {
    */
   private volatile long floor;
 
-  /** Time of the last change made by this node, by {@link System#nanoTime}; 0 if there was none. */
-  private volatile long lastChangeNanos;
+  /** Guards the next two fields. Unlike the lock, it is never held during a user's update. */
+  private final Object commits = new Object();
 
-  /**
-   * Creates an empty slot.
-   *
-   * @param changed receives each change with the slot locked; must not block
-   */
-  BucketSlot(BucketId id, Consumer<Bucket> changed) {
+  /** The changes of this node that are not in the log yet. */
+  private @Nullable Bucket unsent;
+
+  /** The failure of all updates, once the replica is closed. */
+  private @Nullable RuntimeFailure closed;
+
+  private final AtomicLong sweepMillis = new AtomicLong(Long.MAX_VALUE);
+  private final BiConsumer<EntryKey, DotStore> planSweep = this::planSweep;
+
+  /** Set once the bucket has held a count that expires. Guarded by the lock. */
+  private boolean hasExpiringCounts;
+
+  /** Refers to its bucket weakly, so that the values of an old version are freed. */
+  private record Digest(WeakReference<Bucket> of, long value) {}
+
+  private volatile @Nullable Digest digest;
+
+  /** Creates an empty slot of a replica, which is told each change with the slot locked. */
+  BucketSlot(BucketId id, Replica replica) {
     this.id = id;
-    this.changed = changed;
+    this.replica = replica;
     if (!id.durable()) {
       loaded.complete(null);
     }
@@ -79,9 +99,9 @@ final class BucketSlot {
   }
 
   /** Allows the use of the bucket by the replica with this id. */
-  void open(long replica) {
+  void open(long replicaId) {
     if (!opened.isDone()) {
-      floor = bucket.context().last(replica);
+      floor = bucket.context().last(replicaId);
       opened.complete(null);
     }
   }
@@ -113,13 +133,71 @@ final class BucketSlot {
     return id.durable() || !(level instanceof Consistency.Local);
   }
 
-  /**
-   * Returns whether this node has changed the bucket within this time. Other nodes may not have
-   * received such a change yet.
-   */
-  boolean wasChangedWithin(Duration time) {
-    long changed = lastChangeNanos;
-    return changed != 0 && System.nanoTime() - changed < time.toNanos();
+  /** Returns whether the bucket has neither entries nor a causal context. */
+  boolean isEmpty() {
+    return bucket.context().replicas() == 0;
+  }
+
+  long digest() {
+    Bucket now = bucket;
+    Digest known = digest;
+    if (known == null || !known.of().refersTo(now)) {
+      known = new Digest(new WeakReference<>(now), BucketDigests.of(now));
+      digest = known;
+    }
+    return known.value();
+  }
+
+  private void planSweep(EntryKey key, DotStore store) {
+    long due = BucketSweep.dueTimeOf(key, store);
+    hasExpiringCounts |= due != Long.MAX_VALUE && DeltaBuilder.isCounter(key);
+    sweepAt(due);
+  }
+
+  boolean mayHaveExpiringCounts() {
+    return hasExpiringCounts;
+  }
+
+  /** Makes the bucket due for a sweep at this time, if not earlier. */
+  void sweepAt(long millis) {
+    if (millis < sweepMillis.get()) {
+      sweepMillis.accumulateAndGet(millis, Math::min);
+    }
+  }
+
+  /** Returns whether a sweep is due, which the caller must then make. */
+  boolean takeSweep(long nowMillis) {
+    return sweepMillis.get() <= nowMillis
+        && opened.isDone()
+        && sweepMillis.getAndSet(Long.MAX_VALUE) <= nowMillis;
+  }
+
+  /** Adds a change that is already merged to those that are sent to other workers. */
+  void addUnsent(Bucket delta) {
+    synchronized (commits) {
+      if (unsent == null) {
+        unsent = delta;
+        replica.log().add(this);
+      } else {
+        unsent = unsent.join(delta);
+      }
+    }
+  }
+
+  Bucket takeUnsent() {
+    synchronized (commits) {
+      Bucket taken = Objects.requireNonNullElse(unsent, Bucket.EMPTY);
+      unsent = null;
+      return taken;
+    }
+  }
+
+  /** Fails all further updates, including one that is running. */
+  void close(RuntimeFailure why) {
+    synchronized (commits) {
+      closed = why;
+    }
+    opened.completeExceptionally(why);
   }
 
   private <R> R locked(Supplier<R> work) {
@@ -151,12 +229,17 @@ final class BucketSlot {
 
   /** Merges a bucket received from elsewhere and returns the result. */
   Bucket join(Bucket news) {
+    if (news.context().replicas() == 0) {
+      return bucket;
+    }
     return locked(() -> {
       Bucket before = bucket;
       bucket = before.join(news);
       if (!bucket.isSameObject(before)) {
-        changed.accept(news);
+        news.forEach(planSweep);
+        replica.onChanged(this, news);
       }
+      replica.onMerged(this, before, news);
       return bucket;
     });
   }
@@ -164,7 +247,8 @@ final class BucketSlot {
   /**
    * The outcome of an update.
    *
-   * @param batch the batch that contains the change; empty if nothing changed
+   * @param batch the batch that contains the change; empty if nothing changed, or needs
+   *     confirmation
    * @param isNew whether the batch was created by this update, so that the propagator has to be
    *     notified
    */
@@ -198,19 +282,18 @@ final class BucketSlot {
     if (next.bytes() > bucket.bytes()) {
       check.accept(next);
     }
-    bucket = next;
-    lastChangeNanos = System.nanoTime();
-    changed.accept(delta);
-    return queue(result, delta, level);
-  }
-
-  /**
-   * Queues a change that is already merged, for the disk and for eventual replication.
-   *
-   * @param delta the change; if empty, other nodes receive the change by gossip
-   */
-  QueuedUpdate<Boolean> queueMerged(Bucket delta) {
-    return locked(() -> queue(true, delta, Consistency.local()));
+    synchronized (commits) {
+      if (closed != null) {
+        throw closed;
+      }
+      bucket = next;
+      addUnsent(delta);
+    }
+    delta.forEach(planSweep);
+    replica.onChanged(this, delta);
+    return needsConfirmation(level)
+        ? queue(result, level instanceof Consistency.Local ? Bucket.EMPTY : delta, level)
+        : new QueuedUpdate<>(result, Optional.empty(), false);
   }
 
   /** Queues the whole bucket to be confirmed with this consistency. */
@@ -224,10 +307,7 @@ final class BucketSlot {
     // are in the bucket.
     Optional<Batch> before =
         Optional.ofNullable(waiting.get(level)).filter(each -> !each.done().isDone());
-    Batch batch =
-        before
-            .map(each -> each.with(delta))
-            .orElseGet(() -> Batch.of(delta, level, needsConfirmation(level)));
+    Batch batch = before.map(each -> each.with(delta)).orElseGet(() -> Batch.of(delta, level));
     waiting.put(level, batch);
     return new QueuedUpdate<>(result, Optional.of(batch), before.isEmpty());
   }
@@ -236,8 +316,8 @@ final class BucketSlot {
    * Adds all dots of earlier runs of this replica to the causal context, which closes its gaps. May
    * be called only when this node knows every write of those runs.
    */
-  void markSeenUpTo(long replica, long floor) {
-    var all = CausalContext.NONE.with(new CausalContext.Range(replica, 1, floor));
+  void markSeenUpTo(long replicaId, long floor) {
+    var all = CausalContext.NONE.with(new CausalContext.Range(replicaId, 1, floor));
     var _ = locked(() -> bucket = bucket.withContext(all));
   }
 

@@ -2,7 +2,6 @@ package io.cusinart.state.replica;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.core.services.PeerClient;
-import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Optional;
@@ -13,20 +12,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Propagates changes during one incarnation. All of them go to an actor, which stores them and
- * sends them to other nodes with a short delay. Those that a caller waits for also go to the other
- * workers directly. Thread-safe.
+ * Obtains the confirmations that calls wait for during one incarnation: from the disk through an
+ * actor, and from other workers directly. Thread-safe.
  */
-final class ClusterPropagator implements Replica.ChangePropagator {
+final class ClusterPropagator implements ChangePropagator {
 
   /**
    * All workers ask each other when a starting cluster reaches its majority. If they gave up and
    * asked again after a short time, busy workers would never catch up.
    */
-  private static final Duration LISTING_TIMEOUT = Duration.ofSeconds(20);
+  static final Duration LISTING_TIMEOUT = Duration.ofSeconds(20);
 
   /** Sends requests to the replicas of other workers, like {@link PeerReplicaClient#ask}. */
   interface PeerRequester {
@@ -34,7 +33,7 @@ final class ClusterPropagator implements Replica.ChangePropagator {
     /** Completes when enough workers have replied. */
     CompletionStage<Void> ask(
         ReplicaRequest request,
-        PeerReplicaClient.Reach reach,
+        IntUnaryOperator needed,
         Duration patience,
         Consumer<ReplicaReply> heard);
   }
@@ -116,13 +115,13 @@ final class ClusterPropagator implements Replica.ChangePropagator {
   }
 
   private void failBatch(BucketSlot slot, Batch batch, String why) {
-    var _ = replica.propagate(slot, batch.delta());
+    var _ = replica.store(slot);
     batch.done().completeExceptionally(ConsistencyTimeouts.indeterminate(why));
   }
 
   private void confirm(BatchKey key, Batch batch) {
     BucketSlot slot = key.slot();
-    CompletionStage<Void> here = replica.propagate(slot, batch.delta());
+    CompletionStage<Void> here = replica.store(slot);
     var request = new ReplicaRequest(slot.id().ordinal(), BucketWire.bytes(batch.delta()));
     // Continues on another thread than the event loop that has read the reply, because a user's
     // update may hold the bucket's lock.
@@ -147,24 +146,27 @@ final class ClusterPropagator implements Replica.ChangePropagator {
   }
 
   @Override
-  public CompletionStage<BitSet> findEmpty(Consistency level) {
+  public CompletionStage<BitSet> findUnchanged(Consistency level) {
     var replies = new ConcurrentLinkedQueue<ReplicaReply>();
     return peers
-        .ask(ReplicaRequest.LIST_EMPTY, reachOf(level), LISTING_TIMEOUT, replies::add)
+        .ask(BucketDigests.request(replica.slots()), reachOf(level), LISTING_TIMEOUT, replies::add)
         .thenApply(_ -> {
           var everywhere = new BitSet();
           everywhere.set(0, 2 * BucketId.COUNT);
-          replies.forEach(each -> everywhere.and(BitSet.valueOf(each.empty().array())));
+          replies.forEach(each -> everywhere.and(BucketDigests.unchanged(replica.slots(), each)));
           return everywhere;
         });
   }
 
   private CompletionStage<Void> ask(BatchKey key) {
     return ask(
-        ReplicaRequest.whole(key.slot()),
+        ReplicaRequest.read(key.slot()),
         key.level(),
         answer -> {
-          var _ = replica.receive(key.slot(), BucketWire.read(answer.bucket().array()));
+          if (answer.spread()) {
+            replica.spread().onReported(key.slot().id().ordinal());
+          }
+          replica.merge(key.slot(), BucketWire.read(answer.bucket().array()));
         });
   }
 
@@ -173,8 +175,8 @@ final class ClusterPropagator implements Replica.ChangePropagator {
     return peers.ask(request, reachOf(level), ConsistencyTimeouts.timeoutOf(level), heard);
   }
 
-  private PeerReplicaClient.Reach reachOf(Consistency level) {
-    return new PeerReplicaClient.Reach(there -> quorum.get().requiredPeers(level, there), false);
+  private IntUnaryOperator reachOf(Consistency level) {
+    return there -> quorum.get().requiredPeers(level, there);
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // a future equals itself alone
@@ -202,31 +204,6 @@ final class ClusterPropagator implements Replica.ChangePropagator {
   @Override
   public String timeoutReason() {
     return "no reply in time";
-  }
-
-  /**
-   * Sends recently changed buckets to all other workers. Completes when each bucket was confirmed
-   * by at least one worker.
-   *
-   * @param propagationTime time after which all nodes have a change, so that it need not be sent
-   *     again
-   */
-  CompletableFuture<Void> flush(Duration propagationTime) {
-    return CompletableFuture.allOf(
-        replica.slots().stream()
-            .filter(slot -> slot.wasChangedWithin(propagationTime))
-            .map(this::flush)
-            .toArray(CompletableFuture[]::new));
-  }
-
-  private CompletableFuture<Void> flush(BucketSlot slot) {
-    Bucket all = slot.bucket();
-    var request = new ReplicaRequest(slot.id().ordinal(), BucketWire.bytes(all));
-    // The buckets are sent to all workers, because a single receiver might be the next to leave.
-    var reach = new PeerReplicaClient.Reach(_ -> 1, true);
-    return peers
-        .ask(request, reach, ConsistencyTimeouts.FLUSH_TIMEOUT, _ -> {})
-        .toCompletableFuture();
   }
 
   /** Stops the actor and fails all waiting calls. */

@@ -31,6 +31,12 @@ final class CoarseTimer {
         CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, ON_VIRTUAL_THREADS);
   }
 
+  /** Runs a single task after a delay, on a virtual thread. */
+  static void after(Duration delay, Runnable task) {
+    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, ON_VIRTUAL_THREADS)
+        .execute(task);
+  }
+
   /** Schedules a task, which must not block. */
   void run(Runnable task) {
     scheduled.add(new ScheduledTask(System.nanoTime() + delayNanos, task));

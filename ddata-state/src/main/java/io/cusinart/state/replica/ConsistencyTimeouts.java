@@ -17,9 +17,6 @@ final class ConsistencyTimeouts {
   /** Time for the disk to confirm a change. */
   private static final Duration DISK_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Time that a leaving node waits for another to confirm its latest changes. */
-  static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
-
   /**
    * Additional time after the peers' deadline. A call whose outcome is still unknown then fails.
    */

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * The propagator while this node is not a member of its cluster. Changes stay in the replica until
  * it rejoins.
  */
-enum OfflinePropagator implements Replica.ChangePropagator {
+enum OfflinePropagator implements ChangePropagator {
   INSTANCE;
 
   @Override

@@ -13,27 +13,27 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the replicas on other workers. Thread-safe; never blocks. */
 final class PeerReplicaClient {
 
-  /**
-   * The nodes that a request is sent to at a consistency level.
-   *
-   * @param needed returns how many nodes must confirm, given the number of other workers
-   * @param everybody whether the request is sent to all nodes at once, rather than only to as many
-   *     as are needed
-   */
-  record Reach(IntUnaryOperator needed, boolean everybody) {}
+  /** The size from which a worker is asked to read a bucket, of which it may have nearly all. */
+  private static final int PULL_BYTES = 32 * 1_024;
 
+  private final Predicate<PeerId> upgraded;
   private final Membership membership;
-  private final PeerClient<ReplicaRequest, ReplicaReply> peers;
+  private final PeerClient<PeerRequest, ReplicaReply> peers;
 
   /** Delays the requests to further nodes until the first ones count as slow. */
   private final CoarseTimer slow = new CoarseTimer(Duration.ofMillis(20));
 
-  PeerReplicaClient(Membership membership, PeerClient<ReplicaRequest, ReplicaReply> peers) {
+  PeerReplicaClient(
+      Membership membership,
+      PeerClient<PeerRequest, ReplicaReply> peers,
+      Predicate<PeerId> upgraded) {
+    this.upgraded = upgraded;
     this.membership = membership;
     this.peers = peers;
   }
@@ -43,26 +43,29 @@ final class PeerReplicaClient {
    * delay, sends it to all others too. This saves messages, since each one wakes threads on both
    * sides.
    *
+   * @param needed returns how many nodes must confirm, given the number of other workers
    * @param heard receives each reply before it is counted, on a virtual thread if it holds a whole
    *     bucket
    * @return completes when enough nodes have confirmed, and fails as soon as that is impossible.
    *     May complete on an event loop, which must not run user code.
    */
   CompletionStage<Void> ask(
-      ReplicaRequest question, Reach reach, Duration patience, Consumer<ReplicaReply> heard) {
+      ReplicaRequest question,
+      IntUnaryOperator needed,
+      Duration patience,
+      Consumer<ReplicaReply> heard) {
     List<PeerId> others = inOrder(question.ordinal());
-    int enough = reach.needed().applyAsInt(others.size());
+    int enough = needed.applyAsInt(others.size());
     var votes = new QuorumTracker(enough, others.size());
     Executor counting = question.asksForAll() ? CoarseTimer.ON_VIRTUAL_THREADS : Runnable::run;
     Consumer<PeerId> ask =
         each -> {
           var _ =
-              peers
-                  .call(each, question, patience)
+              call(each, question, patience, heard)
                   .whenCompleteAsync(
                       (answer, failed) -> count(votes, answer, failed, heard), counting);
         };
-    int first = reach.everybody() ? others.size() : Math.clamp(enough, 0, others.size());
+    int first = Math.clamp(enough, 0, others.size());
     others.subList(0, first).forEach(ask);
     if (first < others.size()) {
       slow.run(() -> {
@@ -72,6 +75,19 @@ final class PeerReplicaClient {
       });
     }
     return votes.done();
+  }
+
+  private CompletionStage<ReplicaReply> call(
+      PeerId peer, ReplicaRequest request, Duration patience, Consumer<ReplicaReply> heard) {
+    if (request.asksForAll()) {
+      return PeerReplica.readInParts(each -> peers.call(peer, each, patience), request, heard);
+    }
+    return request.news().size() > PULL_BYTES && upgraded.test(peer)
+        ? peers.call(
+            peer,
+            new PeerRequest.Pull(membership.now().self().incarnation(), request.ordinal()),
+            patience)
+        : peers.call(peer, request, patience);
   }
 
   /**

@@ -21,59 +21,20 @@ final class PeerWire {
    */
   static final int MOST = 4 << 20;
 
+  /** The size from which deltas or a bucket are sent in several messages. */
+  static final int PART_BYTES = MOST / 4;
+
   /** Enough for a node that has just started and fetches all buckets. */
   private static final long MAX_QUEUED_BYTES = 64L << 20;
 
-  static final PeerProtocol<ReplicaRequest, ReplicaReply> PROTOCOL =
+  static final PeerProtocol<PeerRequest, ReplicaReply> PROTOCOL =
       new PeerProtocol<>(
           "state",
-          RequestCodec.INSTANCE,
+          PeerRequestCodec.INSTANCE,
           ReplyCodec.INSTANCE,
           new Limits(Duration.ofSeconds(2), 10_000, MOST, MAX_QUEUED_BYTES));
 
   private PeerWire() {}
-
-  private enum RequestCodec implements MessageCodec<ReplicaRequest> {
-    INSTANCE;
-
-    private static final int ORDINAL = 1;
-    private static final int NEWS = 2;
-    private static final int LISTS_EMPTY = 3;
-
-    @Override
-    public int sizeOf(ReplicaRequest request) {
-      return request.news().size();
-    }
-
-    @Override
-    public boolean keepsOrder(ReplicaRequest request) {
-      return false;
-    }
-
-    @Override
-    public void write(ReplicaRequest request, ProtobufWriter target) {
-      target
-          .number(ORDINAL, request.ordinal())
-          .bytes(NEWS, request.news().array())
-          .flag(LISTS_EMPTY, request.listsEmpty());
-    }
-
-    @Override
-    public ReplicaRequest read(ProtobufReader source) {
-      int ordinal = 0;
-      byte[] news = {};
-      boolean listsEmpty = false;
-      for (int field; (field = source.next()) != 0; ) {
-        switch (field) {
-          case ORDINAL -> ordinal = source.smallNumber();
-          case NEWS -> news = source.bytes();
-          case LISTS_EMPTY -> listsEmpty = source.flag();
-          default -> source.skip();
-        }
-      }
-      return new ReplicaRequest(ordinal, new EncodedValue(news), listsEmpty);
-    }
-  }
 
   private enum ReplyCodec implements MessageCodec<ReplicaReply> {
     INSTANCE;
@@ -81,10 +42,17 @@ final class PeerWire {
     private static final int REFUSAL = 1;
     private static final int BUCKET = 2;
     private static final int EMPTY = 3;
+    private static final int DIGESTS = 4;
+    private static final int NUMBER = 5;
+    private static final int PARTIAL = 6;
+    private static final int SPREAD = 7;
 
     @Override
     public int sizeOf(ReplicaReply reply) {
-      return ByteBufUtil.utf8Bytes(reply.refusal()) + reply.bucket().size() + reply.empty().size();
+      return ByteBufUtil.utf8Bytes(reply.refusal())
+          + reply.bucket().size()
+          + reply.empty().size()
+          + reply.digests().size();
     }
 
     @Override
@@ -97,7 +65,11 @@ final class PeerWire {
       target
           .text(REFUSAL, reply.refusal())
           .bytes(BUCKET, reply.bucket().array())
-          .bytes(EMPTY, reply.empty().array());
+          .bytes(EMPTY, reply.empty().array())
+          .bytes(DIGESTS, reply.digests().array())
+          .number(NUMBER, reply.number())
+          .flag(PARTIAL, reply.partial())
+          .flag(SPREAD, reply.spread());
     }
 
     @Override
@@ -105,15 +77,30 @@ final class PeerWire {
       String refusal = "";
       byte[] bucket = {};
       byte[] empty = {};
+      byte[] digests = {};
+      long number = 0;
+      boolean partial = false;
+      boolean spread = false;
       for (int field; (field = source.next()) != 0; ) {
         switch (field) {
           case REFUSAL -> refusal = source.text();
           case BUCKET -> bucket = source.bytes();
           case EMPTY -> empty = source.bytes();
+          case DIGESTS -> digests = source.bytes();
+          case NUMBER -> number = source.number();
+          case PARTIAL -> partial = source.flag();
+          case SPREAD -> spread = source.flag();
           default -> source.skip();
         }
       }
-      return new ReplicaReply(refusal, new EncodedValue(bucket), new EncodedValue(empty));
+      return new ReplicaReply(
+          refusal,
+          new EncodedValue(bucket),
+          new EncodedValue(empty),
+          new EncodedValue(digests),
+          number,
+          partial,
+          spread);
     }
   }
 }

@@ -1,35 +1,62 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.Locale;
 
 /**
- * The reply to a {@link ReplicaRequest}. Immutable.
+ * The reply to a {@link PeerRequest}. Immutable.
  *
  * @param refusal the reason if the request failed; empty if it succeeded
  * @param bucket the requested bucket, encoded by {@link BucketWire}; empty otherwise
  * @param empty if requested, the ordinals of the empty buckets, as by {@link BitSet#toByteArray}
+ * @param digests the digests of the other buckets, 8 bytes each
+ * @param number the number of a change: with digests, the last one that they cover; in reply to
+ *     changes, that up to which the receiver has all
+ * @param partial see {@link BucketDiff#partial}
+ * @param spread true if the requested bucket is the home of a spread collection
  */
-record ReplicaReply(String refusal, EncodedValue bucket, EncodedValue empty) {
+record ReplicaReply(
+    String refusal,
+    EncodedValue bucket,
+    EncodedValue empty,
+    EncodedValue digests,
+    long number,
+    boolean partial,
+    boolean spread) {
 
   /** Confirms that changes were merged, and stored if the bucket is durable. */
   static final ReplicaReply DONE = new ReplicaReply("", EncodedValue.EMPTY);
 
   ReplicaReply(String refusal, EncodedValue bucket) {
-    this(refusal, bucket, EncodedValue.EMPTY);
+    this(refusal, bucket, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, false, false);
   }
 
-  static ReplicaReply listing(BitSet empty) {
-    return new ReplicaReply("", EncodedValue.EMPTY, new EncodedValue(empty.toByteArray()));
+  static ReplicaReply listing(BitSet empty, EncodedValue digests, long number) {
+    return new ReplicaReply(
+        "",
+        EncodedValue.EMPTY,
+        new EncodedValue(empty.toByteArray()),
+        digests,
+        number,
+        false,
+        false);
+  }
+
+  static ReplicaReply confirming(long number) {
+    return listing(new BitSet(), EncodedValue.EMPTY, number);
   }
 
   /** Returns the content of a bucket, or a refusal if it exceeds the size limit of messages. */
-  static ReplicaReply whole(Bucket bucket) {
+  static ReplicaReply of(BucketDiff diff, boolean spread) {
+    Bucket bucket = diff.delta();
     EncodedValue bytes = BucketWire.bytes(bucket);
     return bytes.size() <= PeerWire.MOST
-        ? new ReplicaReply("", bytes)
+        ? new ReplicaReply(
+            "", bytes, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, diff.partial(), spread)
         : refused(
             String.format(
                 Locale.ROOT,
@@ -41,5 +68,13 @@ record ReplicaReply(String refusal, EncodedValue bucket, EncodedValue empty) {
 
   static ReplicaReply refused(String why) {
     return new ReplicaReply(why, EncodedValue.EMPTY);
+  }
+
+  /** Returns this reply, or throws its refusal. */
+  ReplicaReply orThrow() {
+    if (!refusal.isEmpty()) {
+      throw new RuntimeFailure.Unavailable(refusal, Duration.ofSeconds(1));
+    }
+    return this;
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.state.crdt.CausalContext;
 import io.cusinart.state.crdt.EncodedValue;
 
 /**
@@ -9,22 +10,35 @@ import io.cusinart.state.crdt.EncodedValue;
  * @param ordinal see {@link BucketId#ordinal}
  * @param news changes to merge, encoded by {@link BucketWire}; empty to ask for the whole bucket
  * @param listsEmpty whether the request asks for {@link ReplicaReply#empty} instead
+ * @param digest in a read, the {@linkplain BucketDigests digest} of the sender's bucket or buckets
+ * @param seen in a read, the causal context of the sender's bucket
  */
-record ReplicaRequest(int ordinal, EncodedValue news, boolean listsEmpty) {
-
-  /** Asks which buckets are empty. Earlier releases reply with the first bucket, and name none. */
-  static final ReplicaRequest LIST_EMPTY = new ReplicaRequest(0, EncodedValue.EMPTY, true);
+record ReplicaRequest(
+    int ordinal, EncodedValue news, boolean listsEmpty, long digest, CausalContext seen)
+    implements PeerRequest {
 
   ReplicaRequest(int ordinal, EncodedValue news) {
-    this(ordinal, news, false);
+    this(ordinal, news, false, 0, CausalContext.NONE);
   }
 
-  /** Creates a request for the content of a bucket. */
-  static ReplicaRequest whole(BucketSlot slot) {
-    return new ReplicaRequest(slot.id().ordinal(), EncodedValue.EMPTY);
+  /** Creates a request for the part of a bucket that this slot lacks. */
+  static ReplicaRequest read(BucketSlot slot) {
+    return new ReplicaRequest(
+        slot.id().ordinal(), EncodedValue.EMPTY, false, slot.digest(), slot.bucket().context());
+  }
+
+  /** Returns the read that follows a partial reply. */
+  ReplicaRequest after(ReplicaReply partial) {
+    CausalContext arrived = BucketWire.read(partial.bucket().array()).context();
+    return new ReplicaRequest(ordinal, news, false, digest, seen.union(arrived));
   }
 
   boolean asksForAll() {
     return news.size() == 0;
+  }
+
+  /** Returns false for the read of an earlier release, which has no digest. */
+  boolean acceptsParts() {
+    return digest != 0;
   }
 }

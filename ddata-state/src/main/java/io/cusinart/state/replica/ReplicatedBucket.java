@@ -18,19 +18,16 @@ final class ReplicatedBucket extends AbstractDeltaReplicatedData<ReplicatedBucke
     implements DeltaStorable {
 
   private final Bucket bucket;
-  private final Optional<BucketDelta> delta;
   private final Optional<UnaryOperator<Bucket>> replica;
 
-  private ReplicatedBucket(
-      Bucket bucket, Optional<BucketDelta> delta, Optional<UnaryOperator<Bucket>> replica) {
+  private ReplicatedBucket(Bucket bucket, Optional<UnaryOperator<Bucket>> replica) {
     this.bucket = bucket;
-    this.delta = delta;
     this.replica = replica;
   }
 
   /** Creates a bucket without a backing replica, as received from another node. */
   static ReplicatedBucket of(Bucket bucket) {
-    return new ReplicatedBucket(bucket, Optional.empty(), Optional.empty());
+    return new ReplicatedBucket(bucket, Optional.empty());
   }
 
   /**
@@ -38,10 +35,14 @@ final class ReplicatedBucket extends AbstractDeltaReplicatedData<ReplicatedBucke
    * replica.
    *
    * @param newReplica merges a bucket into the replica and returns the result
-   * @param newDelta the change to send to other nodes; if empty, they receive the change by gossip
    */
-  ReplicatedBucket withReplica(UnaryOperator<Bucket> newReplica, Optional<BucketDelta> newDelta) {
-    return new ReplicatedBucket(newReplica.apply(bucket), newDelta, Optional.of(newReplica));
+  ReplicatedBucket withReplica(UnaryOperator<Bucket> newReplica) {
+    return merged(news(), Optional.of(newReplica));
+  }
+
+  /** Returns the content, or nothing if it has come from the replica. */
+  private Bucket news() {
+    return replica.isPresent() ? Bucket.EMPTY : bucket;
   }
 
   Bucket bucket() {
@@ -51,7 +52,7 @@ final class ReplicatedBucket extends AbstractDeltaReplicatedData<ReplicatedBucke
   @Override
   public ReplicatedBucket mergeData(ReplicatedBucket other) {
     Optional<UnaryOperator<Bucket>> either = replica.or(() -> other.replica);
-    return merged(replica.isPresent() ? other.bucket : bucket.join(other.bucket), either);
+    return merged(replica.isPresent() ? other.news() : bucket.join(other.bucket), either);
   }
 
   @Override
@@ -65,17 +66,17 @@ final class ReplicatedBucket extends AbstractDeltaReplicatedData<ReplicatedBucke
    */
   private ReplicatedBucket merged(Bucket news, Optional<UnaryOperator<Bucket>> target) {
     Bucket all = target.map(each -> each.apply(news)).orElse(news);
-    return new ReplicatedBucket(all, Optional.empty(), target);
+    return new ReplicatedBucket(all, target);
   }
 
   @Override
   public Optional<BucketDelta> deltaData() {
-    return delta;
+    return Optional.empty();
   }
 
   @Override
   public DeltaReplicatedData resetDelta() {
-    return new ReplicatedBucket(bucket, Optional.empty(), replica);
+    return this;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.node.IncarnationListener;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
@@ -15,19 +16,15 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
-import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.internal.VersionGate;
 import io.cusinart.state.journal.JournalMetrics;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -35,8 +32,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.cluster.ddata.ReplicatorSettings;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts and stops replication with each incarnation of the node. Changes made between incarnations
@@ -46,39 +41,34 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
 
   private static final String WORKERS = "cusinart-worker";
 
-  /**
-   * Time that a starting node waits for a majority before it serves the state from its own disk.
-   */
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
-
-  /** Maximum gossip interval at which Pekko's replicator sends deltas often enough. */
-  private static final Duration MAX_UNPUSHED_INTERVAL = Duration.ofSeconds(1);
-
-  private static final Duration MIN_PROPAGATION_TIME = Duration.ofSeconds(5);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
-
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicationLifecycle.class);
+  private static final String HEALTH_CHECK = "replication";
   private static final String REPLICATOR = "pekko.cluster.distributed-data";
 
   private final Replica replica;
   private final ActorAccess node;
   private final Membership membership;
   private final Metrics metrics;
-  private final PeerClient<ReplicaRequest, ReplicaReply> peers;
+  private final PeerClient<PeerRequest, ReplicaReply> peers;
   private final BooleanSupplier isNodeClosed;
   private final StateSettings settings;
   private final Optional<Path> folder;
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
-  private final CompletableFuture<Void> learned = new CompletableFuture<>();
+  private final KernelServices services;
+  private final VersionGate versions;
+  private final InitialFetch initialFetch;
+  private final RemovalNotice removal = new RemovalNotice();
+  private final Registration removalRegistration;
   private final AtomicReference<Optional<Participation>> current =
       new AtomicReference<>(Optional.empty());
 
   /** The parts that replicate state during one incarnation. */
-  private record Participation(ClusterPropagator propagator, Registration listening) {
+  private record Participation(
+      ClusterPropagator propagator, ChangeExchange exchange, Registration listening) {
 
     void close() {
       listening.close();
+      exchange.close();
       propagator.close();
     }
   }
@@ -117,9 +107,17 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     this.isNodeClosed = isNodeClosed;
     this.settings = settings;
     this.folder = folder;
+    this.services = node;
+    this.versions = VersionGate.of(node);
+    this.initialFetch = new InitialFetch(replica, membership, this::exchange);
     this.peers =
         protocols.register(
-            PeerWire.PROTOCOL, new PeerService(replica, () -> current.get().isPresent()));
+            PeerWire.PROTOCOL,
+            new PeerService(
+                replica,
+                () -> current.get().isPresent(),
+                sender -> exchange().flatMap(each -> each.link(sender))));
+    this.removalRegistration = node.beforeRemoval(removal);
   }
 
   /** Returns the protocol between the replicas. */
@@ -150,79 +148,74 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
             .systemActorOf(
                 StateSynchronizer.create(
                     new StateSynchronizer.Parameters(
-                        replica,
-                        replicatorSettings(),
-                        pending,
-                        settings.maxClockSkew(),
-                        this::push)),
+                        replica, replicatorSettings(), pending, this::mayGossip)),
                 StateSynchronizer.NAME,
                 Props.empty());
-    var replicas = new PeerReplicaClient(membership, peers);
+    var replicas = new PeerReplicaClient(membership, peers, versions::supports);
     var propagator =
         new ClusterPropagator(replica, actor::tell, replicas::ask, this::quorum, pending);
+    var exchange =
+        new ChangeExchange(replica, membership.now().self().incarnation(), this::replicaOf);
     Registration listening =
-        membership.onChange(_ -> Thread.ofVirtual().start(propagator::onMembershipChanged));
-    current.set(Optional.of(new Participation(propagator, listening)));
-    replica.attachPropagator(propagator);
-    fetchState();
-  }
-
-  /**
-   * Sends a delta to all workers if gossip is rare. The replicator's own deltas do not suffice:
-   * after one that a starting node has missed, that node drops all further ones until the next
-   * gossip.
-   */
-  private void push(BucketSlot slot, Bucket delta) {
-    if (isPushing()) {
-      var _ = peers.broadcast(new ReplicaRequest(slot.id().ordinal(), BucketWire.bytes(delta)));
-    }
-  }
-
-  private void fetchState() {
-    Consistency enough =
-        membership.now().expectedWorkers() > 0 ? StateTransfer.MAJORITY : StateTransfer.ALL;
-    if (!started.getAndSet(true)) {
-      fetchAll(enough);
-    } else if (isPushing()) {
-      // Fetches the buckets once more, because with a long gossip interval the changes that others
-      // made in the meantime would arrive late.
-      var _ = new StateTransfer(replica, enough, _ -> {}, closed::get).start(replica.slots());
-    }
-  }
-
-  private void fetchAll(Consistency enough) {
-    var all = new StateTransfer(replica, enough, replica::open, closed::get);
-    replica.setPriorityFetcher(all::fetchNow);
-    all.start(replica.slots())
-        .thenRun(() -> {
-          learned.complete(null);
-          // Without a configured size it is unknown whether all workers have replied.
-          if (enough.equals(StateTransfer.MAJORITY)) {
-            new StateTransfer(replica, StateTransfer.ALL, replica::adoptEarlierRuns, closed::get)
-                .start(replica.slotsOfEarlierRuns());
-          }
+        membership.onChange(view -> {
+          exchange.onMembershipChanged(view);
+          Thread.ofVirtual().start(propagator::onMembershipChanged);
         });
-    CompletableFuture.delayedExecutor(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(() -> replica.slots().forEach(this::openWithoutMajority));
+    current.set(Optional.of(new Participation(propagator, exchange, listening)));
+    replica.attachPropagator(propagator);
+    exchange.start();
+    exchange.compareAtIntervals(settings.gossipInterval());
+    if (!started.getAndSet(true)) {
+      initialFetch.start(exchange, enough());
+      new ReplicaSweeper(replica, settings.maxClockSkew()).runAtIntervals(services, this::exchange);
+    } else {
+      replica.log().addGap();
+      var _ = exchange.repairAll();
+    }
+  }
+
+  private PeerReplica replicaOf(PeerId peer) {
+    return new PeerReplica(
+        peer,
+        versions.supports(peer),
+        request -> peers.call(peer, request, ClusterPropagator.LISTING_TIMEOUT));
+  }
+
+  private Optional<ChangeExchange> exchange() {
+    return current.get().map(Participation::exchange);
+  }
+
+  /** Workers of an earlier release send large changes only by gossip. */
+  private boolean mayGossip() {
+    return !membership.now().others().stream().allMatch(versions::supports)
+        || (initialFetch.isDone() && StateSynchronizer.fitsGossip(replica));
+  }
+
+  private Consistency enough() {
+    return membership.now().expectedWorkers() > 0 ? StateTransfer.MAJORITY : StateTransfer.ALL;
   }
 
   /**
-   * Returns whether the replicator alone would send deltas too rarely, so that they must be pushed.
+   * Adds the health check of replication to the node.
+   *
+   * @param delaysReadiness true if the node is not ready before it has fetched the state
    */
-  private boolean isPushing() {
-    return settings.gossipInterval().compareTo(MAX_UNPUSHED_INTERVAL) > 0;
-  }
-
-  /**
-   * Opens a bucket with only the content of this node's disk, because no majority can be reached.
-   */
-  private void openWithoutMajority(BucketSlot slot) {
-    var _ = slot.loaded().thenRun(() -> replica.open(slot));
+  public Registration addHealthCheck(boolean delaysReadiness) {
+    return services.addHealthCheck(
+        HEALTH_CHECK,
+        () -> {
+          Optional<String> lag = exchange().flatMap(each -> each.findLag(System.nanoTime()));
+          return delaysReadiness && !initialFetch.isDone()
+              ? Optional.of(
+                  HealthIssue.blocks(
+                      HEALTH_CHECK, lag.orElse("this node is still fetching the replicated state")))
+              : lag.map(text -> HealthIssue.warns(HEALTH_CHECK, text));
+        });
   }
 
   /** Completes when this node has fetched the state that a majority had when it started. */
   public CompletionStage<Void> learned() {
-    return learned.minimalCompletionStage();
+    return initialFetch.learned();
   }
 
   /**
@@ -233,8 +226,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
    * workers that were removed for good, and they have sent their changes when they left.
    */
   public CompletionStage<Void> catchUp() {
-    Consistency enough =
-        membership.now().expectedWorkers() > 0 ? StateTransfer.MAJORITY : StateTransfer.ALL;
+    Consistency enough = enough();
     BooleanSupplier futile =
         () -> closed.get() || membership.now().others().size() + 1 < quorum().majority();
     return CompletableFuture.supplyAsync(
@@ -306,38 +298,20 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   }
 
   /**
-   * Sends recent changes to the other nodes, then stops replication. Blocks for at most 3 s; an
-   * interrupt ends the wait.
+   * Closes the replica, hands its state over to the other workers, and stops replication. Blocks
+   * for less than 5 s; an interrupt ends the wait.
    */
   @Override
   public void close() {
-    if (!closed.getAndSet(true) && trustedWorkers(membership.now()) > 1) {
-      current
-          .get()
-          .ifPresent(participation -> await(participation.propagator().flush(propagationTime())));
+    if (!closed.getAndSet(true)) {
+      replica.close();
+      if (folder.isEmpty() || (removal.isGiven() && ReplicaId.forget(folder.get()))) {
+        replica.retired().includeOwn();
+      }
+      exchange().ifPresent(each -> new StateHandover(replica, each.trusted()).run());
     }
+    removalRegistration.close();
     stopReplication();
     peers.close();
-  }
-
-  /**
-   * Returns the time after which all nodes have a change with near certainty: enough for sending it
-   * and for a few rounds of gossip.
-   */
-  private Duration propagationTime() {
-    Duration rounds = settings.gossipInterval().multipliedBy(3);
-    return rounds.compareTo(MIN_PROPAGATION_TIME) > 0 ? rounds : MIN_PROPAGATION_TIME;
-  }
-
-  private static void await(CompletableFuture<Void> flushed) {
-    try {
-      flushed.get(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException unconfirmed) {
-      LOG.warn(
-          "The latest changes made on this node may be lost: no other node has confirmed them [{}]",
-          unconfirmed.toString());
-    }
   }
 }

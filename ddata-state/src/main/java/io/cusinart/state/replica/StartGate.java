@@ -62,6 +62,10 @@ final class StartGate {
     return open;
   }
 
+  boolean isClosed() {
+    return closed.isPresent();
+  }
+
   /** Records that all buckets are loaded. The gate opens once no calls are held. */
   synchronized void allKnown() {
     allKnown = true;

@@ -1,7 +1,6 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.state.Consistency;
-import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -16,8 +15,8 @@ import java.util.function.Predicate;
  * Fetches buckets from other nodes when a node starts, a limited number at a time, and retries
  * those that too few nodes have sent. Not thread-safe.
  *
- * <p>It first asks which buckets are empty, as most are. Fetching all 2,048 from a majority would
- * cost a join of a large cluster tens of thousands of calls.
+ * <p>It first asks which buckets are empty or equal, as most are. Fetching all 2,048 from a
+ * majority would cost a join of a large cluster tens of thousands of calls.
  */
 final class StateTransfer {
 
@@ -72,7 +71,8 @@ final class StateTransfer {
     }
     var _ =
         replica
-            .findEmpty(level)
+            .reader()
+            .findUnchanged(level)
             .whenComplete((empty, failed) -> {
               if (failed == null) {
                 fetchExcept(slots, empty);
@@ -127,10 +127,11 @@ final class StateTransfer {
 
   private CompletableFuture<Boolean> fetch(BucketSlot slot) {
     return replica
+        .reader()
         .fetch(slot, level)
         // Waits until the disk was read, because writes that are only on the disk would otherwise
         // count as removed.
-        .thenCompose(_ -> replica.receive(slot, Bucket.EMPTY))
+        .thenCompose(_ -> replica.store(slot))
         .handle((_, failed) -> {
           if (failed == null) {
             fetched.accept(slot);

@@ -5,11 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.cusinart.api.state.Consistency;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +27,7 @@ final class BucketFetcherTest {
       });
 
   private final List<BucketSlot> slots =
-      IntStream.range(0, 2)
-          .mapToObj(each -> new BucketSlot(BucketId.ofOrdinal(each), _ -> {}))
-          .toList();
+      new Replica(true, Optional.empty(), "a", InstantSource.system()).slots().subList(0, 2);
 
   private CompletableFuture<Void> fetch(int ordinal) {
     return fetches.fetch(new BatchKey(slots.get(ordinal), LEVEL)).toCompletableFuture();

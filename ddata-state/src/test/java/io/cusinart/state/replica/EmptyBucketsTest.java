@@ -51,7 +51,9 @@ final class EmptyBucketsTest {
     requests.incrementAndGet();
     return CompletableFuture.allOf(
         others.stream()
-            .map(each -> new PeerService(each, () -> true).onRequest(STARTING, request))
+            .map(each ->
+                new PeerService(each, () -> true, _ -> Optional.empty())
+                    .onRequest(STARTING, request))
             .map(reply -> reply.thenAccept(heard).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
   }
@@ -93,12 +95,12 @@ final class EmptyBucketsTest {
     Replica reading = replica(true);
 
     var reply =
-        new PeerService(reading, () -> true)
-            .onRequest(STARTING, ReplicaRequest.LIST_EMPTY)
+        new PeerService(reading, () -> true, _ -> Optional.empty())
+            .onRequest(STARTING, BucketDigests.request(starting.slots()))
             .toCompletableFuture();
     assertThat(reply).isNotDone();
 
     reading.slots().forEach(each -> each.loaded().complete(null));
-    assertThat(reply).isDone();
+    assertThat(reply).succeedsWithin(LONG);
   }
 }

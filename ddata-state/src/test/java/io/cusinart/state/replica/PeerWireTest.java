@@ -24,13 +24,22 @@ import org.junit.jupiter.api.Test;
 /** Tests the encoding of requests and replies between replicas. */
 final class PeerWireTest {
 
-  private static final MessageCodec<ReplicaRequest> REQUESTS = PeerWire.PROTOCOL.requests();
+  private static final MessageCodec<PeerRequest> REQUESTS = PeerWire.PROTOCOL.requests();
   private static final MessageCodec<ReplicaReply> REPLIES = PeerWire.PROTOCOL.replies();
   private static final Golden GOLDEN = Golden.of("state-peers.txt");
 
   private static final ReplicaRequest NEWS =
       new ReplicaRequest(1_500, new EncodedValue(new byte[] {1, 2}));
   private static final ReplicaRequest WHOLE = new ReplicaRequest(7, new EncodedValue(new byte[0]));
+  private static final CausalContext DOTS =
+      CausalContext.NONE.with(new CausalContext.Range(5, 1, 3));
+  private static final PeerRequest LIST_EMPTY =
+      new ReplicaRequest(0, EncodedValue.EMPTY, true, 0, CausalContext.NONE);
+  private static final PeerRequest READ =
+      new ReplicaRequest(7, EncodedValue.EMPTY, false, -3, DOTS);
+  private static final PeerRequest CHANGES =
+      new PeerRequest.Changes(-2, 8, 9, 7, List.of(NEWS, NEWS));
+  private static final PeerRequest RETIRE = new PeerRequest.Retire(DOTS);
   private static final ReplicaReply BUCKET = new ReplicaReply("", new EncodedValue(new byte[] {3}));
   private static final ReplicaReply REFUSED = ReplicaReply.refused("no room");
 
@@ -53,8 +62,21 @@ final class PeerWireTest {
     check("Whole", REQUESTS, WHOLE);
     check("Bucket", REPLIES, BUCKET);
     check("Refused", REPLIES, REFUSED);
-    check("ListEmpty", REQUESTS, ReplicaRequest.LIST_EMPTY);
-    check("Listing", REPLIES, ReplicaReply.listing(BitSet.valueOf(new long[] {0x105})));
+    check("ListEmpty", REQUESTS, LIST_EMPTY);
+    check(
+        "Listing",
+        REPLIES,
+        ReplicaReply.listing(BitSet.valueOf(new long[] {0x105}), EncodedValue.EMPTY, 0));
+    check("Read", REQUESTS, READ);
+    check("Changes", REQUESTS, CHANGES);
+    check("Flush", REQUESTS, new PeerRequest.Flush(-2));
+    check("Pull", REQUESTS, new PeerRequest.Pull(-2, 7));
+    check("Retire", REQUESTS, RETIRE);
+    check("Digests", REPLIES, ReplicaReply.listing(new BitSet(), new EncodedValue(new byte[8]), 9));
+    check(
+        "Part",
+        REPLIES,
+        ReplicaReply.of(new BucketDiff(Bucket.EMPTY.withContext(DOTS), true), true));
   }
 
   /** Turns red when the limit is left to the channel, which would then send no reply. */
@@ -63,7 +85,9 @@ final class PeerWireTest {
     List<CausalContext.Range> ranges =
         IntStream.range(0, 400_000).mapToObj(each -> new CausalContext.Range(each, 1, 1)).toList();
 
-    ReplicaReply answer = ReplicaReply.whole(Bucket.EMPTY.withContext(CausalContext.of(ranges)));
+    ReplicaReply answer =
+        ReplicaReply.of(
+            new BucketDiff(Bucket.EMPTY.withContext(CausalContext.of(ranges)), false), false);
 
     assertThat(answer.refusal())
         .contains("more than the 4,194,304 of a message: it has the ids of 400,000 nodes");
@@ -75,7 +99,9 @@ final class PeerWireTest {
             "state-peers",
             ProtocolFailure.class,
             bytes -> assertThat(REQUESTS.read(new ProtobufReader(bytes))).isNotNull())
-        .with(Stream.of(NEWS, WHOLE, ReplicaRequest.LIST_EMPTY).map(each -> bytes(REQUESTS, each)));
+        .with(
+            Stream.of(NEWS, WHOLE, LIST_EMPTY, READ, CHANGES, RETIRE)
+                .map(each -> bytes(REQUESTS, each)));
   }
 
   @Test

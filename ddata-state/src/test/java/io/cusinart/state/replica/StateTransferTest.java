@@ -46,14 +46,14 @@ final class StateTransferTest {
   }
 
   /** Other nodes reply at once, but the disk has not been read yet. */
-  private record SlowDisk(Replica replica, Bucket known) implements Replica.ChangePropagator {
+  private record SlowDisk(Replica replica, Bucket known) implements ChangePropagator {
 
     @Override
     public void propagate(BucketSlot slot, Consistency level) {}
 
     @Override
     public void fetch(BucketSlot slot, Consistency level, CompletableFuture<Void> done) {
-      var _ = replica.receive(slot, known);
+      replica.merge(slot, known);
       done.complete(null);
     }
 

@@ -3,7 +3,6 @@ package io.cusinart.core.node;
 import com.typesafe.config.Config;
 import io.cusinart.api.KeyOwners;
 import io.cusinart.api.NodeState;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.console.Configurators;
 import io.cusinart.core.events.EventDetails;
 import io.cusinart.core.execution.BodyThreads;
@@ -20,8 +19,6 @@ import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.peers.NodePeers;
 import io.cusinart.core.security.PeerIdentity;
 import io.cusinart.core.security.TlsIdentity;
-import io.cusinart.core.serialization.IncompatibleClassException;
-import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Handover;
 import io.cusinart.core.services.HealthIssue;
@@ -49,7 +46,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.jspecify.annotations.Nullable;
 
 /** The services of a node, which last through all its incarnations. Thread-safe. */
 public final class NodeServices implements KernelServices, ActorAccess {
@@ -185,26 +181,6 @@ public final class NodeServices implements KernelServices, ActorAccess {
 
   Optional<PeerIdentity> identityOf(String protocol, PeerId peer) {
     return peers.identityOf(protocol, peer);
-  }
-
-  /** The codec for users' objects, with the exceptions that services expect. */
-  private record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCodec {
-
-    @Override
-    public byte[] encode(@Nullable Object value) {
-      return codec.encode(value);
-    }
-
-    @Override
-    public @Nullable Object decode(byte[] bytes) {
-      try {
-        return codec.decode(bytes);
-      } catch (IncompatibleClassException foreign) {
-        var invalid = new RuntimeFailure.Invalid(String.valueOf(foreign.getMessage()));
-        invalid.initCause(foreign);
-        throw invalid;
-      }
-    }
   }
 
   @Override

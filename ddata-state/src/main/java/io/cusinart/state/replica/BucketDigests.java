@@ -1,0 +1,99 @@
+package io.cusinart.state.replica;
+
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.CausalContext;
+import io.cusinart.state.crdt.DotStore.Write;
+import io.cusinart.state.crdt.DotValue.Count;
+import io.cusinart.state.crdt.EncodedValue;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The hashes by which replicas compare their buckets. A dot identifies a key and its value, so
+ * neither is read. Stateless.
+ */
+final class BucketDigests {
+
+  /** The digest of an empty bucket. Not 0, which is the absence of a digest. */
+  private static final long EMPTY = 1;
+
+  private BucketDigests() {}
+
+  /** Returns the digest of a bucket. Must never change. */
+  static long of(Bucket bucket) {
+    long[] hash = {EMPTY};
+    bucket
+        .context()
+        .forEach(range ->
+            hash[0] = mix(mix(mix(hash[0], range.replica()), range.first()), range.last()));
+    bucket.forEach((_, store) -> {
+      for (Write write : store.writes()) {
+        hash[0] = mixWrite(hash[0], write);
+      }
+    });
+    return hash[0];
+  }
+
+  private static long mixWrite(long before, Write write) {
+    long hash = mix(mix(before, write.dot().replica()), write.dot().number());
+    if (write.content() instanceof Count count) {
+      hash = mix(mix(hash, count.increments()), count.decrements());
+      hash = mix(mix(hash, count.deletedIncrements()), count.deletedDecrements());
+      hash = mix(hash, count.expiresAtMillis());
+    }
+    return hash;
+  }
+
+  private static long mix(long hash, long value) {
+    long product = (hash + value + 1) * 0x9e3779b97f4a7c15L;
+    product = (product ^ (product >>> 32)) * 0x9e3779b97f4a7c15L;
+    return product ^ (product >>> 32);
+  }
+
+  private static long[] digestsOf(List<BucketSlot> slots) {
+    return slots.stream().mapToLong(BucketSlot::digest).toArray();
+  }
+
+  private static long rootOf(long[] digests) {
+    return Arrays.stream(digests).reduce(0, BucketDigests::mix);
+  }
+
+  /** Creates the request for the digests of another replica. */
+  static ReplicaRequest request(List<BucketSlot> slots) {
+    return new ReplicaRequest(
+        0, EncodedValue.EMPTY, true, rootOf(digestsOf(slots)), CausalContext.NONE);
+  }
+
+  /**
+   * Answers that request. If the replicas are equal, all buckets are listed as empty, because none
+   * needs to be read.
+   *
+   * @param number the number of a change that these slots have already
+   */
+  static ReplicaReply reply(List<BucketSlot> slots, ReplicaRequest request, long number) {
+    long[] digests = digestsOf(slots);
+    boolean equal = rootOf(digests) == request.digest();
+    var empty = new BitSet();
+    IntStream.range(0, digests.length).forEach(i -> empty.set(i, equal || digests[i] == EMPTY));
+    ByteBuffer others = ByteBuffer.allocate(Long.BYTES * (digests.length - empty.cardinality()));
+    IntStream.range(0, digests.length)
+        .filter(i -> !empty.get(i))
+        .forEach(i -> others.putLong(digests[i]));
+    return ReplicaReply.listing(empty, new EncodedValue(others.array()), number);
+  }
+
+  /** Returns the ordinals of the slots for which the sender of a reply has nothing new. */
+  static BitSet unchanged(List<BucketSlot> slots, ReplicaReply reply) {
+    BitSet unchanged = BitSet.valueOf(reply.empty().array());
+    ByteBuffer digests = ByteBuffer.wrap(reply.digests().array());
+    for (int i = 0; i < slots.size() && digests.remaining() >= Long.BYTES; i++) {
+      if (!unchanged.get(i) && digests.getLong() == slots.get(i).digest()) {
+        unchanged.set(i);
+      }
+    }
+    return unchanged;
+  }
+}

@@ -1,0 +1,253 @@
+package io.cusinart.state.replica;
+
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * The links to all other workers during one incarnation. Decides when changes are sent and when
+ * replicas are compared. Thread-safe; never blocks.
+ */
+final class ChangeExchange {
+
+  /** The time for which changes are collected if no task waits for them. */
+  private static final Duration BATCH_DELAY = Duration.ofMillis(50);
+
+  /** The delay of the message that announces the stable number after the last change. */
+  private static final Duration STABLE_DELAY = Duration.ofMillis(500);
+
+  /** The time without a reply after which a catch-up ends. */
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(1);
+
+  /** The time after which a catch-up ends although buckets still arrive. */
+  private static final int MAX_CATCH_UP_SECONDS = 10;
+
+  /** The pause after a periodic comparison is at least this multiple of its duration. */
+  private static final int PAUSE_FACTOR = 20;
+
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+
+  private final Replica replica;
+  private final ChangeLog log;
+  private final long self;
+  private final Function<PeerId, PeerReplica> peers;
+  private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
+  private final Semaphore transfers = new Semaphore(1, true);
+  private final CoarseTimer silence = new CoarseTimer(MAX_SILENCE.dividedBy(4));
+  private final AtomicBoolean sendPlanned = new AtomicBoolean();
+  private final AtomicBoolean announcementPlanned = new AtomicBoolean();
+  private volatile List<PeerLink> trusted = List.of();
+  private volatile boolean closed;
+
+  /**
+   * Creates an exchange without links.
+   *
+   * @param self the incarnation of this worker
+   */
+  ChangeExchange(Replica replica, long self, Function<PeerId, PeerReplica> peers) {
+    this.replica = replica;
+    this.log = replica.log();
+    this.self = self;
+    this.peers = peers;
+  }
+
+  /** Begins to send the changes of the replica. */
+  void start() {
+    replica.numbers().attach(self, this);
+    log.setListener(this::planSend);
+    planSend();
+  }
+
+  synchronized void onMembershipChanged(MembershipView view) {
+    if (closed) {
+      return;
+    }
+    List<PeerId> others = view.others();
+    List<PeerLink> gone =
+        links.values().stream().filter(each -> !others.contains(each.peer().id())).toList();
+    gone.forEach(PeerLink::close);
+    links.values().removeAll(gone);
+    others.forEach(each -> links.computeIfAbsent(each.incarnation(), _ -> newLink(each)));
+    trusted =
+        view.trustedOthers().stream().flatMap(each -> link(each.incarnation()).stream()).toList();
+    replica.numbers().prune(links.keySet());
+    if (!gone.isEmpty() && !StateSynchronizer.fitsGossip(replica)) {
+      // The last changes of a worker that was killed may have reached only some of the others.
+      trusted.stream()
+          .filter(each -> each.peer().upgraded())
+          .forEach(each -> each.repair().loop().wake());
+    }
+    planSend();
+  }
+
+  private PeerLink newLink(PeerId id) {
+    PeerReplica peer = peers.apply(id);
+    return new PeerLink(
+        peer,
+        new ChangeSender(replica, self, peer, this::stable),
+        new ReplicaRepair(replica, peer, transfers));
+  }
+
+  Optional<PeerLink> link(long incarnation) {
+    return Optional.ofNullable(links.get(incarnation));
+  }
+
+  /** Returns the links to the workers that are not suspected. */
+  List<PeerLink> trusted() {
+    return trusted;
+  }
+
+  /** Returns the number of the last change of this replica that all other workers have. */
+  long stable() {
+    return closed
+        ? 0
+        : links.values().stream()
+            .mapToLong(each -> each.sender().confirmed())
+            .reduce(log.lastChange(), Math::min);
+  }
+
+  private void planSend() {
+    if (!closed && !sendPlanned.getAndSet(true)) {
+      CoarseTimer.after(BATCH_DELAY, this::send);
+    }
+  }
+
+  private void send() {
+    sendPlanned.set(false);
+    if (links.isEmpty()) {
+      log.discard();
+    } else {
+      trimLog();
+      log.seal();
+      links.values().forEach(each -> each.sender().sendNews(0));
+      planAnnouncement();
+    }
+  }
+
+  private void trimLog() {
+    links.values().stream().mapToLong(each -> each.sender().sent()).min().ifPresent(log::trim);
+  }
+
+  private void planAnnouncement() {
+    if (!closed && !announcementPlanned.getAndSet(true)) {
+      CoarseTimer.after(STABLE_DELAY, this::announceStable);
+    }
+  }
+
+  private void announceStable() {
+    announcementPlanned.set(false);
+    trimLog();
+    long stable = stable();
+    links.values().forEach(each -> each.sender().sendNews(stable));
+    if (stable < log.lastChange()) {
+      planAnnouncement();
+    }
+  }
+
+  /** See {@link ChangeNumbers#catchUp}. */
+  CompletionStage<Boolean> catchUp(long writer, long number) {
+    PeerLink link = links.get(writer);
+    if (closed || (link != null && !trusted.contains(link))) {
+      return CompletableFuture.completedStage(false);
+    }
+    ReceivedChanges received = replica.numbers().from(writer);
+    Runnable giveUp = () -> received.giveUp(number);
+    return received
+        .whenComplete(
+            number,
+            result -> {
+              if (link == null) {
+                var _ = repairAll().thenRun(giveUp);
+              } else {
+                var _ = link.peer().call(new PeerRequest.Flush(self));
+              }
+              long now = System.nanoTime();
+              watchCatchUp(result, giveUp, now, now, replies());
+            })
+        .minimalCompletionStage();
+  }
+
+  private void watchCatchUp(
+      Future<?> result, Runnable giveUp, long startNanos, long heardNanos, long heard) {
+    silence.run(() -> {
+      if (!result.isDone()) {
+        long now = System.nanoTime();
+        long replies = replies();
+        long latest = replies == heard ? heardNanos : now;
+        if (now - latest >= MAX_SILENCE.toNanos()
+            || TimeUnit.NANOSECONDS.toSeconds(now - startNanos) >= MAX_CATCH_UP_SECONDS) {
+          giveUp.run();
+        } else {
+          watchCatchUp(result, giveUp, startNanos, latest, replies);
+        }
+      }
+    });
+  }
+
+  /** Returns a number that changes while buckets arrive. */
+  long replies() {
+    return links.values().stream().mapToLong(each -> each.repair().replies()).sum();
+  }
+
+  /** Fetches what the trusted workers have. Completes with whether every worker has replied. */
+  CompletableFuture<Boolean> repairAll() {
+    List<PeerLink> asked = trusted;
+    var all = CompletableFuture.completedFuture(!closed && asked.containsAll(links.values()));
+    for (PeerLink each : asked) {
+      all = all.thenCombine(each.repair().loop().request(), Boolean::logicalAnd);
+    }
+    return all;
+  }
+
+  /**
+   * Compares this replica with a random other one at intervals, while it is too large to gossip.
+   */
+  void compareAtIntervals(Duration interval) {
+    if (closed) {
+      return;
+    }
+    List<PeerLink> candidates = trusted.stream().filter(each -> each.peer().upgraded()).toList();
+    if (candidates.isEmpty() || StateSynchronizer.fitsGossip(replica)) {
+      CoarseTimer.after(interval, () -> compareAtIntervals(interval));
+      return;
+    }
+    long startNanos = System.nanoTime();
+    PeerLink link = candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
+    var _ =
+        link.repair()
+            .loop()
+            .request()
+            .thenAccept(succeeded -> {
+              long pause = succeeded ? PAUSE_FACTOR * (System.nanoTime() - startNanos) : 0;
+              CoarseTimer.after(
+                  Duration.ofNanos(Math.clamp(pause, interval.toNanos(), MAX_PAUSE.toNanos())),
+                  () -> compareAtIntervals(interval));
+            });
+  }
+
+  /** Describes a trusted worker that is behind this one, or ahead of it, for too long. */
+  Optional<String> findLag(long nowNanos) {
+    List<String> lags =
+        trusted.stream()
+            .flatMap(each -> each.findLag(log.lastChange(), nowNanos).stream())
+            .toList();
+    return lags.stream().findFirst();
+  }
+
+  synchronized void close() {
+    closed = true;
+    links.values().forEach(PeerLink::close);
+  }
+}

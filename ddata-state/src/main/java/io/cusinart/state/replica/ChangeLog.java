@@ -1,0 +1,140 @@
+package io.cusinart.state.replica;
+
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.EncodedValue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * The numbered changes of this replica that have not been sent to all other workers. Thread-safe.
+ *
+ * <p>Changes collect in their slots until they are sealed, and then share the next number. A number
+ * whose deltas are not in the log is a gap, which a receiver closes by comparing all buckets.
+ */
+final class ChangeLog {
+
+  /** The size at which the oldest entries are dropped. */
+  static final int MAX_BYTES = 8 << 20;
+
+  /** The memory of a delta beside its encoded bytes. */
+  private static final int DELTA_BYTES = 100;
+
+  /** The deltas of the changes with a number above {@code after}, and at most {@code upTo}. */
+  record Span(long after, long upTo, List<ReplicaRequest> deltas) {
+    long bytes() {
+      return deltas.stream().mapToLong(each -> each.news().size() + DELTA_BYTES).sum();
+    }
+  }
+
+  /** Guards the next three fields, so that an update never waits while deltas are encoded. */
+  private final Object updates = new Object();
+
+  private List<BucketSlot> changed = new ArrayList<>();
+  private long sealed;
+  private volatile long lastChange;
+
+  private final Deque<Span> entries = new ArrayDeque<>();
+  private long bytes;
+  private volatile Runnable listener = () -> {};
+
+  /**
+   * Creates an empty log.
+   *
+   * @param first the number of the initial content; above the numbers of earlier replicas in the
+   *     same incarnation
+   */
+  ChangeLog(long first) {
+    this.sealed = first;
+  }
+
+  /** Sets the action that runs when a new number is first used. It must not block. */
+  void setListener(Runnable next) {
+    listener = next;
+  }
+
+  long lastChange() {
+    return lastChange;
+  }
+
+  /** Records that a slot has got its first unsent change. */
+  void add(BucketSlot slot) {
+    boolean first;
+    synchronized (updates) {
+      first = changed.isEmpty();
+      changed.add(slot);
+      lastChange = sealed + 1;
+    }
+    if (first) {
+      listener.run();
+    }
+  }
+
+  private List<BucketSlot> takeChanged(boolean always) {
+    synchronized (updates) {
+      List<BucketSlot> taken = changed;
+      changed = new ArrayList<>();
+      if (always || !taken.isEmpty()) {
+        sealed++;
+        lastChange = sealed;
+      }
+      return taken;
+    }
+  }
+
+  /** Moves the unsent changes into the log, and returns the latest number. */
+  synchronized long seal() {
+    List<BucketSlot> slots = takeChanged(false);
+    var deltas = new ArrayList<ReplicaRequest>();
+    long size = 0;
+    for (BucketSlot slot : slots) {
+      Bucket delta = slot.takeUnsent();
+      if (size <= MAX_BYTES) {
+        EncodedValue encoded = BucketWire.bytes(delta);
+        deltas.add(new ReplicaRequest(slot.id().ordinal(), encoded));
+        size += encoded.size() > PeerWire.PART_BYTES ? MAX_BYTES + 1 : encoded.size();
+      }
+    }
+    if (size > MAX_BYTES) {
+      trim(sealed);
+    } else if (!deltas.isEmpty()) {
+      entries.add(new Span(sealed - 1, sealed, deltas));
+      bytes += entries.getLast().bytes();
+      trim(0);
+    }
+    return sealed;
+  }
+
+  /**
+   * Returns a new number that is a gap: a worker that confirms it has all that this replica has.
+   */
+  synchronized long addGap() {
+    takeChanged(true).forEach(BucketSlot::takeUnsent);
+    trim(sealed);
+    listener.run();
+    return sealed;
+  }
+
+  /** Drops all changes without encoding them, because there is no other worker. */
+  synchronized void discard() {
+    takeChanged(false).forEach(BucketSlot::takeUnsent);
+    trim(sealed);
+  }
+
+  /** Drops the entries up to a number, and those that exceed the size limit. */
+  synchronized void trim(long upTo) {
+    while (!entries.isEmpty() && (entries.getFirst().upTo() <= upTo || bytes > MAX_BYTES)) {
+      bytes -= entries.removeFirst().bytes();
+    }
+  }
+
+  /** Returns the sealed changes after a number, or those of them that follow the last gap. */
+  synchronized Span since(long number) {
+    List<Span> later = entries.stream().filter(each -> each.upTo() > number).toList();
+    return new Span(
+        later.isEmpty() ? sealed : later.getFirst().after(),
+        sealed,
+        later.stream().flatMap(each -> each.deltas().stream()).toList());
+  }
+}

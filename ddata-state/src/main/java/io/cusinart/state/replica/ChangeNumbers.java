@@ -1,0 +1,78 @@
+package io.cusinart.state.replica;
+
+import io.cusinart.state.internal.ChangeTracker;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The numbers of a replica's own and received changes, through all incarnations. Thread-safe. */
+final class ChangeNumbers implements ChangeTracker {
+
+  /** Writers that have left are kept, because tasks may still refer to them. */
+  private static final int MAX_WRITERS = 2_000;
+
+  private final ChangeLog log;
+  private final Set<Long> incarnations = ConcurrentHashMap.newKeySet();
+  private final Map<Long, ReceivedChanges> received = new ConcurrentHashMap<>();
+  private volatile long writer;
+  private volatile @Nullable ChangeExchange exchange;
+
+  ChangeNumbers(ChangeLog log) {
+    this.log = log;
+  }
+
+  /** Begins an incarnation. */
+  void attach(long incarnation, ChangeExchange next) {
+    incarnations.add(incarnation);
+    writer = incarnation;
+    exchange = next;
+  }
+
+  ReceivedChanges from(long sender) {
+    return received.computeIfAbsent(sender, _ -> new ReceivedChanges());
+  }
+
+  /** Forgets the writers that are not members, if there are too many. */
+  void prune(Set<Long> members) {
+    if (received.size() > MAX_WRITERS) {
+      received.keySet().retainAll(members);
+    }
+  }
+
+  @Override
+  public long writer() {
+    return writer;
+  }
+
+  @Override
+  public long lastChange() {
+    return log.lastChange();
+  }
+
+  @Override
+  public boolean has(long sender, long number) {
+    ReceivedChanges known = received.get(sender);
+    return number <= (known == null ? 0 : known.complete()) || incarnations.contains(sender);
+  }
+
+  @Override
+  public CompletionStage<Boolean> catchUp(long sender, long number) {
+    ChangeExchange current = exchange;
+    return current == null || has(sender, number)
+        ? CompletableFuture.completedStage(has(sender, number))
+        : current.catchUp(sender, number);
+  }
+
+  @Override
+  public long stable(long sender) {
+    ChangeExchange current = exchange;
+    if (current != null && incarnations.contains(sender)) {
+      return current.stable();
+    }
+    ReceivedChanges known = received.get(sender);
+    return known == null ? 0 : known.stable();
+  }
+}
