@@ -1,13 +1,8 @@
 package io.cusinart.dataflow;
 
 import io.cusinart.api.RuntimeFailure;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import io.cusinart.core.internal.records.RecordEquality;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -114,7 +109,7 @@ final class KeyHash {
   }
 
   private static List<Method> accessorsOf(Class<?> type) {
-    if (declaresEquals(type)) {
+    if (RecordEquality.declaresEquals(type)) {
       throw new RuntimeFailure.Invalid(
           "a key is or contains the record %s, whose own equals may ignore its components; remove that method, and normalize the components instead"
               .formatted(type.getName()));
@@ -123,27 +118,5 @@ final class KeyHash {
         Arrays.stream(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
     accessors.forEach(each -> each.setAccessible(true));
     return accessors;
-  }
-
-  /** The compiler's {@code equals} is final, and calls a bootstrap method of the same name. */
-  private static boolean declaresEquals(Class<?> type) {
-    try (InputStream file =
-        type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-      return !Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers())
-          || (file != null && !hasGeneratedEquals(file.readAllBytes()));
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    } catch (NoSuchMethodException impossible) {
-      throw new IllegalStateException(impossible);
-    }
-  }
-
-  private static boolean hasGeneratedEquals(byte[] classFile) {
-    return ClassFile.of().parse(classFile).methods().stream()
-        .filter(method -> method.methodName().equalsString("equals"))
-        .flatMap(method -> method.code().stream())
-        .flatMap(code -> code.elementStream())
-        .anyMatch(each ->
-            each instanceof InvokeDynamicInstruction call && call.name().equalsString("equals"));
   }
 }

@@ -1,0 +1,37 @@
+package io.cusinart.core.internal.records;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.reflect.Modifier;
+
+/** Tells records that are equal if their components are from other records. Stateless. */
+public final class RecordEquality {
+
+  private RecordEquality() {}
+
+  /** Returns true if a record class has its own {@code equals}. Reads the class file each time. */
+  public static boolean declaresEquals(Class<?> type) {
+    // The compiler's method is final, and calls a bootstrap method of the same name.
+    try (InputStream file =
+        type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+      return !Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers())
+          || (file != null && !hasGeneratedEquals(file.readAllBytes()));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    } catch (NoSuchMethodException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  private static boolean hasGeneratedEquals(byte[] classFile) {
+    return ClassFile.of().parse(classFile).methods().stream()
+        .filter(method -> method.methodName().equalsString("equals"))
+        .flatMap(method -> method.code().stream())
+        .flatMap(code -> code.elementStream())
+        .anyMatch(each ->
+            each instanceof InvokeDynamicInstruction call && call.name().equalsString("equals"));
+  }
+}
