@@ -20,6 +20,10 @@ abstract class Counter extends Handle<Long> {
 
   @Override
   Long value(Bucket bucket) {
+    return valueIn(context, bucket);
+  }
+
+  static long valueIn(HandleContext context, Bucket bucket) {
     return context.liveEntry(bucket, context.key()).map(Counter::sum).orElse(0L);
   }
 
@@ -33,23 +37,19 @@ abstract class Counter extends Handle<Long> {
 
   @Override
   void write(DeltaBuilder builder, Long before, Long after) {
-    add(builder, Math.subtractExact(after, before));
+    add(context, builder, Math.subtractExact(after, before));
   }
 
-  private void add(DeltaBuilder builder, long by) {
+  static void add(HandleContext context, DeltaBuilder builder, long by) {
     if (by < 0 && context.kind() == StateKind.G_COUNTER) {
       throw new RuntimeFailure.Invalid(
-          "[%s] can only grow, but the change is %d; use pnCounter".formatted(name(), by));
+          "[%s] can only grow, but the change is %d; use pnCounter".formatted(context.name(), by));
     }
     builder.increment(context.key(), by);
   }
 
   public CompletionStage<Long> increment(long by) {
-    return context.write(builder -> {
-      long before = value(builder.before());
-      add(builder, by);
-      return before + by;
-    });
+    return context.increment(by);
   }
 
   /** A counter that can only grow. */
@@ -63,6 +63,14 @@ abstract class Counter extends Handle<Long> {
     public GCounter at(Consistency consistency) {
       return new GrowOnly(context.withLevel(consistency));
     }
+
+    @Override
+    public GCounter.Blocking blocking() {
+      return context
+          .forBlockingCalls()
+          .map(other -> new GrowOnly(other).blocking())
+          .orElseGet(GCounter.super::blocking);
+    }
   }
 
   /** A counter that can grow and shrink. */
@@ -75,6 +83,14 @@ abstract class Counter extends Handle<Long> {
     @Override
     public PNCounter at(Consistency consistency) {
       return new PositiveNegative(context.withLevel(consistency));
+    }
+
+    @Override
+    public PNCounter.Blocking blocking() {
+      return context
+          .forBlockingCalls()
+          .map(other -> new PositiveNegative(other).blocking())
+          .orElseGet(PNCounter.super::blocking);
     }
   }
 }

@@ -1,82 +1,104 @@
 package io.cusinart.state;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.DotStore;
+import io.cusinart.state.crdt.ElementTag;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Finds the entry of a set element or map key by {@code equals}. Immutable.
+ * Finds the entries of a set element or map key by {@code equals}. Immutable.
  *
  * <p>Equal objects may have different encodings, such as lists of different classes, or sets in
- * different order. Entries are therefore compared as objects. Cached hash codes make that cheap,
- * since only entries with the same hash code are decoded.
+ * different order. The few entries whose tags allow it are therefore compared as objects.
  *
- * @param defaultKey the key of a new entry, used if no equal element exists
+ * @param tag see {@link ElementTag}
+ * @param isEqual compares the element with a candidate that has other bytes. It throws a {@link
+ *     RuntimeFailure} for a candidate that cannot be read but may be equal
  */
-record ElementKey(HandleContext context, Object element, EntryKey defaultKey) {
+record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqual) {
 
   /**
    * Creates the key of an object.
    *
-   * @throws io.cusinart.api.RuntimeFailure.Invalid if its class is not allowed, or it is too large
+   * @throws RuntimeFailure.Invalid if its class is not allowed, or it is too large
    */
-  static ElementKey of(HandleContext context, Object element) {
+  static ElementKey of(ValueCodec values, Object element) {
+    EncodedValue encoded = values.encode(element);
+    int hash = EncodedValue.hashOf(element);
     return new ElementKey(
-        context, element, context.key().withField(context.values().encode(element)));
+        encoded, ElementHash.tagOf(element), other -> values.isEqual(element, hash, other));
   }
 
-  /** Returns whether all objects equal to this one have the same encoding. */
-  private boolean hasOneEncoding() {
-    return switch (element) {
-      case String _, Integer _, Long _, Short _, Byte _, Character _, Boolean _, UUID _ -> true;
-      default -> false;
-    };
+  /** Returns true if these bytes encode an equal element. */
+  boolean matches(EncodedValue element) {
+    return encoded.equals(element) || isEqual.test(element);
   }
 
   /**
    * Returns the keys of all entries with an equal element. There is more than one if two nodes
    * added it concurrently with different encodings.
+   *
+   * @param unreadable receives the failure of each candidate that could not be compared
    */
-  List<EntryKey> equalKeys(Bucket bucket) {
-    if (hasOneEncoding()) {
-      return bucket.get(defaultKey).isPresent() ? List.of(defaultKey) : List.of();
+  List<EntryKey> equalKeys(EntryKey name, Bucket bucket, Consumer<RuntimeFailure> unreadable) {
+    EntryKey same = name.withField(encoded);
+    List<EntryKey> byBytes = bucket.get(same).isPresent() ? List.of(same) : List.of();
+    if (ElementTag.hasOneEncoding(tag)) {
+      return byBytes;
     }
-    int hash = EncodedValue.hashOf(element);
-    var equal = new ArrayList<EntryKey>();
-    bucket.forEachOf(
-        context.key(),
-        (key, _) -> {
-          if (key.field().equals(defaultKey.field())
-              || context.values().isEqual(element, hash, key.field())) {
-            equal.add(key);
-          }
-        });
+    var equal = new ArrayList<>(byBytes);
+    for (EntryKey each : bucket.rangeOf(name).candidates(tag)) {
+      try {
+        if (!each.field().equals(encoded) && isEqual.test(each.field())) {
+          equal.add(each);
+        }
+      } catch (RuntimeFailure failure) {
+        unreadable.accept(failure);
+      }
+    }
     return equal;
   }
 
-  /** Returns the live writes of these entries. */
-  List<DotStore.Write> writesIn(Bucket bucket) {
-    return equalKeys(bucket).stream()
-        .flatMap(key -> context.liveEntry(bucket, key).stream())
-        .flatMap(store -> store.writes().stream())
-        .toList();
+  /**
+   * Returns the live entries of the element.
+   *
+   * @throws RuntimeFailure if there is none, and a candidate could not be compared
+   */
+  List<ElementEntry> entriesIn(EntryKey name, Collection<Bucket> buckets, long nowMillis) {
+    var entries = new ArrayList<ElementEntry>();
+    var failures = new ArrayList<RuntimeFailure>();
+    for (Bucket bucket : buckets) {
+      for (EntryKey key : equalKeys(name, bucket, failures::add)) {
+        DotStore store = bucket.get(key).orElseThrow();
+        if (store.isLive(nowMillis)) {
+          entries.add(new ElementEntry(key.field(), LastWriterWins.latest(store.writes())));
+        }
+      }
+    }
+    if (entries.isEmpty() && !failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+    return entries;
   }
 
-  /** Writes a value for the element. The value replaces all entries of the element. */
-  void put(DeltaBuilder builder, EncodedValue value) {
-    List<EntryKey> equal = equalKeys(builder.before());
-    EntryKey key = equal.isEmpty() ? defaultKey : equal.getFirst();
-    builder.put(key, value);
-    equal.stream().skip(1).forEach(builder::remove);
+  /** Writes a value for the element. The value replaces all its entries in the bucket. */
+  void put(EntryKey name, DeltaBuilder builder, EncodedValue value) {
+    List<EntryKey> equal = equalKeys(name, builder.before(), _ -> {});
+    equal.forEach(builder::remove);
+    builder.put(equal.isEmpty() ? name.withField(encoded) : equal.getFirst(), value);
   }
 
-  /** Removes all entries of the element. */
-  void remove(DeltaBuilder builder) {
-    equalKeys(builder.before()).forEach(builder::remove);
+  /** Removes those writes of the element in the bucket whose dots match. */
+  void remove(EntryKey name, DeltaBuilder builder, Predicate<Dot> which) {
+    equalKeys(name, builder.before(), _ -> {}).forEach(each -> builder.remove(each, which));
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The base class of handles. Thread-safe.
+ * The base class of the handles whose value is in one bucket. Thread-safe.
  *
  * @param <V> the value as read by users
  */
@@ -31,25 +31,20 @@ abstract class Handle<V> implements Replicated<V> {
   /** Writes the difference between two values. */
   abstract void write(DeltaBuilder builder, V before, V after);
 
-  /**
-   * Runs an update without a result.
-   *
-   * @param prepare encodes the values to write. It runs first, since the update itself locks the
-   *     bucket
-   */
-  final CompletionStage<Void> change(Supplier<Consumer<DeltaBuilder>> prepare) {
-    Consumer<DeltaBuilder> change;
+  /** Makes a call, and turns a failure that it throws into a failed stage. */
+  static <R> CompletionStage<R> staged(Supplier<CompletionStage<R>> call) {
     try {
-      change = prepare.get();
+      return call.get();
     } catch (RuntimeFailure refused) {
       return CompletableFuture.failedStage(refused);
     }
-    Function<DeltaBuilder, Boolean> update =
-        builder -> {
-          change.accept(builder);
-          return true;
-        };
-    return context.write(update).thenAccept(_ -> {});
+  }
+
+  static Function<DeltaBuilder, Boolean> withoutResult(Consumer<DeltaBuilder> change) {
+    return builder -> {
+      change.accept(builder);
+      return true;
+    };
   }
 
   @Override
@@ -64,7 +59,7 @@ abstract class Handle<V> implements Replicated<V> {
 
   @Override
   public CompletionStage<V> update(UnaryOperator<V> change) {
-    return context.write(builder -> {
+    return context.update(builder -> {
       V before = value(builder.before());
       V after = change.apply(before);
       write(builder, before, after);

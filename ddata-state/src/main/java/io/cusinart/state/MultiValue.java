@@ -22,6 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A multi-value register: concurrent writes are kept side by side until a resolver merges them. It
@@ -54,6 +57,14 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   @Override
   public MultiValue<T> at(Consistency consistency) {
     return new MultiValue<>(context.withLevel(consistency), resolver);
+  }
+
+  @Override
+  public Blocking<T> blocking() {
+    return context
+        .forBlockingCalls()
+        .map(other -> new MultiValue<>(other, resolver).blocking())
+        .orElseGet(Versioned.super::blocking);
   }
 
   private EntryKey historyKey() {
@@ -187,10 +198,31 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
 
   @Override
   public CompletionStage<Void> set(T value) {
-    return change(() -> {
+    return overwrite(value, this::replace);
+  }
+
+  /** Writes a value by a function or, if a version cannot be read, in the place of all versions. */
+  private CompletionStage<Void> overwrite(T value, BiConsumer<DeltaBuilder, EncodedValue> write) {
+    return staged(() -> {
       EncodedValue bytes = context.values().encode(value);
-      return builder -> replace(builder, bytes);
+      Consumer<DeltaBuilder> change =
+          builder -> {
+            if (ifReadable(() -> versions(builder.before())).isPresent()) {
+              write.accept(builder, bytes);
+            } else {
+              builder.put(context.key(), bytes);
+            }
+          };
+      return context.update(withoutResult(change)).thenAccept(_ -> {});
     });
+  }
+
+  private static <R> Optional<R> ifReadable(Supplier<R> decoder) {
+    try {
+      return Optional.of(decoder.get());
+    } catch (RuntimeFailure.Invalid _) {
+      return Optional.empty();
+    }
   }
 
   @Override
@@ -200,7 +232,7 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
 
   @Override
   public CompletionStage<Void> resolve(T value) {
-    return change(() -> builder -> settle(builder, versions(builder.before()), value));
+    return overwrite(value, (builder, _) -> settle(builder, versions(builder.before()), value));
   }
 
   @Override
@@ -211,7 +243,9 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
       settled.stream()
           .flatMap(store -> LastWriterWins.sorted(store).stream())
           .forEach(each ->
-              merges.add(ConflictRecordCodec.read(context.values(), LastWriterWins.written(each))));
+              ifReadable(() ->
+                      ConflictRecordCodec.<T>read(context.values(), LastWriterWins.written(each)))
+                  .ifPresent(merges::add));
       return merges;
     });
   }

@@ -4,7 +4,6 @@ import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.LwwRegister;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
-import io.cusinart.state.crdt.EncodedValue;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -18,6 +17,14 @@ final class Register<T> extends Handle<Optional<T>> implements LwwRegister<T> {
   @Override
   public Register<T> at(Consistency consistency) {
     return new Register<>(context.withLevel(consistency));
+  }
+
+  @Override
+  public Blocking<T> blocking() {
+    return context
+        .forBlockingCalls()
+        .map(other -> new Register<T>(other).blocking())
+        .orElseGet(LwwRegister.super::blocking);
   }
 
   @Override
@@ -38,9 +45,6 @@ final class Register<T> extends Handle<Optional<T>> implements LwwRegister<T> {
 
   @Override
   public CompletionStage<Void> set(T value) {
-    return change(() -> {
-      EncodedValue bytes = context.values().encode(value);
-      return builder -> builder.put(context.key(), bytes);
-    });
+    return staged(() -> context.set(context.values().encode(value)));
   }
 }

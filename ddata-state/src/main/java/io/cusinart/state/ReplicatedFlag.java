@@ -20,6 +20,14 @@ final class ReplicatedFlag extends Handle<Boolean> implements Flag {
   }
 
   @Override
+  public Blocking blocking() {
+    return context
+        .forBlockingCalls()
+        .map(other -> new ReplicatedFlag(other).blocking())
+        .orElseGet(Flag.super::blocking);
+  }
+
+  @Override
   Boolean value(Bucket bucket) {
     return context.liveEntry(bucket, context.key()).isPresent();
   }
@@ -35,11 +43,11 @@ final class ReplicatedFlag extends Handle<Boolean> implements Flag {
 
   @Override
   public CompletionStage<Void> enable() {
-    return change(() -> builder -> builder.put(context.key(), EncodedValue.EMPTY));
+    return context.set(EncodedValue.EMPTY);
   }
 
   @Override
   public CompletionStage<Void> disable() {
-    return change(() -> builder -> builder.remove(context.key()));
+    return context.clear();
   }
 }

@@ -2,19 +2,17 @@ package io.cusinart.state;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.ORMap;
-import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.DeltaBuilder;
-import io.cusinart.state.crdt.DotStore.Write;
 import io.cusinart.state.crdt.EncodedValue;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 
 /** A map with an entry for each key, of which the latest value wins. Thread-safe. */
-final class SharedMap<K, V> extends Handle<Map<K, V>> implements ORMap<K, V> {
+final class SharedMap<K, V> extends CollectionHandle<K, Map<K, V>> implements ORMap<K, V> {
 
   SharedMap(HandleContext context) {
     super(context);
@@ -26,61 +24,46 @@ final class SharedMap<K, V> extends Handle<Map<K, V>> implements ORMap<K, V> {
   }
 
   @Override
-  Map<K, V> value(Bucket bucket) {
-    var latest = new LinkedHashMap<K, Write>();
-    context.forEach(
-        bucket,
-        (entryKey, store) ->
-            latest.merge(
-                context.values().decode(entryKey.field()),
-                LastWriterWins.latest(store.writes()),
-                (one, other) -> LastWriterWins.latest(List.of(one, other))));
-    var entries = new LinkedHashMap<K, V>();
-    latest.forEach((key, write) -> entries.put(key, valueOf(write)));
-    return Collections.unmodifiableMap(entries);
-  }
-
-  private V valueOf(Write write) {
-    return context.values().decode(LastWriterWins.written(write).value());
-  }
-
-  private ElementKey elementKey(K key) {
-    return ElementKey.of(context, key);
+  public Blocking<K, V> blocking() {
+    return context
+        .forBlockingCalls()
+        .map(other -> new SharedMap<K, V>(other).blocking())
+        .orElseGet(ORMap.super::blocking);
   }
 
   @Override
-  void write(DeltaBuilder builder, Map<K, V> before, Map<K, V> after) {
-    before.keySet().stream()
-        .filter(key -> !after.containsKey(key))
-        .forEach(key -> elementKey(key).remove(builder));
+  Map<K, V> valueOf(Map<K, Stored> entries) {
+    var map = new LinkedHashMap<K, V>();
+    entries.forEach(
+        (key, stored) -> map.put(key, decode(LastWriterWins.written(stored.latest()).value())));
+    return Collections.unmodifiableMap(map);
+  }
+
+  private V decode(EncodedValue value) {
+    return context.values().decode(value);
+  }
+
+  @Override
+  Set<K> elementsOf(Map<K, V> value) {
+    return value.keySet();
+  }
+
+  @Override
+  void forEachPut(Map<K, V> before, Map<K, V> after, BiConsumer<K, EncodedValue> each) {
     after.forEach((key, value) -> {
       if (!value.equals(before.get(key))) {
-        elementKey(key).put(builder, context.values().encode(value));
+        each.accept(key, context.values().encode(value));
       }
     });
   }
 
   @Override
   public CompletionStage<Void> put(K key, V value) {
-    return change(() -> {
-      ElementKey at = elementKey(key);
-      EncodedValue bytes = context.values().encode(value);
-      return builder -> at.put(builder, bytes);
-    });
-  }
-
-  @Override
-  public CompletionStage<Void> remove(K key) {
-    return change(() -> elementKey(key)::remove);
+    return withKey(key, at -> context.put(at, context.values().encode(value)));
   }
 
   @Override
   public CompletionStage<Optional<V>> get(K key) {
-    return context.read(bucket -> {
-      List<Write> writes = elementKey(key).writesIn(bucket);
-      return writes.isEmpty()
-          ? Optional.empty()
-          : Optional.of(valueOf(LastWriterWins.latest(writes)));
-    });
+    return withKey(key, at -> context.lookup(at, value -> value.map(this::decode)));
   }
 }

@@ -2,16 +2,17 @@ package io.cusinart.state;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.ORSet;
-import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 
 /** A set with an entry for each element, which has an empty value. Thread-safe. */
-final class SharedSet<E> extends Handle<Set<E>> implements ORSet<E> {
+final class SharedSet<E> extends CollectionHandle<E, Set<E>> implements ORSet<E> {
 
   SharedSet(HandleContext context) {
     super(context);
@@ -23,42 +24,37 @@ final class SharedSet<E> extends Handle<Set<E>> implements ORSet<E> {
   }
 
   @Override
-  Set<E> value(Bucket bucket) {
-    var elements = new LinkedHashSet<E>();
-    context.forEach(
-        bucket, (entryKey, _) -> elements.add(context.values().decode(entryKey.field())));
-    return Collections.unmodifiableSet(elements);
-  }
-
-  private ElementKey elementKey(E element) {
-    return ElementKey.of(context, element);
+  public Blocking<E> blocking() {
+    return context
+        .forBlockingCalls()
+        .map(other -> new SharedSet<E>(other).blocking())
+        .orElseGet(ORSet.super::blocking);
   }
 
   @Override
-  void write(DeltaBuilder builder, Set<E> before, Set<E> after) {
-    before.stream()
-        .filter(each -> !after.contains(each))
-        .forEach(each -> elementKey(each).remove(builder));
+  Set<E> valueOf(Map<E, Stored> entries) {
+    return Collections.unmodifiableSet(new LinkedHashSet<>(entries.keySet()));
+  }
+
+  @Override
+  Set<E> elementsOf(Set<E> value) {
+    return value;
+  }
+
+  @Override
+  void forEachPut(Set<E> before, Set<E> after, BiConsumer<E, EncodedValue> each) {
     after.stream()
-        .filter(each -> !before.contains(each))
-        .forEach(each -> elementKey(each).put(builder, EncodedValue.EMPTY));
+        .filter(element -> !before.contains(element))
+        .forEach(element -> each.accept(element, EncodedValue.EMPTY));
   }
 
   @Override
   public CompletionStage<Void> add(E element) {
-    return change(() -> {
-      ElementKey key = elementKey(element);
-      return builder -> key.put(builder, EncodedValue.EMPTY);
-    });
-  }
-
-  @Override
-  public CompletionStage<Void> remove(E element) {
-    return change(() -> elementKey(element)::remove);
+    return withKey(element, key -> context.put(key, EncodedValue.EMPTY));
   }
 
   @Override
   public CompletionStage<Boolean> contains(E element) {
-    return context.read(bucket -> !elementKey(element).writesIn(bucket).isEmpty());
+    return withKey(element, key -> context.lookup(key, Optional::isPresent));
   }
 }

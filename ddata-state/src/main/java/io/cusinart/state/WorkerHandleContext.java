@@ -1,23 +1,31 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.replica.Replica;
-import java.util.Locale;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The context of a handle on a worker: reads and writes the node's replica, with the checks that
  * apply to every call. Immutable.
+ *
+ * @param blocking true if the caller waits for each result, so that a call may wait for a fetch
  */
 record WorkerHandleContext(
     WorkerState state,
@@ -25,43 +33,97 @@ record WorkerHandleContext(
     EntryKey key,
     StateKind kind,
     StateOptions options,
-    Consistency level)
+    NameBuckets buckets,
+    boolean blocking)
     implements HandleContext {
-
-  /** Maximum encoded size of a bucket. Two of this size fit into one frame between nodes. */
-  static final int MAX_BUCKET_BYTES = 128 * 1_024;
 
   @Override
   public WorkerHandleContext withLevel(Consistency newLevel) {
-    return new WorkerHandleContext(state, values, key, kind, options, newLevel);
+    var atLevel = new NameBuckets(state.replica(), location(), newLevel);
+    return new WorkerHandleContext(state, values, key, kind, options, atLevel, false);
+  }
+
+  @Override
+  public Optional<HandleContext> forBlockingCalls() {
+    return blocking || buckets.isLocal()
+        ? Optional.empty()
+        : Optional.of(new WorkerHandleContext(state, values, key, kind, options, buckets, true));
   }
 
   Replica.Location location() {
-    return new Replica.Location(name(), options.durable());
+    return buckets.home();
+  }
+
+  private Bucket bucket() {
+    return state.replica().bucketOf(location());
+  }
+
+  private WorkerCollection collection() {
+    return new WorkerCollection(this, buckets, key);
+  }
+
+  boolean isSpread() {
+    return key.isOfCollection() && buckets.isSpread(key);
+  }
+
+  /** Runs {@code work} unless another thread has locked the bucket. Returns true if it was run. */
+  boolean tryNow(Runnable work) {
+    return state.replica().tryNow(location(), work);
+  }
+
+  /** Like {@link #tryNow(Runnable)}, for a put or remove of this element. */
+  boolean tryNow(ElementKey element, Runnable work) {
+    return collection().tryNow(element, work);
   }
 
   @Override
   public <R> CompletionStage<R> read(Function<Bucket, R> reader) {
-    return state.replica().whenOpened(name(), () -> readNow(reader));
+    return read(
+        key.isOfCollection() ? buckets::fetchAll : buckets::fetchHome,
+        () -> {
+          requireOneBucket();
+          return reader.apply(bucket());
+        });
   }
 
-  private <R> CompletionStage<R> readNow(Function<Bucket, R> reader) {
-    if (level instanceof Consistency.Local) {
-      return readLocally(reader);
-    }
-    Optional<RuntimeFailure> rejection = usageConflict();
-    return rejection.isPresent()
-        ? CompletableFuture.failedStage(rejection.get())
-        : state.replica().fetch(location(), level).thenCompose(_ -> readLocally(reader));
+  private <R> CompletionStage<R> read(Supplier<CompletionStage<Void>> fetch, Supplier<R> reader) {
+    return state
+        .replica()
+        .whenOpened(
+            name(),
+            () ->
+                buckets.isLocal() || missingStore().isPresent()
+                    ? readLocally(reader)
+                    : fetch
+                        .get()
+                        .thenCompose(_ -> fetchIfInConflict())
+                        .thenCompose(_ -> readLocally(reader)));
   }
 
-  private <R> CompletionStage<R> readLocally(Function<Bucket, R> reader) {
+  /** The name may have been deleted in buckets that a call of this handle does not fetch. */
+  private CompletionStage<Void> fetchIfInConflict() {
+    return kindConflict().isEmpty()
+        ? CompletableFuture.completedStage(null)
+        : NameBuckets.allOf(
+            state.bucketsOf(name(), buckets.level()).stream().map(NameBuckets::fetchAll).toList());
+  }
+
+  private <R> CompletionStage<R> readLocally(Supplier<R> reader) {
     Optional<RuntimeFailure> rejection = usageConflict();
     if (rejection.isPresent()) {
       return CompletableFuture.failedStage(rejection.get());
     }
     mergeFromMemory();
-    return CompletableFuture.completedStage(reader.apply(bucket()));
+    return CompletableFuture.completedStage(reader.get());
+  }
+
+  /** Only clients of earlier releases use a collection as one bucket. */
+  private void requireOneBucket() {
+    if (isSpread()) {
+      throw new RuntimeFailure.Invalid(
+          "[%s] has grown beyond the %d bytes that this client's version of Cusinart supports; upgrade the client"
+              .formatted(name(), BucketLimit.FRAME_BYTES));
+    }
   }
 
   /**
@@ -73,8 +135,19 @@ record WorkerHandleContext(
     }
   }
 
-  private Bucket bucket() {
-    return state.replica().bucketOf(name(), options.durable());
+  @Override
+  public CompletionStage<List<ElementEntry>> find(ElementKey element) {
+    return read(() -> collection().fetch(element), () -> collection().find(element));
+  }
+
+  @Override
+  public CompletionStage<ElementCount> count() {
+    return read(buckets::fetchAll, () -> collection().count());
+  }
+
+  @Override
+  public <R> CompletionStage<R> readParts(Function<Map<Integer, Bucket>, R> reader) {
+    return read(buckets::fetchAll, () -> reader.apply(collection().parts()));
   }
 
   /**
@@ -83,20 +156,86 @@ record WorkerHandleContext(
    */
   @Override
   public <R> CompletionStage<R> write(Function<DeltaBuilder, R> update) {
-    return state.replica().whenOpened(name(), () -> writeNow(update));
+    return checked(() -> {
+      requireOneBucket();
+      return writeHome(update);
+    });
   }
 
-  private <R> CompletionStage<R> writeNow(Function<DeltaBuilder, R> update) {
+  @Override
+  public <R> CompletionStage<R> update(Function<DeltaBuilder, R> update) {
+    fetchIfBlocking(buckets::fetchHome);
+    return write(update);
+  }
+
+  @Override
+  public <R> CompletionStage<R> updateParts(
+      Function<Map<Integer, Bucket>, ElementChanges<R>> update) {
+    fetchIfBlocking(buckets::fetchAll);
+    return checked(() -> collection().update(update));
+  }
+
+  private void fetchIfBlocking(Supplier<CompletionStage<Void>> fetch) {
+    if (blocking) {
+      Stages.join(read(fetch, () -> true));
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> put(ElementKey element, EncodedValue value) {
+    return checked(() -> collection().put(element, value));
+  }
+
+  @Override
+  public CompletionStage<Void> remove(ElementKey element) {
+    return checked(() -> collection().remove(element));
+  }
+
+  @Override
+  public CompletionStage<Void> clear() {
+    return checked(() ->
+        buckets.remove(
+            IntStream.of(location().index()),
+            () -> changeHome(builder -> builder.remove(key)),
+            buckets::fetchHome,
+            (builder, which) -> builder.remove(key, which),
+            _ -> false));
+  }
+
+  /** Makes a write if the name, the clock and the available workers allow it. */
+  private <R> CompletionStage<R> checked(Supplier<CompletionStage<R>> write) {
+    if (blocking && kindConflict().isPresent()) {
+      fetchIfBlocking(buckets::fetchHome);
+    }
+    return state.replica().whenOpened(name(), () -> checkedNow(write));
+  }
+
+  private <R> CompletionStage<R> checkedNow(Supplier<CompletionStage<R>> write) {
     mergeFromMemory();
     boolean timed = StateKindCodes.needsClock(kind) || options.timeToLive().isPresent();
-    return write(
-        usageConflict().or(() -> timed ? state.clockRejection() : Optional.empty()),
+    Optional<RuntimeFailure> rejection =
+        usageConflict().or(() -> timed ? state.clockRejection() : Optional.empty());
+    return rejection.isPresent()
+        ? CompletableFuture.failedStage(rejection.get())
+        : buckets.ifAttainable(write);
+  }
+
+  /** Changes a name that is not spread, for a call that was checked. */
+  CompletionStage<Void> changeHome(Consumer<DeltaBuilder> change) {
+    return writeHome(Handle.withoutResult(change)).thenAccept(_ -> {});
+  }
+
+  private <R> CompletionStage<R> writeHome(Function<DeltaBuilder, R> update) {
+    Function<DeltaBuilder, R> declaring =
         builder -> {
           R result = update.apply(builder);
           builder.declareIfEmptied(key);
           state.countUpdate();
           return result;
-        });
+        };
+    return state
+        .replica()
+        .update(location(), buckets.level(), options.timeToLive(), declaring, this::checkSize);
   }
 
   /**
@@ -109,58 +248,31 @@ record WorkerHandleContext(
   }
 
   private CompletionStage<Boolean> deleteNow() {
-    mergeFromMemory();
-    CompletionStage<Boolean> deleted = write(missingStore(), this::deleteAll);
-    var inMemory = new WorkerHandleContext(state, values, key, kind, StateOptions.DEFAULT, level);
-    // The entries in memory must be deleted too, or else the name would still be in use.
-    return options.durable() && inMemory.bucket().kindOf(name(), state.nowMillis()) != 0
-        ? deleted.thenCombine(inMemory.write(Optional.empty(), this::deleteAll), (done, _) -> done)
-        : deleted;
-  }
-
-  private boolean deleteAll(DeltaBuilder builder) {
-    builder.before().forEachOf(key, (each, _) -> builder.remove(each));
-    builder.undeclare(key);
-    return true;
-  }
-
-  private <R> CompletionStage<R> write(
-      Optional<RuntimeFailure> rejection, Function<DeltaBuilder, R> update) {
+    Optional<RuntimeFailure> rejection = missingStore();
     if (rejection.isPresent()) {
       return CompletableFuture.failedStage(rejection.get());
     }
-    try {
-      return state
-          .replica()
-          .update(location(), level, options.timeToLive(), update, this::checkSize);
-    } catch (RuntimeFailure failure) {
-      return CompletableFuture.failedStage(failure);
-    }
+    mergeFromMemory();
+    // The entries that a durable name has in memory would keep it in use.
+    List<NameBuckets> all =
+        options.durable() ? state.bucketsOf(name(), buckets.level()) : List.of(buckets);
+    return state
+        .delete(all, each -> NameDeletion.ofKind(each, key).run(() -> {}))
+        .thenApply(_ -> true);
   }
 
   private void checkSize(Bucket next) {
+    checkMemory(next.memoryBytes() - bucket().memoryBytes());
+    BucketLimit.checkHome(key, next, state.isUpgraded());
+  }
+
+  void checkMemory(long growth) {
     state
         .memory()
-        .refusal(name(), next.memoryBytes() - bucket().memoryBytes())
+        .refusal(name(), growth)
         .ifPresent(full -> {
           throw full;
         });
-    if (next.bytes() > MAX_BUCKET_BYTES) {
-      throw new RuntimeFailure.Invalid(
-          "with this change to [%s], the names that share its bucket would take %d bytes, more than %d; %s"
-              .formatted(name(), next.bytes(), MAX_BUCKET_BYTES, cure(next)));
-    }
-  }
-
-  private static String cure(Bucket full) {
-    return full.largestName()
-        .map(largest ->
-            String.format(
-                Locale.ROOT,
-                "spread the content of [%s], which takes %d of them, over several names, or delete some of it",
-                largest.getKey(),
-                largest.getValue()))
-        .orElse("delete some names");
   }
 
   private Optional<RuntimeFailure> missingStore() {
@@ -182,7 +294,7 @@ record WorkerHandleContext(
 
   private Optional<RuntimeFailure> kindConflict() {
     return state
-        .usageOf(name())
+        .usageOf(name(), location().index())
         .filter(usage -> usage.kind() != key.kind() || usage.durable() != options.durable())
         .map(usage ->
             usage.kind() == key.kind()
@@ -199,9 +311,18 @@ record WorkerHandleContext(
 
   @Override
   public <R> Flow.Publisher<R> changes(Function<Bucket, R> reader) {
+    return publisherOf(() -> reader.apply(bucket()));
+  }
+
+  @Override
+  public <R> Flow.Publisher<R> changesOfParts(Function<Map<Integer, Bucket>, R> reader) {
+    return publisherOf(() -> reader.apply(collection().parts()));
+  }
+
+  private <R> Flow.Publisher<R> publisherOf(Supplier<R> reader) {
     return new LatestPublisher<>(
         listener -> state.replica().listen(location(), listener),
-        () -> reader.apply(bucket()),
+        reader,
         state.replica().opened(name()));
   }
 }

@@ -10,19 +10,24 @@ import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
-import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.VersionGate;
 import io.cusinart.state.replica.Replica;
+import io.cusinart.state.replica.SpreadIndex;
 import io.cusinart.state.replica.StateSettings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The state of a worker, which holds a replica of all of it. Thread-safe. */
@@ -33,10 +38,14 @@ final class WorkerState extends StateContext {
   private final Replica replica;
   private final MemoryLimit memory;
   private final Metrics.Counter updates;
+  private final VersionGate gate;
+  private final List<ReadWriteLock> locks =
+      Stream.<ReadWriteLock>generate(ReentrantReadWriteLock::new).limit(SpreadIndex.PARTS).toList();
 
   WorkerState(Replica replica, KernelServices node, StateSettings settings) {
     super(node, settings);
     this.replica = replica;
+    this.gate = VersionGate.of(node);
     NodeMemory budget = NodeMemory.of(node);
     budget.declareLimit(SERVICE, () -> 0, 1.0 / MemoryLimit.HEAP_DIVISOR);
     this.memory =
@@ -49,6 +58,30 @@ final class WorkerState extends StateContext {
 
   Replica replica() {
     return replica;
+  }
+
+  /** Returns true if all workers support large buckets and spread collections. */
+  boolean isUpgraded() {
+    return gate.isOpen();
+  }
+
+  /** Returns the lock of the collections with this home. It is taken before that of a bucket. */
+  ReadWriteLock lockOf(Replica.Location home) {
+    return locks.get(home.index());
+  }
+
+  static <R> R locked(Lock lock, Supplier<R> work) {
+    lock.lock();
+    try {
+      return work.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  long nowMillis() {
+    return replica.nowMillis();
   }
 
   void countUpdate() {
@@ -67,14 +100,22 @@ final class WorkerState extends StateContext {
 
   private Stream<String> names() {
     var names = new HashSet<String>();
-    replica.forEach((_, bucket) -> bucket.forEach((key, _) -> names.add(key.name())));
-    return names.stream();
+    replica.forEach((_, bucket) -> bucket.forEachName(key -> names.add(key.name())));
+    return names.stream().filter(name -> !SchemaStore.isHidden(name));
   }
 
   @Override
   WorkerHandleContext contextOf(
       ValueCodec values, EntryKey key, StateKind kind, StateOptions options) {
-    return new WorkerHandleContext(this, values, key, kind, options, Consistency.local());
+    var home = new Replica.Location(key.name(), options.durable());
+    return new WorkerHandleContext(
+        this,
+        values,
+        key,
+        kind,
+        options,
+        new NameBuckets(replica, home, Consistency.local()),
+        false);
   }
 
   @Override
@@ -94,9 +135,30 @@ final class WorkerState extends StateContext {
     return replica.whenOpened(
         name,
         () -> {
-          Optional<StateEntry> there = entryNow(name);
-          return deleteAll(name, consistency).thenApply(_ -> there);
+          var found = new AtomicReference<>(entryNow(name));
+          Runnable lookAgain = () -> found.updateAndGet(known -> known.or(() -> entryNow(name)));
+          return delete(
+                  bucketsOf(name, consistency),
+                  each -> NameDeletion.ofAllKinds(each).run(lookAgain))
+              .thenApply(_ -> found.get());
         });
+  }
+
+  /** Runs a deletion for each durability of a name, unless too few workers are available. */
+  CompletionStage<Void> delete(
+      List<NameBuckets> all, Function<NameBuckets, CompletionStage<Void>> deletion) {
+    NameBuckets first = all.getFirst();
+    return first.ifAttainable(() ->
+        locked(
+            lockOf(first.home()).readLock(),
+            () -> NameBuckets.allOf(all.stream().map(deletion).toList())));
+  }
+
+  /** Returns the buckets of a name on disk, if this node has one, and in memory. */
+  List<NameBuckets> bucketsOf(String name, Consistency level) {
+    return (settings().store().isEmpty() ? Stream.of(false) : Stream.of(true, false))
+        .map(durable -> new NameBuckets(replica, new Replica.Location(name, durable), level))
+        .toList();
   }
 
   private Optional<StateEntry> entryNow(String name) {
@@ -138,28 +200,33 @@ final class WorkerState extends StateContext {
    * A name that was created both durable and in memory is durable.
    */
   Optional<Usage> usageOf(String name) {
+    return usageOf(name, new Replica.Location(name, false).index());
+  }
+
+  /** Like {@link #usageOf(String)}, for a caller that knows the index of the name's bucket. */
+  Optional<Usage> usageOf(String name, int home) {
     long now = nowMillis();
-    int onDisk = settings().store().isEmpty() ? 0 : replica.bucketOf(name, true).kindOf(name, now);
-    int kind = onDisk != 0 ? onDisk : replica.bucketOf(name, false).kindOf(name, now);
+    int onDisk =
+        settings().store().isEmpty() ? 0 : kindAt(new Replica.Location(name, true, home), now);
+    int kind = onDisk != 0 ? onDisk : kindAt(new Replica.Location(name, false, home), now);
     return kind == 0 ? Optional.empty() : Optional.of(new Usage(kind, onDisk != 0));
   }
 
-  /** Deletes a name, regardless of its kind: first on disk, then in memory. */
-  CompletionStage<Void> deleteAll(String name, Consistency level) {
-    CompletionStage<Void> onDisk =
-        settings().store().isEmpty()
-            ? CompletableFuture.completedStage(null)
-            : deleteAll(new Replica.Location(name, true), level);
-    return onDisk.thenCompose(_ -> deleteAll(new Replica.Location(name, false), level));
-  }
-
-  private CompletionStage<Void> deleteAll(Replica.Location location, Consistency level) {
-    Function<DeltaBuilder, Boolean> update =
-        builder -> {
-          builder.removeAll(location.name());
-          return true;
-        };
-    return replica.update(location, level, Optional.empty(), update, _ -> {}).thenAccept(_ -> {});
+  /** Elements in other buckets keep a name in use if they have survived its deletion. */
+  private int kindAt(Replica.Location home, long now) {
+    int kind = replica.bucketOf(home).kindOf(home.name(), now);
+    if (kind != 0 || replica.spread().namesAt(home.durable(), home.index()).isEmpty()) {
+      return kind;
+    }
+    var buckets = new NameBuckets(replica, home, Consistency.local());
+    return EntryKey.collectionsNamed(home.name()).stream()
+        .filter(key ->
+            buckets
+                .otherParts(key)
+                .anyMatch(part -> buckets.bucket(part).kindOf(key.name(), now) == key.kind()))
+        .mapToInt(EntryKey::kind)
+        .findFirst()
+        .orElse(0);
   }
 
   MemoryLimit memory() {

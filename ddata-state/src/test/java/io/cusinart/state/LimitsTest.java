@@ -11,8 +11,10 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntFunction;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,17 +81,18 @@ final class LimitsTest {
   }
 
   @Test
-  void setTooLargeForItsBucketIsRejectedAndUnchanged() {
-    var set = state.<String>orSet("many");
-    for (int i = 0; i < 8; i++) {
-      join(set.add(i + "x".repeat(15_000)));
+  void setThatCannotBeSpreadIsRejectedAtItsLimitAndLeavesRoomForOtherNames() {
+    var set = state.<byte[]>orSet("many");
+    IntFunction<byte[]> element = i -> Arrays.copyOf(new byte[] {(byte) i}, 15_000);
+    for (int i = 0; i < 69; i++) {
+      join(set.add(element.apply(i)));
     }
 
-    assertRejected(set.add("y".repeat(15_000))).hasMessageContaining("more than 131072; spread");
-    String other = "photo-1111";
-    assertRejected(state.<String>lwwRegister(other).set("z".repeat(15_000)))
-        .hasMessageContainingAll("[" + other + "]", "spread the content of [many]");
-    assertThat(join(set.get())).hasSize(8);
+    assertRejected(set.add(element.apply(69)))
+        .hasMessageContainingAll("[many]", "more than 1048576", "cannot be hashed");
+    String inSameBucket = "photo-1111";
+    join(state.<String>lwwRegister(inSameBucket).set("z".repeat(15_000)));
+    assertThat(join(set.get())).hasSize(69);
     join(set.delete());
   }
 

@@ -33,12 +33,8 @@ final class IntervalSet {
   }
 
   static boolean contains(long[] ranges, long number) {
-    for (int i = 0; i < ranges.length; i += 2) {
-      if (number <= ranges[i + 1]) {
-        return number >= ranges[i];
-      }
-    }
-    return false;
+    int at = Arrays.binarySearch(ranges, number);
+    return at >= 0 || (-at - 1) % 2 == 1;
   }
 
   /** Returns the union; the first array itself if the second adds nothing. */

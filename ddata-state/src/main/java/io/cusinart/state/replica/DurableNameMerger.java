@@ -5,6 +5,7 @@ import io.cusinart.state.crdt.EntryKey;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * Merges into durable names the values that nodes wrote to them in memory before they learned that
@@ -23,18 +24,41 @@ final class DurableNameMerger {
   private final Replica replica;
   private final Set<EntryKey> planned = ConcurrentHashMap.newKeySet();
 
+  /** The last merge of each bucket, so that not every call copies a large collection again. */
+  private final AtomicReferenceArray<Merged> merged = new AtomicReferenceArray<>(BucketId.COUNT);
+
+  private record Merged(EntryKey name, Bucket memory) {
+    boolean is(EntryKey otherName, Bucket otherMemory) {
+      return name.equals(otherName) && memory.isSameObject(otherMemory);
+    }
+  }
+
   DurableNameMerger(Replica replica) {
     this.replica = replica;
   }
 
   /** Merges the values that a name has in memory. Idempotent. */
   void merge(EntryKey name) {
-    Bucket memory = replica.bucketOf(name.name(), false);
-    if (!memory.containsName(name)) {
+    int home = BucketId.of(name.name(), false).index();
+    merge(name, home);
+    if (replica.spread().namesAt(false, home).contains(name)) {
+      replica.spread().partsOf(name, false, home).forEach(part -> merge(name, part));
+    }
+  }
+
+  private void merge(EntryKey name, int index) {
+    Bucket memory = replica.bucketOf(new Replica.Location(name.name(), false, index));
+    Merged last = merged.get(index);
+    if (!memory.containsName(name) || (last != null && last.is(name, memory))) {
       return;
     }
-    Bucket copy = memory.copyWithNewDots(name);
-    BucketSlot disk = replica.slotOf(name.name(), true);
+    replica
+        .slot(new BucketId(true, index).ordinal())
+        .ifPresent(disk -> store(disk, memory.copyWithNewDots(name)));
+    merged.set(index, new Merged(name, memory));
+  }
+
+  private void store(BucketSlot disk, Bucket copy) {
     Bucket before = disk.bucket();
     if (!disk.join(copy).isSameObject(before)) {
       var _ = replica.propagate(disk, copy);

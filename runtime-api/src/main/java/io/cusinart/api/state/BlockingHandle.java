@@ -25,6 +25,7 @@ public class BlockingHandle<V> {
 
   /**
    * Replaces the value by the result of a function and returns it, see {@link Replicated#update}.
+   * The function receives the value that {@link #get} would return, at any consistency.
    */
   public V update(UnaryOperator<V> change) {
     return Stages.join(handle.update(change));

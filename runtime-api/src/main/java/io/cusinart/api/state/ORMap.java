@@ -26,6 +26,11 @@ public interface ORMap<K, V> extends Replicated<Map<K, V>> {
   /** Returns the value of a key; empty if there is none. */
   CompletionStage<Optional<V>> get(K key);
 
+  /** Returns the number of entries. Unlike {@link #get()}, it does not copy them. */
+  default CompletionStage<Integer> size() {
+    return get().thenApply(Map::size);
+  }
+
   @Override
   default Blocking<K, V> blocking() {
     return new Blocking<>(this);
@@ -54,6 +59,11 @@ public interface ORMap<K, V> extends Replicated<Map<K, V>> {
     /** Returns the value of a key; empty if there is none. */
     public Optional<V> get(K key) {
       return Stages.join(handle.get(key));
+    }
+
+    /** Returns the number of entries. */
+    public int size() {
+      return Stages.join(handle.size());
     }
   }
 }

@@ -24,6 +24,11 @@ public interface ORSet<E> extends Replicated<Set<E>> {
   /** Returns whether the set contains an element. */
   CompletionStage<Boolean> contains(E element);
 
+  /** Returns the number of elements. Unlike {@link #get()}, it does not copy them. */
+  default CompletionStage<Integer> size() {
+    return get().thenApply(Set::size);
+  }
+
   @Override
   default Blocking<E> blocking() {
     return new Blocking<>(this);
@@ -52,6 +57,11 @@ public interface ORSet<E> extends Replicated<Set<E>> {
     /** Returns whether the set contains an element. */
     public boolean contains(E element) {
       return Stages.join(handle.contains(element));
+    }
+
+    /** Returns the number of elements. */
+    public int size() {
+      return Stages.join(handle.size());
     }
   }
 }

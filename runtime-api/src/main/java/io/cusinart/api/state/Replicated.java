@@ -31,7 +31,11 @@ public interface Replicated<V> {
 
   /**
    * Replaces the value by the result of a function. Only the difference is written, so that it
-   * merges with concurrent changes.
+   * merges with concurrent changes. Other nodes may see a change to several elements of a large set
+   * or map in steps.
+   *
+   * <p>On a worker, this method does not ask other nodes first. To act on the value that a
+   * consistency above {@code local} has seen, call it after {@link #get}, or use {@link #blocking}.
    *
    * @param change receives the value as known to this node. Called once, on the caller's thread,
    *     before this method returns; other changes of this node to the same data wait for it. If it
@@ -49,8 +53,9 @@ public interface Replicated<V> {
   Flow.Publisher<V> changes();
 
   /**
-   * Deletes the value and its name. Concurrent changes of other nodes survive; deleted content
-   * never returns. A name that was only emptied keeps its kind and durability.
+   * Deletes the value that {@link #get} would return, and its name. Concurrent changes of other
+   * nodes survive; deleted content never returns. A name that was only emptied keeps its kind and
+   * durability.
    */
   CompletionStage<Void> delete();
 

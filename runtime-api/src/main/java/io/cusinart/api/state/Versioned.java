@@ -25,7 +25,8 @@ public interface Versioned<T> extends Replicated<Optional<T>> {
 
   /**
    * Replaces the value that {@link #get} returns. Other versions that the resolver keeps are not
-   * affected.
+   * affected. A write that has arrived since the caller's last read is replaced too, so use {@link
+   * #update} to build on the current value.
    */
   CompletionStage<Void> set(T value);
 

@@ -1,0 +1,102 @@
+package io.cusinart.state;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.state.crdt.ElementTag;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.EntryRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The size of a set or map, as far as a worker can tell without decoding its elements. Immutable.
+ *
+ * @param distinct the number of elements that equal no other
+ * @param undecided the remaining elements, some of which may be equal
+ */
+record ElementCount(int distinct, List<EncodedValue> undecided) {
+
+  /** Counts the live elements of a collection in its home bucket and in the others. */
+  static ElementCount of(EntryRange home, List<EntryRange> others, long nowMillis) {
+    var atHome = new HashMap<EncodedValue, Long>();
+    home.forEachLive(nowMillis, atHome::put);
+    Consumer<ObjLongConsumer<EncodedValue>> forEach =
+        each -> {
+          atHome.forEach(each::accept);
+          for (EntryRange range : others) {
+            range.forEachLive(
+                nowMillis,
+                (element, tag) -> {
+                  if (!atHome.containsKey(element)) {
+                    each.accept(element, tag);
+                  }
+                });
+          }
+        };
+    var census = new Census();
+    forEach.accept((_, tag) -> census.add(tag));
+    Set<Integer> shared = census.sharedHashes();
+    // Without a tag, or with that of an edited class, equal elements may have different hashes.
+    boolean mixed = census.hasMixedTags();
+    var undecided = new ArrayList<EncodedValue>();
+    if (mixed || !shared.isEmpty()) {
+      forEach.accept((element, tag) -> {
+        if (!ElementTag.hasOneEncoding(tag)
+            && (shared.contains(ElementTag.hashOf(tag))
+                || (mixed && atHome.containsKey(element)))) {
+          undecided.add(element);
+        }
+      });
+    }
+    return new ElementCount(census.count - undecided.size(), undecided);
+  }
+
+  /** Returns the size. An element that cannot be read counts as one. */
+  int size(ValueCodec values) {
+    var elements = new HashSet<>();
+    for (EncodedValue each : undecided) {
+      try {
+        elements.add(values.decode(each));
+      } catch (RuntimeFailure.Invalid _) {
+        elements.add(each);
+      }
+    }
+    return distinct + elements.size();
+  }
+
+  /** Collects the tags of all elements. */
+  private static final class Census {
+    private final IntStream.Builder hashes = IntStream.builder();
+    private final Set<Integer> shapes = new HashSet<>();
+    private int count;
+
+    void add(long tag) {
+      count++;
+      if (!ElementTag.hasOneEncoding(tag)) {
+        hashes.add(ElementTag.hashOf(tag));
+        shapes.add((int) tag);
+      }
+    }
+
+    Set<Integer> sharedHashes() {
+      int[] sorted = hashes.build().sorted().toArray();
+      return IntStream.range(1, sorted.length)
+          .filter(i -> sorted[i] == sorted[i - 1])
+          .mapToObj(i -> sorted[i])
+          .collect(Collectors.toSet());
+    }
+
+    boolean hasMixedTags() {
+      return shapes.stream()
+          .anyMatch(one ->
+              one == ElementTag.NONE
+                  || shapes.stream().anyMatch(other -> ElementTag.isEdited(one, other)));
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package io.cusinart.state;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.state.Consistency;
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.Dot;
+import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.replica.Replica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * The buckets that hold one name on a worker, either in memory or on disk, as calls of one
+ * consistency use them. A <i>part</i> is the index of such a bucket. Immutable.
+ */
+record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
+
+  /** Removes those of some writes in a bucket whose dots match. */
+  interface Remover {
+    void remove(DeltaBuilder builder, Predicate<Dot> which);
+  }
+
+  boolean isLocal() {
+    return level instanceof Consistency.Local;
+  }
+
+  Replica.Location locationOf(int part) {
+    return new Replica.Location(home.name(), home.durable(), part);
+  }
+
+  Bucket bucket(int part) {
+    return replica.bucketOf(locationOf(part));
+  }
+
+  /** Returns the current version of some buckets, in ascending order. */
+  Map<Integer, Bucket> snapshot(IntStream parts) {
+    var buckets = new TreeMap<Integer, Bucket>();
+    parts.forEach(part -> buckets.put(part, bucket(part)));
+    return buckets;
+  }
+
+  boolean isSpread(EntryKey name) {
+    return replica.spread().namesAt(home.durable(), home.index()).contains(name);
+  }
+
+  /** Returns the parts of a collection other than its home. */
+  IntStream otherParts(EntryKey name) {
+    return replica.spread().partsOf(name, home.durable(), home.index());
+  }
+
+  /**
+   * Returns true if this worker, or one from which it has fetched the home, may have other parts.
+   */
+  boolean mayBeSpread() {
+    return !replica.spread().namesAt(home.durable(), home.index()).isEmpty()
+        || replica.spread().wasReported(home.durable(), home.index());
+  }
+
+  CompletionStage<Void> fetchHome() {
+    return replica.fetch(home, level);
+  }
+
+  /** Fetches the home, and another part if the name may be spread. */
+  CompletionStage<Void> fetchWith(int part) {
+    return fetchWith(() -> replica.fetch(locationOf(part), level));
+  }
+
+  /** Fetches the home, and all other buckets if the name may be spread. */
+  CompletionStage<Void> fetchAll() {
+    return fetchWith(() -> replica.fetchAll(home.durable(), level));
+  }
+
+  private CompletionStage<Void> fetchWith(Supplier<CompletionStage<Void>> rest) {
+    return mayBeSpread()
+        ? allOf(List.of(fetchHome(), rest.get()))
+        : fetchHome()
+            .thenCompose(_ -> mayBeSpread() ? rest.get() : CompletableFuture.completedStage(null));
+  }
+
+  /**
+   * Makes a write unless too few workers are available. A failure that it throws fails the stage.
+   */
+  <R> CompletionStage<R> ifAttainable(Supplier<CompletionStage<R>> write) {
+    Optional<RuntimeException> rejection = replica.rejection(level);
+    return rejection.isPresent()
+        ? CompletableFuture.failedStage(rejection.get())
+        : Handle.staged(write);
+  }
+
+  /**
+   * Changes several buckets, for a call that has passed all checks. If the consistency becomes
+   * unattainable meanwhile, the changes are still made on this node.
+   */
+  CompletionStage<Void> write(
+      Map<Integer, Consumer<DeltaBuilder>> edits, Optional<Duration> timeToLive) {
+    var written = new ArrayList<CompletionStage<?>>();
+    edits.forEach((part, edit) -> written.add(write(locationOf(part), edit, timeToLive)));
+    return allOf(written);
+  }
+
+  private CompletionStage<?> write(
+      Replica.Location part, Consumer<DeltaBuilder> edit, Optional<Duration> timeToLive) {
+    var made = new AtomicBoolean();
+    Function<DeltaBuilder, Boolean> update =
+        Handle.withoutResult(edit.andThen(_ -> made.set(true)));
+    try {
+      CompletionStage<Boolean> stage = replica.update(part, level, timeToLive, update, _ -> {});
+      if (made.get()) {
+        return stage;
+      }
+      var _ = replica.update(part, Consistency.local(), timeToLive, update, _ -> {});
+      return indeterminateIfFailed(stage);
+    } catch (RuntimeFailure.Unavailable _) {
+      return CompletableFuture.failedStage(
+          new RuntimeFailure.Indeterminate(
+              "this node was closed during a change to [%s]; read it back before you repeat it"
+                  .formatted(home.name())));
+    }
+  }
+
+  /**
+   * Removes writes in two steps: at once those that this node has, and above the local consistency
+   * also those that a fetch brings. Writes that this node makes in between stay, so that calls take
+   * effect in their order.
+   *
+   * @param parts the buckets that may have such writes
+   * @param unconfirmed selects the parts that the second step writes even if it removes nothing
+   */
+  CompletionStage<Void> remove(
+      IntStream parts,
+      Supplier<CompletionStage<Void>> firstStep,
+      Supplier<CompletionStage<Void>> fetch,
+      Remover remover,
+      IntPredicate unconfirmed) {
+    if (isLocal()) {
+      return firstStep.get();
+    }
+    Map<Integer, Bucket> before = snapshot(parts);
+    return allOf(
+        List.of(firstStep.get(), removeFetched(before, fetch.get(), remover, unconfirmed)));
+  }
+
+  private CompletionStage<Void> removeFetched(
+      Map<Integer, Bucket> before,
+      CompletionStage<?> fetched,
+      Remover remover,
+      IntPredicate unconfirmed) {
+    return indeterminateIfFailed(fetched)
+        .thenCompose(_ -> {
+          var edits = new TreeMap<Integer, Consumer<DeltaBuilder>>();
+          before.forEach((part, earlier) -> {
+            Bucket now = bucket(part);
+            if (unconfirmed.test(part) || (!now.isSameObject(earlier) && changes(now, remover))) {
+              edits.put(
+                  part,
+                  builder ->
+                      remover.remove(
+                          builder, dot -> !builder.isOwn(dot) || earlier.context().contains(dot)));
+            }
+          });
+          return write(edits, Optional.empty());
+        });
+  }
+
+  private static boolean changes(Bucket bucket, Remover remover) {
+    var trial = new DeltaBuilder(bucket, new DeltaBuilder.Author(DeltaBuilder.CLIENT, 0, "", 0, 0));
+    remover.remove(trial, _ -> true);
+    return !bucket.join(trial.delta()).isSameObject(bucket);
+  }
+
+  private <R> CompletionStage<R> indeterminateIfFailed(CompletionStage<R> stage) {
+    return stage.exceptionallyCompose(_ ->
+        CompletableFuture.failedStage(
+            new RuntimeFailure.Indeterminate(
+                "the change to [%s] was made on this node and will reach the others, but too few of them have replied (%s); read it back before you repeat it"
+                    .formatted(home.name(), level))));
+  }
+
+  static CompletionStage<Void> allOf(List<? extends CompletionStage<?>> stages) {
+    return CompletableFuture.allOf(
+        stages.stream()
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+}

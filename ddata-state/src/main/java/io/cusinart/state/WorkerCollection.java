@@ -1,0 +1,211 @@
+package io.cusinart.state;
+
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.replica.Replica;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * The calls to a set or map on a worker. Its entries are in the bucket of its name, its
+ * <i>home</i>, until they fill {@link BucketLimit#HOME_BYTES}. It is then <i>spread</i>: each new
+ * element goes to the bucket of its hash. Immutable.
+ *
+ * <p>Writes of single elements share the {@linkplain WorkerState#lockOf lock of the collection},
+ * and an update holds it exclusively. No call waits for a bucket while it holds another.
+ */
+record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryKey name) {
+
+  /**
+   * A mark outlasts the elements by this share of their time to live, so that few puts renew it.
+   */
+  private static final int MARK_SLACK_DIVISOR = 8;
+
+  private int home() {
+    return buckets.home().index();
+  }
+
+  private WorkerState state() {
+    return context.state();
+  }
+
+  private ReadWriteLock lock() {
+    return state().lockOf(buckets.home());
+  }
+
+  Map<Integer, Bucket> parts() {
+    return buckets.snapshot(IntStream.concat(IntStream.of(home()), buckets.otherParts(name)));
+  }
+
+  /** Returns the bucket other than the home that may hold an element, or else the home. */
+  private int partOf(ElementKey key) {
+    return buckets.isSpread(name) ? ElementPlacement.partOf(home(), key) : home();
+  }
+
+  CompletionStage<Void> fetch(ElementKey key) {
+    return buckets.fetchWith(ElementPlacement.partOf(home(), key));
+  }
+
+  List<ElementEntry> find(ElementKey key) {
+    int part = partOf(key);
+    Bucket atHome = buckets.bucket(home());
+    return key.entriesIn(
+        name,
+        part == home() ? List.of(atHome) : List.of(atHome, buckets.bucket(part)),
+        state().nowMillis());
+  }
+
+  ElementCount count() {
+    return ElementCount.of(
+        buckets.bucket(home()).rangeOf(name),
+        buckets.otherParts(name).mapToObj(part -> buckets.bucket(part).rangeOf(name)).toList(),
+        state().nowMillis());
+  }
+
+  /** Runs a put or remove unless it would have to wait for a lock. Returns true if it was run. */
+  boolean tryNow(ElementKey key, Runnable work) {
+    Lock shared = lock().readLock();
+    if (!shared.tryLock()) {
+      return false;
+    }
+    try {
+      var ran = new AtomicBoolean();
+      Replica.Location other = buckets.locationOf(ElementPlacement.partOf(home(), key));
+      return context.tryNow(() -> ran.set(buckets.replica().tryNow(other, work))) && ran.get();
+    } finally {
+      shared.unlock();
+    }
+  }
+
+  CompletionStage<Void> put(ElementKey key, EncodedValue value) {
+    return WorkerState.locked(
+        lock().readLock(),
+        () ->
+            usesTags()
+                ? write(placement -> placement.put(key, value))
+                : context.changeHome(builder -> key.put(name, builder, value)));
+  }
+
+  <R> CompletionStage<R> update(Function<Map<Integer, Bucket>, ElementChanges<R>> update) {
+    return WorkerState.locked(
+        lock().writeLock(),
+        () -> {
+          ElementChanges<R> changes = update.apply(parts());
+          R result = changes.result();
+          return (usesTags()
+                  ? write(placement -> place(changes, placement))
+                  : context.changeHome(builder -> changes.applyTo(name, builder)))
+              .thenApply(_ -> result);
+        });
+  }
+
+  private static void place(ElementChanges<?> changes, ElementPlacement placement) {
+    changes.removals().forEach(placement::remove);
+    for (ElementChanges.Put each : changes.puts()) {
+      placement.put(new ElementKey(each.element(), each.tag(), _ -> false), each.value());
+    }
+  }
+
+  CompletionStage<Void> remove(ElementKey key) {
+    NameBuckets.Remover remover = (builder, which) -> key.remove(name, builder, which);
+    return WorkerState.locked(
+        lock().readLock(),
+        () ->
+            buckets.remove(
+                IntStream.of(home(), ElementPlacement.partOf(home(), key)),
+                () -> removeKnown(key, remover),
+                () -> fetch(key),
+                remover,
+                _ -> false));
+  }
+
+  private CompletionStage<Void> removeKnown(ElementKey key, NameBuckets.Remover remover) {
+    boolean absent = find(key).isEmpty();
+    Consumer<DeltaBuilder> removal = builder -> remover.remove(builder, _ -> true);
+    if (!buckets.isSpread(name)) {
+      return context.changeHome(removal);
+    }
+    var edits = new LinkedHashMap<Integer, Consumer<DeltaBuilder>>();
+    for (int part : List.of(home(), partOf(key))) {
+      // An earlier call may have removed the element here without reaching its consistency.
+      if (absent || !key.equalKeys(name, buckets.bucket(part), _ -> {}).isEmpty()) {
+        edits.put(part, removal);
+      }
+    }
+    return writeSpread(edits);
+  }
+
+  /** Tags take room that a collection may need while buckets are limited by the size of a frame. */
+  private boolean usesTags() {
+    return state().isUpgraded() || buckets.isSpread(name);
+  }
+
+  private CompletionStage<Void> write(Consumer<ElementPlacement> changes) {
+    boolean spread = buckets.isSpread(name);
+    ElementPlacement placement = placement(changes, spread);
+    if (!spread && !placement.fitsAtHome()) {
+      placement = placement(changes, true);
+      spread = !placement.parts().keySet().equals(Set.of(home()));
+    }
+    if (!spread) {
+      return context.changeHome(placement.part(home())::applyTo);
+    }
+    checkSize(placement);
+    var edits = new LinkedHashMap<Integer, Consumer<DeltaBuilder>>();
+    placement.parts().forEach((index, part) -> edits.put(index, part::applyTo));
+    if (edits.isEmpty()) {
+      // An earlier update may have made the change here without reaching its consistency.
+      parts().keySet().forEach(part -> edits.put(part, _ -> {}));
+    }
+    return writeSpread(edits);
+  }
+
+  private ElementPlacement placement(Consumer<ElementPlacement> changes, boolean spread) {
+    var placement = new ElementPlacement(name, home(), buckets::bucket, spread);
+    changes.accept(placement);
+    return placement;
+  }
+
+  /** Checks all buckets before any is changed, since a refused call must change nothing. */
+  private void checkSize(ElementPlacement placement) {
+    long growth = 0;
+    for (Map.Entry<Integer, ElementPlacement.Part> each : placement.parts().entrySet()) {
+      ElementPlacement.Part part = each.getValue();
+      growth += part.memoryBytes();
+      if (part.bytes() > 0) {
+        BucketLimit.checkLarge(
+            name, buckets.bucket(each.getKey()).bytes() + part.bytes(), part.isHashed());
+      }
+    }
+    if (growth > 0) {
+      context.checkMemory(growth);
+    }
+  }
+
+  private CompletionStage<Void> writeSpread(Map<Integer, Consumer<DeltaBuilder>> edits) {
+    Optional<Duration> timeToLive = context.options().timeToLive();
+    long lifetime = timeToLive.map(Duration::toMillis).orElse(0L);
+    long expires = timeToLive.isEmpty() ? 0 : buckets.replica().nowMillis() + lifetime;
+    if (!buckets.bucket(home()).isMarkedAsSpread(name, expires)) {
+      edits.merge(
+          home(),
+          builder -> builder.declare(name.spreadMark(), expires + lifetime / MARK_SLACK_DIVISOR),
+          Consumer::andThen);
+    }
+    state().countUpdate();
+    return buckets.write(edits, timeToLive);
+  }
+}

@@ -1,0 +1,193 @@
+package io.cusinart.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.api.state.ORSet;
+import io.cusinart.api.state.StateEntry;
+import io.cusinart.api.state.StateKind;
+import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.core.TestSeed;
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.EncodedValue;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests sets and maps that outgrow the bucket of their name. */
+@Tag("cluster")
+@Timeout(120)
+final class LargeCollectionTest {
+
+  private static final int MANY = 6_000;
+
+  @AutoClose private static final LocalCluster HOST = Cusinart.local(1);
+
+  record Page(int id) {}
+
+  private final SimulatedWorkers workers;
+  private final ORSet.Blocking<Page> pages;
+
+  LargeCollectionTest(@TempDir Path folder) {
+    workers = new SimulatedWorkers(HOST.nodes().getFirst(), folder, new Random(TestSeed.get()));
+    pages = pagesAt(0);
+  }
+
+  private ORSet.Blocking<Page> pagesAt(int node) {
+    return workers.at(node).<Page>orSet("pages").blocking();
+  }
+
+  private WorkerHandleContext context() {
+    return workers.contextOf(0, "pages", StateKind.OR_SET, StateOptions.DEFAULT);
+  }
+
+  private void fill() {
+    IntStream.range(0, MANY).mapToObj(Page::new).forEach(pages::add);
+  }
+
+  @Test
+  void earlierClientReadsAllThatFittedIntoABucketAndNeverAPart() {
+    ValueCodec values = context().values();
+    var earlier = new DeltaBuilder(Bucket.EMPTY, new DeltaBuilder.Author(1, 0, "n", 1, 0));
+    earlier.put(context().key().withField(values.encode(new Page(0))), EncodedValue.EMPTY);
+    int fitted = BucketLimit.FRAME_BYTES / (earlier.delta().bytes() - "pages".length());
+    IntStream.range(0, fitted).mapToObj(Page::new).forEach(pages::add);
+    assertThat(Stages.join(context().read(Bucket::size))).isEqualTo(fitted);
+
+    fill();
+
+    assertThatThrownBy(() -> Stages.join(context().read(Bucket::size)))
+        .isInstanceOf(RuntimeFailure.Invalid.class)
+        .hasMessageContaining("upgrade the client");
+  }
+
+  @Test
+  void workerWithoutTheClassesComparesNoOtherElement() {
+    fill();
+    ElementKey absent = ElementKey.of(context().values(), new Page(-1));
+
+    assertThat(
+            Stages.join(context().find(new ElementKey(absent.encoded(), absent.tag(), _ -> true))))
+        .isEmpty();
+    assertThat(Stages.join(context().count())).isEqualTo(new ElementCount(MANY, List.of()));
+  }
+
+  @Test
+  void elementThatSurvivesADeletionKeepsItsNameInUse() {
+    fill();
+    workers.replicas.converge();
+
+    pages.delete();
+    pagesAt(1).add(new Page(-1));
+    workers.replicas.converge();
+
+    assertThat(pages.get()).containsExactly(new Page(-1));
+    assertThat(workers.at(0).entries()).extracting(StateEntry::name).containsExactly("pages");
+    pages.delete();
+    workers.replicas.get(0).forEach((_, bucket) -> assertThat(bucket.size()).isZero());
+    assertThat(context().isSpread()).isFalse();
+  }
+
+  @Test
+  void valueThatOutgrowsItsHomeWinsWithinTheSameMillisecond() {
+    var map = workers.at(0).<Integer, String>orMap("map").blocking();
+    String large = "x".repeat(15_000);
+    for (String value : List.of("", large, "small")) {
+      IntStream.range(0, 100).forEach(key -> map.put(key, value));
+
+      assertThat(map.size()).isEqualTo(100);
+      assertThat(map.get().values().stream().map(String::length)).containsOnly(value.length());
+    }
+  }
+
+  @Test
+  void refusedUpdateChangesNoBucket() {
+    fill();
+    var tooMuch = new HashSet<Object>(Set.of(new Page(-1)));
+    IntStream.range(0, 100).forEach(i -> tooMuch.add(new byte[15_000 + i]));
+
+    assertThatThrownBy(() -> workers.at(0).orSet("pages").blocking().update(_ -> tooMuch))
+        .isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThat(pages.size()).isEqualTo(MANY);
+  }
+
+  @Test
+  void updatesOfOneNodeExcludeEachOther() {
+    fill();
+    Runnable addNext =
+        () ->
+            pages.update(before -> {
+              var after = new HashSet<>(before);
+              after.add(new Page(before.size()));
+              return after;
+            });
+
+    Stream.generate(() -> CompletableFuture.runAsync(addNext, Thread.ofPlatform()::start))
+        .limit(8)
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(pages.size()).isEqualTo(MANY + 8);
+  }
+
+  @Test
+  void subscriberSeesARemovalOutsideTheHome() {
+    fill();
+    workers.replicas.converge();
+    var size = new AtomicLong();
+    workers.at(1).orSet("pages").changes().subscribe(new SizeSubscriber(size));
+    await().until(() -> size.get() == MANY);
+
+    pages.remove(new Page(MANY - 1));
+    workers.replicas.converge();
+
+    await().until(() -> size.get() == MANY - 1);
+  }
+
+  @Test
+  void durableNameGetsAllThatAnotherNodeWroteInMemory() {
+    fill();
+    var durable = workers.at(1).with(StateOptions.DEFAULT.onDisk()).<Page>orSet("pages").blocking();
+    durable.add(new Page(-1));
+
+    workers.replicas.converge();
+
+    assertThat(durable.size()).isEqualTo(MANY + 1);
+  }
+
+  private record SizeSubscriber(AtomicLong size) implements Flow.Subscriber<Set<Object>> {
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      subscription.request(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void onNext(Set<Object> elements) {
+      size.set(elements.size());
+    }
+
+    @Override
+    public void onError(Throwable failure) {}
+
+    @Override
+    public void onComplete() {}
+  }
+}

@@ -1,0 +1,138 @@
+package io.cusinart.state;
+
+import static io.cusinart.state.SimulatedWorkers.MAJORITY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.api.state.StateEntry;
+import io.cusinart.api.state.StateKind;
+import io.cusinart.api.state.StateManager;
+import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.LocalCluster;
+import io.cusinart.core.TestSeed;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests calls at a majority on the one worker that has missed the earlier writes. */
+@Tag("cluster")
+@Timeout(120)
+final class StaleWorkerTest {
+
+  private static final int STALE = 2;
+
+  @AutoClose private static final LocalCluster HOST = Cusinart.local(1);
+
+  private final SimulatedWorkers workers;
+  private final StateManager stale;
+
+  StaleWorkerTest(@TempDir Path folder) {
+    workers = new SimulatedWorkers(HOST.nodes().getFirst(), folder, new Random(TestSeed.get()));
+    stale = workers.at(STALE);
+  }
+
+  private void missed(Consumer<StateManager> writes) {
+    workers.replicas.isolate(STALE);
+    writes.accept(workers.at(0));
+    workers.replicas.isolate(-1);
+  }
+
+  @Test
+  void removalTakesEffectAtOnceAndSparesLaterWritesOfItsNode() {
+    missed(state -> {
+      state.orSet("set").at(MAJORITY).blocking().update(_ -> Set.of("again", "missed"));
+      state.pnCounter("count").at(MAJORITY).blocking().increment(100);
+    });
+    var set = stale.orSet("set").at(MAJORITY);
+    set.blocking().add("known");
+
+    workers.replicas.withDelayedFetches(() -> {
+      List.of("again", "missed", "known").forEach(set::remove);
+      set.add("again");
+      stale.delete("count", MAJORITY);
+      stale.pnCounter("count").at(MAJORITY).increment(5);
+      assertThat(stale.orSet("set").blocking().get()).containsExactly("again");
+    });
+
+    assertThat(workers.at(0).orSet("set").at(MAJORITY).blocking().get()).containsExactly("again");
+    assertThat(workers.at(0).pnCounter("count").at(MAJORITY).blocking().get()).isEqualTo(5);
+  }
+
+  @Test
+  void removalWhoseFetchFailsIsIndeterminate() {
+    var removed = new ArrayList<CompletionStage<Void>>();
+    workers.replicas.withDelayedFetches(() -> {
+      removed.add(stale.orSet("set").at(MAJORITY).remove("x"));
+      workers.replicas.isolate(STALE);
+    });
+
+    assertThatThrownBy(() -> Stages.join(removed.getFirst()))
+        .isInstanceOf(RuntimeFailure.Indeterminate.class);
+  }
+
+  @Test
+  void onlyABlockingUpdateReadsFirst() {
+    missed(state -> state.pnCounter("apples").at(MAJORITY).blocking().increment(100));
+    var apples = stale.pnCounter("apples").at(MAJORITY);
+    var seen = new ArrayList<Long>();
+    Thread caller = Thread.currentThread();
+    UnaryOperator<Long> takeOne =
+        count -> {
+          assertThat(Thread.currentThread()).isSameAs(caller);
+          seen.add(count);
+          return count - 1;
+        };
+
+    apples.update(takeOne);
+    apples.blocking().update(takeOne);
+
+    assertThat(seen).containsExactly(0L, 99L);
+  }
+
+  @Test
+  void deletionReportsANameThatOnlyOthersHad() {
+    missed(state -> state.flag("open").at(MAJORITY).blocking().enable());
+
+    assertThat(Stages.join(stale.delete("open", MAJORITY)).map(StateEntry::kind))
+        .contains(StateKind.FLAG);
+  }
+
+  @Test
+  void nameThatOthersDeletedTakesAnotherKindAndDurability() {
+    stale.pnCounter("name").at(MAJORITY).blocking().increment(1);
+    missed(state -> Stages.join(state.delete("name", MAJORITY)));
+    var flag = stale.with(StateOptions.DEFAULT.onDisk()).flag("name").at(MAJORITY).blocking();
+
+    flag.enable();
+
+    assertThat(flag.get()).isTrue();
+  }
+
+  @Test
+  void elementIsFoundAlthoughTheMarkOfItsCollectionHasReachedNoOtherWorker() {
+    missed(state -> {
+      state
+          .orSet("set")
+          .blocking()
+          .update(_ -> Set.copyOf(IntStream.range(0, 6_000).boxed().toList()));
+      state.orSet("set").at(MAJORITY).blocking().add("safe");
+    });
+    workers.replicas.isolate(0);
+
+    assertThat(stale.orSet("set").at(MAJORITY).blocking().get()).contains("safe");
+  }
+}
