@@ -24,13 +24,17 @@ final class Following {
     this.nodes = nodes;
   }
 
-  /** Follows another worker if the present one is not heard, or suspects more than another. */
+  /**
+   * Follows another worker if the present one is late, or suspects more than another. Only the
+   * views of the others can tell that the cluster suspects a late worker.
+   */
   void choose(List<Grantor> workers) {
     Optional<Grantor> best =
         workers.stream()
             .filter(Grantor::isHeard)
             .min(
-                Comparator.comparingInt(Grantor::suspectedWorkers)
+                Comparator.comparing(Grantor::isLate)
+                    .thenComparingInt(Grantor::suspectedWorkers)
                     .thenComparing(each -> each.grantedStream().filter(this::follows).isEmpty()));
     best.flatMap(Grantor::grantedStream).filter(each -> !follows(each)).ifPresent(this::follow);
   }

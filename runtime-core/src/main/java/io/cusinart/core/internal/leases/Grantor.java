@@ -84,6 +84,11 @@ final class Grantor {
     return listsClient ? clock.hasPassed(LeaseTimes.SUSPECT_AFTER, heardNanos) : unreachable;
   }
 
+  /** Returns whether the reply to a renewal is overdue. */
+  boolean isLate() {
+    return clock.hasPassed(LeaseTimes.LATE_AFTER, heardNanos);
+  }
+
   /** Returns whether a lease stream is open and answers. */
   boolean isHeard() {
     return granted && !isSilent();

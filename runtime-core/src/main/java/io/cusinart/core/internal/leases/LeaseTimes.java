@@ -7,6 +7,9 @@ final class LeaseTimes {
   /** The interval of a client's renewals. It equals that of the pings which they replace. */
   static final Duration RENEW_INTERVAL = Duration.ofSeconds(2);
 
+  /** The silence after which a client prefers the views of another worker. */
+  static final Duration LATE_AFTER = RENEW_INTERVAL.plusMillis(750);
+
   /** The silence after which each side suspects the other. */
   static final Duration SUSPECT_AFTER = Duration.ofSeconds(5);
 

@@ -16,6 +16,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule of the leases in a simulated cluster of three workers, with one fault at a time. */
 class LeaseRulesTest {
@@ -289,6 +291,22 @@ class LeaseRulesTest {
     second.nodes.suspect(first.info.incarnation(), Suspicion.UNREACHABLE);
     third.nodes.suspect(first.info.incarnation(), Suspicion.UNREACHABLE);
     cluster.runFor(3);
+
+    assertThat(client.nodes.suspectedFor(Set.of(Suspicion.UNREACHABLE)))
+        .containsExactly(first.info.incarnation());
+  }
+
+  @ParameterizedTest
+  @ValueSource(doubles = {0, 0.5, 1, 1.5})
+  void clientLearnsFromAnotherWorkerThatTheFollowedOneIsSilent(double secondsBefore) {
+    LeaseSimulation.Client client = connect(false);
+    cluster.runFor(secondsBefore);
+
+    hosts.cut(client.host, first.host);
+    cluster.runFor(2);
+    second.nodes.suspect(first.info.incarnation(), Suspicion.UNREACHABLE);
+    third.nodes.suspect(first.info.incarnation(), Suspicion.UNREACHABLE);
+    cluster.runFor(1.2);
 
     assertThat(client.nodes.suspectedFor(Set.of(Suspicion.UNREACHABLE)))
         .containsExactly(first.info.incarnation());
