@@ -22,7 +22,8 @@ final class NodeTable {
 
   private static final List<String> HEADER =
       List.of(
-          "NODE", "ADDRESS", "STATE", "CPU", "HEAP", "QUEUED", "RUNNING", "DONE", "VERSION", "");
+          "NODE", "ADDRESS", "STATE", "CPU", "HEAP", "QUEUED", "RUNNING", "DONE", "FAILED",
+          "VERSION", "");
   private static final int TEXT_COLUMNS = 3;
   private static final int NOTES_COLUMN = HEADER.size() - 1;
 
@@ -37,8 +38,10 @@ final class NodeTable {
   private final List<NodeLine> nodes;
   private final String leader;
   private final String self;
+  private final FailureList failures;
 
-  NodeTable(Status status) {
+  NodeTable(Status status, FailureList failures) {
+    this.failures = failures;
     this.nodes =
         status.nodes().stream()
             .sorted(
@@ -88,6 +91,7 @@ final class NodeTable {
         load == null ? "-" : Integer.toString(load.queued()),
         load == null ? "-" : Integer.toString(load.running()),
         load == null ? "-" : Long.toString(load.completed()),
+        load == null ? "-" : failures.failedOn(line.node().id()).map(String::valueOf).orElse("-"),
         versionOf(line),
         notes);
   }

@@ -38,10 +38,12 @@ public final class StatusCommand implements Callable<Integer> {
       Status status = client.status();
       MemoryList memory = MemoryList.collect(client);
       SharedResultList results = SharedResultList.collect(client);
+      FailureList failures = FailureList.collect(client);
       if (json) {
-        out.println(StatusJson.of(status, shardsOf(client, status).all(), memory, results));
+        out.println(
+            StatusJson.of(status, shardsOf(client, status).all(), memory, results, failures));
       } else {
-        print(status, out);
+        print(status, failures, out);
         memory.summary().forEach(out::println);
         results.summary().forEach(out::println);
         shardsOf(client, status).summary().forEach(out::println);
@@ -63,8 +65,12 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   public static void print(Status status, PrintWriter out) {
+    print(status, FailureList.UNKNOWN, out);
+  }
+
+  private static void print(Status status, FailureList failures, PrintWriter out) {
     out.printf("cluster %s, seen from %s: %s%n", status.cluster(), status.self(), workers(status));
-    var table = new NodeTable(status);
+    var table = new NodeTable(status, failures);
     table.rows().forEach(out::println);
     if (status.nodes().isEmpty()) {
       out.printf(

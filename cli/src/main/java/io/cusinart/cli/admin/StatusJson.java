@@ -81,12 +81,17 @@ final class StatusJson {
   }
 
   static String of(
-      Status status, Collection<ShardStatus> shards, MemoryList memory, SharedResultList results)
+      Status status,
+      Collection<ShardStatus> shards,
+      MemoryList memory,
+      SharedResultList results,
+      FailureList failures)
       throws JsonProcessingException {
     ObjectNode fields = JSON.valueToTree(status);
     fields.set("shards", JSON.valueToTree(shards));
     fields.set("memory", JSON.valueToTree(memory.reports()));
     fields.set("sharedResults", JSON.valueToTree(results.workers()));
+    fields.set("failures", JSON.valueToTree(failures.workers()));
     return JSON.writeValueAsString(fields);
   }
 }

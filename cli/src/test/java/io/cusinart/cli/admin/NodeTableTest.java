@@ -6,6 +6,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.internal.faults.WorkerFailures;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
 import io.cusinart.core.services.HealthIssue;
@@ -21,7 +22,10 @@ final class NodeTableTest {
 
   private static final String CLIENT = "client-with-a-rather-long-name";
 
-  private final NodeTable table = new NodeTable(new Status("c", "node-1", "", lines()));
+  private final NodeTable table =
+      new NodeTable(
+          new Status("c", "node-1", "", lines()),
+          new FailureList(List.of(new WorkerFailures("node-24", 17, List.of()))));
 
   private static List<NodeLine> lines() {
     var client = new NodeInfo(new NodeId(CLIENT), 99, "h:99", Set.of(), false, NodeState.UP);
@@ -57,7 +61,7 @@ final class NodeTableTest {
     assertThat(rows.subList(1, 25))
         .allSatisfy(row -> assertThat(row.substring(0, endOfHeap)).endsWith("/14000 MB"));
     assertThat(rows.get(24))
-        .matches("node-24 +h:24 +up +100% +12000/14000 MB +24 +2 +23976 +unknown");
+        .matches("node-24 +h:24 +up +100% +12000/14000 MB +24 +2 +23976 +17 +unknown");
   }
 
   @Test
@@ -71,7 +75,7 @@ final class NodeTableTest {
   }
 
   private static Stream<String> versionsSeenFrom(String self, NodeLine... lines) {
-    return new NodeTable(new Status("c", self, "", List.of(lines)))
+    return new NodeTable(new Status("c", self, "", List.of(lines)), FailureList.UNKNOWN)
         .rows().stream().map(row -> row.substring(row.lastIndexOf(' ') + 1));
   }
 

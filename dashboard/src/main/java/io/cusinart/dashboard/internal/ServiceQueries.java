@@ -2,6 +2,7 @@ package io.cusinart.dashboard.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.core.internal.blocks.BlockUsage;
+import io.cusinart.core.internal.faults.WorkerFailures;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ final class ServiceQueries {
       List.of(
           new Source("programs", "drivers", "list", Map.of()),
           new Source("sharedResults", BlockUsage.SERVICE, "list", Map.of()),
+          new Source("failures", WorkerFailures.SERVICE, "list", Map.of()),
           new Source("healing", "healing", "status", Map.of()),
           new Source("logs", "log", "get", Map.of("path", List.of("logs"))),
           new Source("files", "files", "status", Map.of()));

@@ -70,7 +70,7 @@ function render() {
     "Click a task for its details, or drag to zoom. Beyond 50 tasks per second, a worker reports only a sample.");
 
   update(byId("summary"), cluster.updated > 0 ? summary(latest) : "");
-  update(byId("nodes"), tables.nodes(cluster, lanes));
+  update(byId("nodes"), tables.nodes(cluster, lanes, topics.failures?.data ?? []));
   update(byId("exceptional"), tables.exceptionalTasks([...kept.bars, ...lanes.flatMap((lane) => lane.running)]));
   update(byId("events"), tables.events(kept.events));
   for (const name of ["jobs", "programs", "sharedResults", "healing", "shards", "logs", "files"]) {

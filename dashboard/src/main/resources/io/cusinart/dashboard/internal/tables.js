@@ -36,7 +36,7 @@ export function topic(latest, now, render) {
   return [warning, ...(latest.problem && latest.data === null ? [] : render(latest.data))];
 }
 
-export function nodes(cluster, lanes) {
+export function nodes(cluster, lanes, failures) {
   const rows = cluster.nodes.toSorted((a, b) => b.worker - a.worker).map((node) => {
     const lane = lanes.find((each) => each.node === node.name);
     // The cluster may not have noticed yet what the dashboard has.
@@ -45,15 +45,21 @@ export function nodes(cluster, lanes) {
   });
   const ofLoad = (cell) => (node) => (node.load ? cell(node.load) : "");
   const issue = (each) => element("div", { class: each.blocking ? "bad" : "warning" }, `${each.check}: ${each.text}`);
+  const avoided = (node) => (node.issues.some((each) => each.check === "avoided") ? [" ", badge("avoided", "warning")] : []);
+  const failed = (node) => {
+    const tasks = failures.find((each) => each.node === node.name)?.failed;
+    return node.load && tasks !== undefined ? element("span", { class: tasks > 0 ? "bad" : "" }, count(tasks)) : "";
+  };
   return limitedTable([
     ["Node", (node) => [node.name, element("span", { class: "note" }, ` ${node.worker ? node.labels.join(", ") : "client"}`)], "text"],
-    ["State", (node) => stateBadge(node.state)],
+    ["State", (node) => [stateBadge(node.state), ...avoided(node)]],
     ["Address", (node) => node.address],
     ["CPU", ofLoad((load) => (load.cpuLoad < 0 ? "–" : [progress(load.cpuLoad, 1), `${percent(load.cpuLoad)} of ${load.processors}`]))],
     ["Heap", ofLoad((load) => [progress(load.heapUsedBytes, load.heapMaxBytes), `${bytes(load.heapUsedBytes)} of ${bytes(load.heapMaxBytes)}`])],
     ["Running", ofLoad((load) => count(load.running)), "number"],
     ["Queued", ofLoad((load) => count(load.queued)), "number"],
-    ["Completed", ofLoad((load) => count(load.completed)), "number"],
+    ["Done", ofLoad((load) => count(load.completed)), "number"],
+    ["Failed", failed, "number"],
     ["Health", (node) => (node.issues.length > 0 ? node.issues.map(issue) : node.load ? "no issues" : ""), "text"],
   ], rows, "No node has replied yet.");
 }

@@ -6,6 +6,8 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
+import io.cusinart.api.internal.Recomputable;
+import io.cusinart.core.internal.faults.NodeFaults;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Flaw;
 import io.cusinart.core.protocol.Reply.Results;
@@ -113,6 +115,9 @@ final class BatchAttempt {
       sendAll();
       throw foreign;
     } catch (RuntimeFailure.Invalid unreadable) {
+      if (body instanceof Recomputable && NodeFaults.isNamedBy(unreadable.getMessage())) {
+        throw unreadable; // Another node gets this element and the following ones.
+      }
       addFlaw(unusable(ThrowableFormatter.shorten(unreadable.getMessage())));
       return true;
     } catch (Throwable thrown) { // an error in a user's constructor
@@ -176,6 +181,7 @@ final class BatchAttempt {
     }
     results.addNothing();
     flaws.add(flaw);
+    attempt.context().services().scopes().get().recordFailedElement();
     flawBytes += bytes;
   }
 

@@ -34,6 +34,9 @@ public interface TaskScopes {
   /** Records an attempt that has run, after its last reply was sent. Called for every attempt. */
   default void recordEnd(RunningAttempt attempt, Reply last) {}
 
+  /** Records that an element of a batch has failed. */
+  default void recordFailedElement() {}
+
   /** Returns the environment of a task's program. May block. */
   default ProgramEnvironment environmentOf(Request.RunTask task) {
     return ProgramEnvironment.EMPTY;

@@ -1,4 +1,4 @@
-/** Commands of built-in services that need their caller's identity, or binary data. */
+/** Commands of built-in services that need their caller's identity, binary data, or all workers. */
 @NullMarked
 package io.cusinart.core.internal.admin;
 

@@ -10,6 +10,7 @@ import io.cusinart.api.internal.TaskMemory;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.execution.TaskScope;
+import io.cusinart.core.internal.admin.WorkerListCommand;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.ResultRef;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
@@ -48,6 +50,7 @@ public final class BlockService implements InputLoader {
   private static final Duration TICK = Duration.ofMillis(100);
 
   private static final Duration IDLE_TICK = Duration.ofSeconds(1);
+  private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * The node's memory budget. Neither function blocks.
@@ -130,7 +133,18 @@ public final class BlockService implements InputLoader {
             .admin()
             .register(
                 BlockUsage.SERVICE,
-                new BlockUsageCommand(kernel.membership(), server.client(), this::usage));
+                new WorkerListCommand<>(
+                    kernel.membership(), this::usage, this::measure, BlockUsage::node));
+  }
+
+  private CompletionStage<Optional<BlockUsage>> measure(PeerId worker) {
+    return server
+        .client()
+        .call(worker, new BlockProtocol.Measure(), MEASURE_TIMEOUT)
+        .handle((answer, _) ->
+            answer instanceof BlockProtocol.Usage(BlockUsage usage)
+                ? Optional.of(usage)
+                : Optional.empty());
   }
 
   /** Adds the health check of a worker. It only warns, because most tasks need no disk. */

@@ -15,6 +15,7 @@ import io.cusinart.core.internal.debug.OutputSenders;
 import io.cusinart.core.internal.debug.ReplayCommands;
 import io.cusinart.core.internal.debug.StackCommands;
 import io.cusinart.core.internal.debug.TaskRecorder;
+import io.cusinart.core.internal.faults.FailureReporter;
 import io.cusinart.core.internal.history.AttemptHistory;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
@@ -50,6 +51,7 @@ public final class WorkerSupport implements TaskScopes {
   private final BuildSelector selector;
   private final OutputSenders outputs;
   private final TaskRecorder recorder;
+  private final FailureReporter failures;
   private final ProgramLifecycle programs;
 
   /** The values of the tasks that use the worker's own classes. */
@@ -71,6 +73,7 @@ public final class WorkerSupport implements TaskScopes {
     KernelServices kernel = worker.kernel();
     CodeSettings settings = CodeSettings.from(kernel.config());
     this.worker = worker;
+    this.failures = kernel.service(FailureReporter.class);
     this.builds = new BuildLoader(worker, settings);
     this.selector =
         new BuildSelector(
@@ -139,7 +142,15 @@ public final class WorkerSupport implements TaskScopes {
 
   @Override
   public void recordEnd(RunningAttempt attempt, Reply last) {
+    if (last instanceof Reply.Threw || last instanceof Reply.Unusable) {
+      failures.countFailure();
+    }
     history.record(attempt, last, System.nanoTime());
+  }
+
+  @Override
+  public void recordFailedElement() {
+    failures.countFailure();
   }
 
   /** Returns the sample of the attempts that this worker has run. */

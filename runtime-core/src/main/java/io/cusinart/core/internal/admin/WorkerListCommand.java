@@ -1,35 +1,34 @@
-package io.cusinart.core.internal.blocks;
+package io.cusinart.core.internal.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.internal.blocks.BlockProtocol.Answer;
-import io.cusinart.core.internal.blocks.BlockProtocol.Call;
-import io.cusinart.core.internal.blocks.BlockProtocol.Measure;
-import io.cusinart.core.internal.blocks.BlockProtocol.Usage;
 import io.cusinart.core.json.JsonTextCodec;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Membership;
-import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The command that lists the {@link BlockUsage} of this node and of the workers that reply within a
- * second. Thread-safe.
+ * The command that lists a report of this node and of each worker that replies. Thread-safe.
+ *
+ * @param <T> type of a report
+ * @param ask asks a worker, with a deadline; its result is empty if the worker does not reply
+ * @param nameOf returns the name of a report's node
  */
-record BlockUsageCommand(
-    Membership membership, PeerClient<Call, Answer> client, Supplier<BlockUsage> own)
+public record WorkerListCommand<T>(
+    Membership membership,
+    Supplier<T> own,
+    Function<PeerId, CompletionStage<Optional<T>>> ask,
+    Function<T, String> nameOf)
     implements Admin.Handler {
-
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   @Override
   public boolean changes(String verb) {
@@ -41,22 +40,15 @@ record BlockUsageCommand(
     if (!command.verb().equals("list")) {
       throw new RuntimeFailure.Invalid("the verb must be list but is [" + command.verb() + "]");
     }
-    List<CompletionStage<Optional<BlockUsage>>> calls =
-        membership.now().trustedOthers().stream().map(this::measure).toList();
+    List<CompletionStage<Optional<T>>> calls =
+        membership.now().trustedOthers().stream().map(ask).toList();
     var all = new ArrayList<>(List.of(own.get()));
     calls.forEach(call -> Stages.join(call).ifPresent(all::add));
-    all.sort(Comparator.comparing(BlockUsage::node));
+    all.sort(Comparator.comparing(nameOf));
     try {
       return CompletableFuture.completedStage(JsonTextCodec.write(all));
     } catch (JsonProcessingException unexpected) {
       return CompletableFuture.failedStage(unexpected);
     }
-  }
-
-  private CompletionStage<Optional<BlockUsage>> measure(PeerId worker) {
-    return client
-        .call(worker, new Measure(), TIMEOUT)
-        .handle((answer, _) ->
-            answer instanceof Usage(BlockUsage usage) ? Optional.of(usage) : Optional.empty());
   }
 }

@@ -1,0 +1,41 @@
+package io.cusinart.core.internal.faults;
+
+import io.cusinart.api.NodeId;
+import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.services.HealthIssue;
+
+/**
+ * The reason why a submitter keeps one computation away from a worker. Immutable.
+ *
+ * @param submitter the name of the submitter's node
+ * @param reason {@link #FAILS} or {@link #HANGS}
+ * @param exception the class of the latest exception, or empty. Its message is left out, because it
+ *     may contain users' data
+ */
+public record Avoidance(String submitter, String computation, String reason, String exception) {
+
+  /** The reason for tasks that fail on the worker, but not on others. */
+  public static final String FAILS = "fails";
+
+  /** The reason for tasks that do not end in time on the worker. */
+  public static final String HANGS = "hangs";
+
+  private static final int MAX_CHARS = 90;
+
+  /** Shortens each text to a part of one line. */
+  public Avoidance {
+    submitter = HealthIssue.oneLine(submitter, MAX_CHARS);
+    computation = HealthIssue.oneLine(computation, MAX_CHARS);
+    reason = HealthIssue.oneLine(reason, MAX_CHARS);
+    exception = HealthIssue.oneLine(exception, MAX_CHARS);
+  }
+
+  static Avoidance of(NodeId submitter, AvoidedNode entry) {
+    String reason =
+        switch (entry.kind()) {
+          case FAILS -> FAILS;
+          case HANGS -> HANGS;
+        };
+    return new Avoidance(submitter.value(), entry.computation(), reason, entry.exception());
+  }
+}
