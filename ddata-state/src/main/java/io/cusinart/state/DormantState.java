@@ -4,8 +4,10 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
@@ -100,29 +102,38 @@ final class DormantState implements Peers, IncarnationListener {
 
   @Override
   public void began(NodeInfo self) {
-    node.membership().now().others().forEach(worker -> probe(worker, 1));
+    MembershipView view = node.membership().now();
+    for (PeerId worker : view.others()) {
+      CompletionStage<?> probed = probe(worker, 1);
+      if (view.trustedOthers().contains(worker)) {
+        ActorAccess.of(node).delayReadiness(probed);
+      }
+    }
   }
 
   @Override
   public void ended(NodeInfo self) {}
 
-  private void probe(PeerId worker, int attempt) {
-    if (node.findService(StateManager.class).isEmpty()
-        && node.membership().now().others().contains(worker)) {
-      var _ =
-          clients
-              .client()
-              .call(worker, PROBE)
-              .whenComplete((reply, _) -> onProbed(worker, attempt, reply));
+  /** Completes when this attempt has ended, and the state has started if the worker runs it. */
+  private CompletionStage<?> probe(PeerId worker, int attempt) {
+    if (node.findService(StateManager.class).isPresent()
+        || !node.membership().now().others().contains(worker)) {
+      return CompletableFuture.completedStage(null);
     }
+    return clients
+        .client()
+        .call(worker, PROBE)
+        .handle((reply, _) -> onProbed(worker, attempt, reply))
+        .thenCompose(step -> step);
   }
 
-  private void onProbed(PeerId worker, int attempt, @Nullable Result reply) {
+  private CompletionStage<?> onProbed(PeerId worker, int attempt, @Nullable Result reply) {
     if (reply == null && attempt < MAX_PROBES) {
       var _ = node.scheduler().after(PROBE_INTERVAL, () -> probe(worker, attempt + 1));
     } else if (reply == null || reply.bucket().isEmpty()) {
-      var _ = start().whenComplete((_, failed) -> logFailure(failed));
+      return start().whenComplete((_, failed) -> logFailure(failed));
     }
+    return CompletableFuture.completedStage(null);
   }
 
   private static void logFailure(@Nullable Throwable failed) {

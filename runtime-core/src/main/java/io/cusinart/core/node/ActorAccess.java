@@ -42,6 +42,9 @@ public interface ActorAccess {
     return false;
   }
 
+  /** Keeps the node from being ready until a step of its start has ended in any way. */
+  default void delayReadiness(CompletionStage<?> step) {}
+
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */
   Registration onIncarnation(IncarnationListener listener);
 

@@ -28,7 +28,7 @@ final class HealthIssueLogger implements HealthCheckRunner.Listener {
   private static final Set<String> LOGGED_ELSEWHERE = Set.of("member");
 
   /** These checks block at every start, until the replicas have caught up. */
-  private static final String CATCH_UP_PREFIX = "shards-";
+  private static final String CATCH_UP_CHECKS = "shards-.*|replication";
 
   private final String node;
   private final Logger log;
@@ -75,9 +75,7 @@ final class HealthIssueLogger implements HealthCheckRunner.Listener {
   private void logIssue(HealthIssue issue) {
     logged.add(issue.check());
     boolean expected =
-        seenChecks.add(issue.check())
-            && issue.blocking()
-            && issue.check().startsWith(CATCH_UP_PREFIX);
+        seenChecks.add(issue.check()) && issue.blocking() && issue.check().matches(CATCH_UP_CHECKS);
     if (expected) {
       // A later failure must not count as a repetition.
       loggedNanos.remove(keyOf(issue));

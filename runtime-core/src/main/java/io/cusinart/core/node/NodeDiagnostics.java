@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -67,6 +68,7 @@ final class NodeDiagnostics implements AutoCloseable {
   private final AtomicReference<NodeDirectory.Listening> nodeListener =
       new AtomicReference<>(() -> {});
   private volatile boolean servicesStarted;
+  private final AtomicInteger startSteps = new AtomicInteger();
 
   /**
    * Starts the health checks and the server for probes.
@@ -122,7 +124,7 @@ final class NodeDiagnostics implements AutoCloseable {
 
   /** Returns the issues that the probes report. */
   List<HealthIssue> probeIssues() {
-    boolean started = servicesStarted && runner.hasAllResults();
+    boolean started = servicesStarted && startSteps.get() == 0 && runner.hasAllResults();
     var issues = new ArrayList<>(runner.reasons());
     watchdog
         .failure()
@@ -136,6 +138,12 @@ final class NodeDiagnostics implements AutoCloseable {
   /** Records that the program has started its services, and added their health checks. */
   void onServicesStarted() {
     servicesStarted = true;
+  }
+
+  /** Keeps the node from being ready until a step of its start has ended in any way. */
+  void delayReadiness(CompletionStage<?> step) {
+    startSteps.incrementAndGet();
+    var _ = step.whenComplete((_, _) -> startSteps.decrementAndGet());
   }
 
   NodeWatchdog watchdog() {

@@ -111,9 +111,15 @@ public final class NodeServices implements KernelServices, ActorAccess {
     plugins.checkEnabled(rejoinState.settings().worker());
   }
 
-  /** Provides the object by which the program holds this node. */
+  /** Provides the object by which the program holds this node. Its plugins must start next. */
   public <T> void provideNode(Class<T> type, T node) {
     rejoinState.services().provideBuiltIn(type, node);
+    delayReadiness(plugins.whenStarted());
+  }
+
+  @Override
+  public void delayReadiness(CompletionStage<?> step) {
+    rejoinState.diagnostics().delayReadiness(step);
   }
 
   /** Reloads the TLS certificate and key at intervals, if their files have changed. */

@@ -51,6 +51,7 @@ public final class PluginHost {
 
   private final Set<NodePlugin> started = ConcurrentHashMap.newKeySet();
   private final Map<Object, CompletableFuture<Object>> pending = new ConcurrentHashMap<>();
+  private final CompletableFuture<Void> allStarted = new CompletableFuture<>();
   private @Nullable PluginCatalog catalog;
   private @Nullable Config config;
   private volatile boolean stopped;
@@ -119,12 +120,27 @@ public final class PluginHost {
         startInOrder(catalog().atStart(enabled), recorded);
       }
       announcer.start();
-      if (worker && options.mode() == PluginOptions.Mode.PROCESS) {
-        registry.progress().awaitAlso(announcer.askOneWorker().thenCompose(this::startAll));
-      }
+      var _ = startServicesOfOthers(worker).whenComplete((_, _) -> allStarted.complete(null));
     } finally {
       starting.unlock();
     }
+  }
+
+  private CompletionStage<Void> startServicesOfOthers(boolean worker) {
+    if (!worker || options.mode() == PluginOptions.Mode.LOCAL) {
+      return CompletableFuture.completedStage(null);
+    }
+    if (options.mode() == PluginOptions.Mode.EMBEDDED) {
+      return announcer.findMissing().thenCompose(this::startAll);
+    }
+    CompletionStage<Void> step = announcer.askOneWorker().thenCompose(this::startAll);
+    registry.progress().awaitAlso(step);
+    return step;
+  }
+
+  /** Completes when this node has started its own services, and those that other workers run. */
+  public CompletionStage<Void> whenStarted() {
+    return allStarted.minimalCompletionStage();
   }
 
   /** Throws as {@link #start} does if an enabled service does not exist. Starts nothing. */

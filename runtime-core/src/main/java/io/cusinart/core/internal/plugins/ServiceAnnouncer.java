@@ -31,6 +31,8 @@ final class ServiceAnnouncer
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final int MAX_SERVICES = 100;
+  private static final int MAX_ATTEMPTS = 10;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private final KernelServices node;
   private final Consumer<String> onAnnounced;
@@ -67,15 +69,48 @@ final class ServiceAnnouncer
    * Asks one other worker for its services, which are otherwise announced only after a delay. The
    * stage completes with no services if the call fails.
    */
-  synchronized CompletionStage<List<String>> askOneWorker() {
+  CompletionStage<List<String>> askOneWorker() {
     List<PeerId> others = node.membership().now().trustedOthers();
-    if (closed || peers == null || others.isEmpty()) {
+    return others.isEmpty()
+        ? CompletableFuture.completedStage(List.of())
+        : ask(others.getFirst(), 1);
+  }
+
+  /**
+   * Finds the services that this node lacks. It asks all workers, because some may be new too. If
+   * there are any, the stage completes no sooner than their next announcement, so that the program
+   * can still start them with its own settings.
+   */
+  CompletionStage<List<String>> findMissing() {
+    Set<String> found = ConcurrentHashMap.newKeySet();
+    return CompletableFuture.allOf(
+            node.membership().now().trustedOthers().stream()
+                .map(
+                    each -> ask(each, MAX_ATTEMPTS).thenAccept(found::addAll).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new))
+        .thenCompose(_ ->
+            own.containsAll(found)
+                ? CompletableFuture.completedStage(List.of())
+                : after(INTERVAL).thenApply(_ -> List.copyOf(found)));
+  }
+
+  private CompletionStage<Void> after(Duration delay) {
+    var over = new CompletableFuture<Void>();
+    var _ = node.scheduler().after(delay, () -> over.complete(null));
+    return over;
+  }
+
+  private synchronized CompletionStage<List<String>> ask(PeerId worker, int attempts) {
+    if (closed || peers == null || !node.membership().now().trustedOthers().contains(worker)) {
       return CompletableFuture.completedStage(List.of());
     }
     return peers
-        .call(others.getFirst(), new Running(List.copyOf(own)))
+        .call(worker, new Running(List.copyOf(own)))
         .thenApply(reply -> reply.services().stream().limit(MAX_SERVICES).toList())
-        .exceptionally(_ -> List.of());
+        .exceptionallyCompose(_ ->
+            attempts == 1
+                ? CompletableFuture.completedStage(List.of())
+                : after(RETRY_DELAY).thenCompose(_ -> ask(worker, attempts - 1)));
   }
 
   /** Adds a service that runs on this node. */
