@@ -111,10 +111,15 @@ final class StateRequestHandler {
   // The JSON is converted to the type of the handle's current value.
   @SuppressWarnings("unchecked")
   private CompletionStage<String> set(StateRequest request) {
-    var handle = (Replicated<Object>) handleOf(request, kindOr(request, StateKind.LWW_REGISTER));
+    var handle =
+        (Replicated<Object>)
+            handleOf(request, kindOr(request, StateKind.LWW_REGISTER)).at(request.reach().level());
+    // The read lets the update replace all that its level has seen.
     return handle
-        .at(request.reach().level())
-        .update(before -> JsonValues.read(request.name(), request.value(), before))
+        .get()
+        .thenComposeAsync(
+            _ -> handle.update(before -> JsonValues.read(request.name(), request.value(), before)),
+            Thread::startVirtualThread)
         .thenApply(StateRequestHandler::json);
   }
 
