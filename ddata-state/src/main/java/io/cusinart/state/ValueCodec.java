@@ -55,14 +55,19 @@ record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
   }
 
   /**
-   * Returns whether the encoded object equals {@code object}; false if it cannot be decoded.
+   * Returns whether the encoded object equals {@code object}; false if this build lacks its class.
    *
    * @param hash hash code of {@code object}, by {@link EncodedValue#hashOf}
+   * @throws RuntimeFailure.Invalid if it cannot be decoded but {@linkplain #isEdited may be equal}
    */
   boolean isEqual(Object object, int hash, EncodedValue bytes) {
     try {
-      return bytes.objectHash(this::decode) == hash && object.equals(decode(bytes));
-    } catch (RuntimeFailure _) {
+      return bytes.objectHash(objects.hashCode(), this::decode) == hash
+          && object.equals(decode(bytes));
+    } catch (RuntimeFailure.Invalid unreadable) {
+      if (isEdited(unreadable)) {
+        throw unreadable;
+      }
       return false;
     }
   }
