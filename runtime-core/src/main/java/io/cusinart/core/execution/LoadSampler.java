@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.core.health.LoadReport;
+import io.cusinart.core.protocol.Reply;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -23,6 +24,15 @@ final class LoadSampler {
     this.load = load;
     this.nanoClock = nanoClock;
     this.lastNanos = new AtomicLong(nanoClock.getAsLong() - INTERVAL_NANOS);
+  }
+
+  /** Adds a load report to some results. The load must no longer include their attempt. */
+  Reply addTo(Reply reply) {
+    return switch (reply) {
+      case Reply.Completed completed -> completed.withLoad(sample());
+      case Reply.Finished finished -> finished.withLoad(sample());
+      default -> reply;
+    };
   }
 
   /** Returns a load report, or null if one was sent less than 100 ms ago. */

@@ -41,14 +41,14 @@ final class PoolAdmission {
     this.threads = threads;
     this.limits = limits;
     this.queue = new NestedQueue<>(queueBound, maxBacklogNanos());
-    queue.programThreads().setPoolThreads(threads);
+    queue.threadShares().setPoolThreads(threads);
   }
 
   /** Changes the limits. Waiting tasks stay. */
   void adapt(int newThreads, int queueBound, LaneSettings newLimits) {
     threads = newThreads;
     limits = newLimits;
-    queue.programThreads().setPoolThreads(threads);
+    queue.threadShares().setPoolThreads(threads);
     queue.setLimits(queueBound, maxBacklogNanos());
   }
 

@@ -28,7 +28,7 @@ final class ProgramQueues<E extends TaskQueue.Entry> {
     long waitingNanos;
   }
 
-  private final ProgramThreads threads;
+  private final ThreadShares threads;
 
   /** Only queues with tasks. */
   private final List<ProgramQueue> queues = new ArrayList<>();
@@ -42,7 +42,7 @@ final class ProgramQueues<E extends TaskQueue.Entry> {
   private long virtualTime;
 
   /** Creates empty queues. {@code cost} returns the run time that a task adds to the backlog. */
-  ProgramQueues(ProgramThreads threads, ToLongFunction<E> cost) {
+  ProgramQueues(ThreadShares threads, ToLongFunction<E> cost) {
     this.threads = threads;
     this.cost = cost;
   }

@@ -15,6 +15,7 @@ import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private long interruptedNanos;
   private long lastProgressNanos;
   private @Nullable BatchCursor cursor;
+  private List<Process> processes = List.of();
   private volatile @Nullable BodySlot slot;
 
   TaskAttempt(
@@ -101,21 +103,9 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
     context.heap().onEnded(task.key());
     if (markEnded()) {
       listener.onEnd(task, heldNanos());
-      replies.tell(body.withWrites(withLoad(reply)));
+      replies.tell(body.withWrites(context.load().addTo(reply)));
       context.services().scopes().get().recordEnd(new RunningAttempt(this), reply);
     }
-  }
-
-  /**
-   * Adds a load report to some replies. The load is read only now, so that it does not include this
-   * attempt.
-   */
-  private Reply withLoad(Reply reply) {
-    return switch (reply) {
-      case Reply.Completed completed -> completed.withLoad(context.load().sample());
-      case Reply.Finished finished -> finished.withLoad(context.load().sample());
-      default -> reply;
-    };
   }
 
   private synchronized boolean markStarted(long nowNanos) {
@@ -466,6 +456,17 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   @Override
   public void setFetching(boolean newFetching) {
     fetching = newFetching;
+  }
+
+  @Override
+  public synchronized void addProcess(Process child) {
+    processes =
+        Stream.concat(processes.stream().filter(Process::isAlive), Stream.of(child)).toList();
+  }
+
+  /** Returns the child processes of the body, some of which may have ended. */
+  synchronized List<Process> processes() {
+    return processes;
   }
 
   @Override

@@ -75,7 +75,7 @@ final class TaskQueue<E extends TaskQueue.Entry> {
    * Creates an empty queue with limits for the number of tasks and the sum of their predicted run
    * times.
    */
-  TaskQueue(int maxTasks, long maxNanos, ProgramThreads threads) {
+  TaskQueue(int maxTasks, long maxNanos, ThreadShares threads) {
     this.maxTasks = maxTasks;
     this.maxNanos = maxNanos;
     this.high = new PriorityFlow<>(8, new ProgramQueues<E>(threads, this::cost));

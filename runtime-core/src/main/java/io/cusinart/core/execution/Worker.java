@@ -1,5 +1,8 @@
 package io.cusinart.core.execution;
 
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class Worker {
 
   final Thread thread;
+  final Optional<Path> kernelThread;
   final UsedBuilds builds = new UsedBuilds();
-  final ProgramThreads.Member share;
+  final ThreadShares.Member share;
 
   /** The running attempt, or null between two attempts. */
   @Nullable TaskAttempt current;
@@ -41,9 +45,11 @@ final class Worker {
   /** Start of the current wait, or 0 if the body does not wait. */
   private volatile long waitingSinceNanos;
 
-  Worker(Thread thread, ProgramThreads.Member share) {
+  /** Creates the state of the calling thread. */
+  Worker(ThreadShares.Member share) {
     this.share = share;
-    this.thread = thread;
+    this.thread = Thread.currentThread();
+    this.kernelThread = thread.isVirtual() ? Optional.empty() : KernelThreads.current();
   }
 
   /** Sets the attempt that the thread runs, or null for none. */
@@ -76,6 +82,11 @@ final class Worker {
   /** Tests if the body has returned, and the thread only sends its last reply. */
   boolean isFinishing() {
     return current != null && current.hasStarted() && current.thread() == null;
+  }
+
+  /** Tests if the computation of the body has been loaded and decoded. */
+  boolean isDecoded() {
+    return current != null && current.body().computationClass().isPresent();
   }
 
   boolean isWaiting() {
@@ -123,11 +134,14 @@ final class Worker {
   }
 
   /**
-   * Tests if the body was parked, for another reason than waiting for tasks, both now and at the
-   * previous call.
+   * Tests if the body was parked and idle, for another reason than waiting for tasks, both now and
+   * at the previous call.
    */
-  boolean staysParked() {
-    TaskAttempt parked = isRunning() && !waiting && isParked() ? current : null;
+  boolean staysParked(Predicate<TaskAttempt> isIdle) {
+    TaskAttempt parked =
+        current != null && !stuck && !waiting && isParked() && isIdle.test(current)
+            ? current
+            : null;
     boolean stays = parked != null && parkedAtSweep == parked && !parked.isFetching();
     parkedAtSweep = parked;
     return stays;

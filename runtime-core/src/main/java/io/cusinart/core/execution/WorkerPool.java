@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *       pool. Other waits, for example at a latch, are detected by an idle thread, which checks
  *       every few milliseconds while nested tasks find no slot.
  *   <li><b>Parked bodies.</b> A body that is parked for another reason at two sweeps in a row uses
- *       no processor; the cpu pool gets an additional slot for each.
+ *       no processor; the cpu pool gets an additional slot for each, unless {@link ParkedBodies}
+ *       finds that something computes for it.
  *   <li><b>Stuck bodies.</b> A body that ignores its cancellation keeps its thread. If there are
  *       too many of them, the pool rejects new tasks, because the memory that these bodies hold
  *       cannot be freed.
@@ -86,6 +87,7 @@ final class WorkerPool {
   private final IdleThreads idle;
   private final BusyTime busyTime = new BusyTime(System::nanoTime);
   private final StuckLimit stuckLimit = new StuckLimit();
+  private final PoolGrowth growth = new PoolGrowth();
   private LaneSettings limits;
   private boolean closed;
 
@@ -244,12 +246,17 @@ final class WorkerPool {
         () -> workers.countLongerThan(TimeUnit.NANOSECONDS.convert(limit), System.nanoTime()));
   }
 
+  /** Returns the bodies that hold slots and whose computations are decoded. */
+  List<RunningBody> bodies() {
+    return locked(workers::bodies);
+  }
+
   private void signalIdleThreads() {
     locked(idle::wakeAll);
   }
 
   private void runAttempts() {
-    var self = new Worker(Thread.currentThread(), queue.programThreads().newMember());
+    var self = new Worker(queue.threadShares().newMember());
     var slot = new Slot(self);
     var before = ThreadStateSnapshot.of(self.thread);
     try {
@@ -392,10 +399,11 @@ final class WorkerPool {
   /**
    * Detects stuck, waiting and parked bodies and adapts the slots. Must be called every 100 ms.
    *
+   * @param inspected the state of the parked {@link #bodies}; null if the pool does not grow
    * @return attempts that will never run, because stuck bodies hold all threads and no other thread
    *     may be started
    */
-  List<TaskAttempt> sweep(long nowNanos) {
+  List<TaskAttempt> sweep(ParkedBodies.@Nullable Result inspected, long nowNanos) {
     for (TaskAttempt attempt : findUnresponsive(nowNanos)) {
       // This happens outside the lock, because sending a reply calls code outside this class.
       if (attempt.abandon()) {
@@ -406,7 +414,7 @@ final class WorkerPool {
     try {
       workers.detachStuck(stuckLimit);
       idle.detectWaits();
-      addSlots();
+      addSlots(inspected, nowNanos);
       countBusyThreads();
       idle.wakeOrStartAll();
       return hasOnlyStuckThreads() ? queue.drain() : List.of();
@@ -420,12 +428,17 @@ final class WorkerPool {
   }
 
   /** Adds a slot for each parked body, and spare slots if nested tasks seem to be blocked. */
-  private void addSlots() {
-    int parked = workers.countParked(size.maxThreads() - size.threads());
+  private void addSlots(ParkedBodies.@Nullable Result inspected, long nowNanos) {
+    int parked =
+        workers.countParked(
+            each -> inspected == null || inspected.idle().contains(each),
+            size.maxThreads() - size.threads());
     boolean allParked = parked == slots.running();
-    if (size.grows()) {
-      int wanted = allParked ? 2 * parked : parked;
-      slots.setSlots(size.threads() + Math.min(wanted, size.maxThreads() - size.threads()));
+    if (inspected != null) {
+      var bodies =
+          new PoolGrowth.Bodies(
+              slots.running(), parked, inspected.doubtful(), workers.endedCount());
+      slots.setSlots(growth.slotsFor(size, bodies, nowNanos));
     }
     if (slots.openSpareIfBlocked(allParked)) {
       idle.startThreadIfNone();

@@ -81,6 +81,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final MetricsCollector metrics;
   private final AttemptContext context;
   private final MemoryGate memory;
+  private final BodyMonitor monitor;
   private final WorkerPool cpu;
   private final WorkerPool blocking;
   private final Map<AttemptKey, TaskAttempt> attempts = new ConcurrentHashMap<>();
@@ -117,12 +118,10 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
             HeapWatch.ofThisJvm());
     this.rejections = new RejectionReplies(node, () -> this.settings, statistics::serviceNanos);
     this.memory = new MemoryGate("cusinart-memory-" + node, new GatedPools());
-    this.cpu =
-        createPool(
-            cpuSize(settings), Thread.ofPlatform().daemon().name("cusinart-cpu-" + node + "-", 1));
-    this.blocking =
-        createPool(
-            blockingSize(settings), Thread.ofVirtual().name("cusinart-blocking-" + node + "-", 1));
+    var threads = new PoolThreads(node);
+    this.monitor = new BodyMonitor(threads, nodeContext.scopes());
+    this.cpu = createPool(cpuSize(settings), threads::newCpuThread);
+    this.blocking = createPool(blockingSize(settings), threads::newBlockingThread);
     this.backlogs = new SubmitterBacklogs(cpu, blocking);
     this.executorMetrics = new ExecutorMetrics(registry, cpu, blocking);
   }
@@ -145,20 +144,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     blocking.adapt(blockingSize(next), next.lanes());
   }
 
-  /** Creates a pool whose threads inherit nothing from the thread that happens to start them. */
-  private WorkerPool createPool(WorkerPool.Size size, Thread.Builder threads) {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    ThreadFactory bare = threads.inheritInheritableThreadLocals(false).factory();
-    ThreadFactory factory =
-        body -> {
-          Thread thread =
-              bare.newThread(
-                  threads instanceof Thread.Builder.OfVirtual
-                      ? CarrierThreads.ofThisJvm().withReservedCarrier(body)
-                      : body);
-          thread.setContextClassLoader(loader);
-          return thread;
-        };
+  private WorkerPool createPool(WorkerPool.Size size, ThreadFactory factory) {
     return new WorkerPool(size, settings.lanes(), factory, memory, this::removeAttempt);
   }
 
@@ -175,6 +161,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
    */
   private void removeAttempt(TaskAttempt attempt) {
     attempts.remove(attempt.task().key(), attempt);
+    monitor.onAnswered(attempt);
   }
 
   /**
@@ -323,8 +310,8 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   void sweep(long nowNanos) {
     context.heap().sweep(attempts.values(), nowNanos);
     cancelOverdue(nowNanos);
-    returnUnstarted(cpu.sweep(nowNanos));
-    returnUnstarted(blocking.sweep(nowNanos));
+    returnUnstarted(cpu.sweep(monitor.sweep(cpu, nowNanos), nowNanos));
+    returnUnstarted(blocking.sweep(null, nowNanos));
     memory.reviewSoon();
     backlogs.sweep(attempts.values(), nowNanos);
     metrics.keepCpuLoadRecent();

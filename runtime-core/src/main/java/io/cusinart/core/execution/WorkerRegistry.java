@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ final class WorkerRegistry {
   private final Condition slotReleased;
 
   private int stuck;
+  private long ended;
 
   /**
    * Creates an empty registry. {@code slotReleased} is signalled when a body no longer holds its
@@ -67,6 +69,20 @@ final class WorkerRegistry {
         .map(each -> Objects.requireNonNull(each.current));
   }
 
+  /** Returns the bodies that hold slots and whose computations are decoded. */
+  List<RunningBody> bodies() {
+    return workers.stream()
+        .filter(each -> each.isRunning() && !each.isWaiting() && each.isDecoded())
+        .map(each ->
+            new RunningBody(Objects.requireNonNull(each.current), each.thread, each.kernelThread))
+        .toList();
+  }
+
+  /** Returns how many bodies have given up their slots for good. */
+  long endedCount() {
+    return ended;
+  }
+
   /** Returns the number of threads that were left to bodies which ignore their cancellation. */
   int stuckCount() {
     return stuck;
@@ -78,10 +94,10 @@ final class WorkerRegistry {
    * @param maxReplaced the number of them for which the pool adds slots; up to it, they take
    *     nothing from other programs
    */
-  int countParked(int maxReplaced) {
+  int countParked(Predicate<TaskAttempt> isIdle, int maxReplaced) {
     int parked = 0;
     for (Worker worker : workers) {
-      boolean stays = worker.staysParked();
+      boolean stays = worker.staysParked(isIdle);
       parked += stays ? 1 : 0;
       worker.setOccupying(!stays || parked > maxReplaced);
     }
@@ -90,12 +106,7 @@ final class WorkerRegistry {
 
   /** Returns the number of bodies that have released their slots until their code is here. */
   int countAwaitingCode() {
-    return (int)
-        workers.stream()
-            .filter(each ->
-                each.isWaiting()
-                    && Objects.requireNonNull(each.current).body().computationClass().isEmpty())
-            .count();
+    return (int) workers.stream().filter(each -> each.isWaiting() && !each.isDecoded()).count();
   }
 
   /** Returns the number of abandoned bodies whose threads still count for the pool. */
@@ -139,6 +150,7 @@ final class WorkerRegistry {
         setWaiting(worker, false);
       }
       slots.endTask();
+      ended++;
       slotReleased.signal();
     }
   }

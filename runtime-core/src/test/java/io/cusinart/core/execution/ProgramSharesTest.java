@@ -40,12 +40,12 @@ final class ProgramSharesTest {
     }
   }
 
-  private record Running(Task task, ProgramThreads.Member thread, long endMillis) {}
+  private record Running(Task task, ThreadShares.Member thread, long endMillis) {}
 
   /** Returns the percentage of the run time that the last program gets. */
   private static long shareOfLast(int threads, Program... programs) {
     var queue = new NestedQueue<Task>(1_000, Long.MAX_VALUE / 4);
-    queue.programThreads().setPoolThreads(threads);
+    queue.threadShares().setPoolThreads(threads);
     long sequence = 0;
     for (Program each : programs) {
       for (int i = 0; i < 2 * threads; i++) {
@@ -58,7 +58,7 @@ final class ProgramSharesTest {
     while (now < 600_000) {
       while (running.size() < threads) {
         Task next = Objects.requireNonNull(queue.poll(_ -> true));
-        ProgramThreads.Member thread = queue.programThreads().newMember();
+        ThreadShares.Member thread = queue.threadShares().newMember();
         thread.occupy(next.program());
         running.add(new Running(next, thread, now + next.of().millis()));
       }

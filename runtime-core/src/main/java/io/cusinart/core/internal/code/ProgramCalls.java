@@ -1,7 +1,10 @@
 package io.cusinart.core.internal.code;
 
+import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.internal.exit.ExitTrap;
 import java.io.File;
+import java.util.List;
 
 /**
  * The methods that the classes of a shipped build call after {@link CallSiteRewriter} has changed
@@ -21,6 +24,20 @@ public final class ProgramCalls {
   /** Records a new process, list of processes, temporary file or executor. */
   public static void track(Object created) {
     loaderOf(STACK.getCallerClass()).resources().track(created);
+    CallingBody body = BodyThreads.caller();
+    for (Object each : created instanceof List<?> pipeline ? pipeline : List.of(created)) {
+      if (body != null && each instanceof Process child && !isSharedByTasks()) {
+        body.addProcess(child);
+      }
+    }
+  }
+
+  /** Tests if the caller is a static initializer or the factory of a {@code PerWorker} value. */
+  private static boolean isSharedByTasks() {
+    return STACK.walk(frames ->
+        frames.anyMatch(each ->
+            each.getDeclaringClass() == WorkerValues.class
+                || each.getMethodName().equals("<clinit>")));
   }
 
   /** Replaces {@link File#deleteOnExit}. */

@@ -28,9 +28,12 @@ import java.util.stream.Collectors;
  */
 final class ProgramLifecycle {
 
+  private record Warned(long program, String kind) {}
+
   private final KernelServices kernel;
   private final LongConsumer onEnded;
-  private final ProgramWarnings warnings = new ProgramWarnings();
+  private final TaskWarnings warnings = new TaskWarnings();
+  private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
   private final PeerClient<ProgramMessage, ProgramMessage> programs;
   private final Map<Long, CompletableFuture<ProgramEnvironment>> environments =
       new ConcurrentHashMap<>();
@@ -75,19 +78,25 @@ final class ProgramLifecycle {
     }
   }
 
-  /** Sends a warning to a program, which may run in this worker. It may be lost. */
+  /**
+   * Sends the first warning of a kind to a program, which may run in this worker. It may be lost.
+   */
   void warn(long program, String kind, String text) {
     var warning = new ProgramMessage.Warning(kind, text);
     MembershipView view = kernel.membership().now();
     if (program == view.self().incarnation()) {
       warnings.log(view.self(), warning);
     } else {
-      var _ = view.member(program).map(peer -> programs.call(peer, warning));
+      var _ =
+          view.member(program)
+              .filter(_ -> warned.add(new Warned(program, kind)))
+              .map(peer -> programs.call(peer, warning));
     }
   }
 
   private void end(long program) {
     environments.remove(program);
+    warned.removeIf(each -> each.program() == program);
     onEnded.accept(program);
   }
 

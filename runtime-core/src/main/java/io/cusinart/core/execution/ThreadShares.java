@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the threads of a worker pool that each program occupies. Pure; not thread-safe. */
-final class ProgramThreads {
+final class ThreadShares {
 
   private static final class Count {
     final long program;
