@@ -28,6 +28,7 @@ class GuideSnippetsTest {
           "samples/src/main/java/io/cusinart/samples/greeting",
           "samples/src/main/java/io/cusinart/samples/counter",
           "samples/src/test/java/io/cusinart/samples/greeting",
+          "runtime-core/src/test/java/io/cusinart/core",
           "ddata-state/src/test/java/io/cusinart/state/guide",
           "dataflow/src/test/java/io/cusinart/dataflow/guide",
           "file-store/src/test/java/io/cusinart/files",

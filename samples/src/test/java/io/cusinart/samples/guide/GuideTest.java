@@ -202,6 +202,28 @@ class GuideTest {
   }
 
   @Test
+  void aLambdaDeclaresItsCost() {
+    List<String> addresses = List.of("a", "b");
+    // tag::lambda-cost
+    List<String> pages =
+        engine.mapAll(
+            DistributedComputation.blocking(
+                (address, task) -> Outside.read(address, task.deadline())),
+            addresses);
+
+    ComputationCost cost = ComputationCost.MEDIUM.withMemoryBytes(1 << 20);
+    TaskHandle<Integer> length =
+        engine.submit(
+            DistributedComputation.withCost(cost, (text, task) -> text.length()), "hello");
+    // end::lambda-cost
+
+    assertThat(pages)
+        .zipSatisfy(addresses, (page, address) -> assertThat(page).startsWith(address));
+    assertThat(length.join()).isEqualTo(5);
+    assertThat(length.explain().declaredCpu()).isEqualTo(cost.cpuTime());
+  }
+
+  @Test
   void linesAreCountedOnSomeNode() {
     assertThat(engine.submit(new CountLines("error"), PAGE, Options.DEFAULT).join()).isEqualTo(2);
   }
