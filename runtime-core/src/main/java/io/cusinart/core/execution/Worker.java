@@ -14,7 +14,7 @@ final class Worker {
   final Thread thread;
   final Optional<Path> kernelThread;
   final UsedBuilds builds = new UsedBuilds();
-  final ThreadShares.Member share;
+  private final ThreadShares.Member share;
 
   /** The running attempt, or null between two attempts. */
   @Nullable TaskAttempt current;
@@ -63,6 +63,12 @@ final class Worker {
       waitedNanos = 0;
       waitingSinceNanos = 0;
     }
+  }
+
+  /** Records that the thread ends. */
+  void retire() {
+    setCurrent(null);
+    share.leave();
   }
 
   /** Sets whether the body, if it holds a slot, counts towards the share of its program. */

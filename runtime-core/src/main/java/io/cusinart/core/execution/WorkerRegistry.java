@@ -43,8 +43,7 @@ final class WorkerRegistry {
   void remove(Worker worker) {
     if (workers.remove(worker)) {
       releaseEndedSlot(worker);
-      worker.setCurrent(null);
-      worker.share.leave();
+      worker.retire();
       stuck -= worker.stuck ? 1 : 0;
     }
   }
