@@ -13,6 +13,7 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.TestSeed;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
@@ -171,6 +172,21 @@ final class LargeCollectionTest {
     workers.replicas.converge();
 
     assertThat(durable.size()).isEqualTo(MANY + 1);
+  }
+
+  @Test
+  void firstCallAfterARestartSeesAllDurableElements(@TempDir Path data) {
+    Set<Integer> all = Set.copyOf(IntStream.range(0, MANY).boxed().toList());
+    for (int expected : List.of(0, MANY)) {
+      try (var node =
+              Cusinart.start(NodeSettings.defaults().withPort(0).withData(data.toString()));
+          var state = ReplicatedState.start(node)) {
+        var set = state.with(StateOptions.DEFAULT.onDisk()).<Integer>orSet("kept").blocking();
+
+        assertThat(set.size()).isEqualTo(expected);
+        set.update(_ -> all);
+      }
+    }
   }
 
   private record SizeSubscriber(AtomicLong size) implements Flow.Subscriber<Set<Object>> {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.api.state.ConflictResolver;
 import io.cusinart.api.state.StateEntry;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateManager;
@@ -101,6 +102,18 @@ final class StaleWorkerTest {
     apples.blocking().update(takeOne);
 
     assertThat(seen).containsExactly(0L, 99L);
+  }
+
+  @Test
+  void asynchronousSetKeepsAnUnseenVersionAndTheHistoryListsTheLoser() {
+    ConflictResolver<Integer> highest = ConflictResolver.merging(Math::max);
+    missed(state -> state.versioned("bid", highest).at(MAJORITY).blocking().set(7));
+    var bid = stale.versioned("bid", highest).at(MAJORITY);
+
+    Stages.join(bid.set(5));
+
+    assertThat(bid.blocking().get()).contains(7);
+    assertThat(bid.blocking().history().getFirst().lost()).anyMatch(each -> each.value() == 5);
   }
 
   @Test
