@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -198,23 +197,34 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
 
   @Override
   public CompletionStage<Void> set(T value) {
-    return overwrite(value, this::replace);
+    return overwrite(
+        value,
+        (builder, bytes) -> {
+          List<Write> unreadable = unreadable(builder);
+          if (unreadable.isEmpty()) {
+            replace(builder, bytes);
+          } else {
+            builder.put(context.key(), bytes, unreadable);
+          }
+        });
   }
 
-  /** Writes a value by a function or, if a version cannot be read, in the place of all versions. */
   private CompletionStage<Void> overwrite(T value, BiConsumer<DeltaBuilder, EncodedValue> write) {
     return staged(() -> {
       EncodedValue bytes = context.values().encode(value);
-      Consumer<DeltaBuilder> change =
-          builder -> {
-            if (ifReadable(() -> versions(builder.before())).isPresent()) {
-              write.accept(builder, bytes);
-            } else {
-              builder.put(context.key(), bytes);
-            }
-          };
-      return context.update(withoutResult(change)).thenAccept(_ -> {});
+      return context
+          .update(withoutResult(builder -> write.accept(builder, bytes)))
+          .thenAccept(_ -> {});
     });
+  }
+
+  /**
+   * Returns the versions that no resolver can merge, since they do not fit the caller's classes.
+   */
+  private List<Write> unreadable(DeltaBuilder builder) {
+    return builder.writesAt(context.key()).stream()
+        .filter(each -> ifReadable(() -> version(each)).isEmpty())
+        .toList();
   }
 
   private static <R> Optional<R> ifReadable(Supplier<R> decoder) {
@@ -232,7 +242,10 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
 
   @Override
   public CompletionStage<Void> resolve(T value) {
-    return overwrite(value, (builder, _) -> settle(builder, versions(builder.before()), value));
+    return overwrite(
+        value,
+        (builder, _) ->
+            settle(builder, ifReadable(() -> versions(builder.before())).orElse(List.of()), value));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.TestSeed;
+import io.cusinart.state.crdt.EncodedValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,6 +115,20 @@ final class StaleWorkerTest {
 
     assertThat(bid.blocking().get()).contains(7);
     assertThat(bid.blocking().history().getFirst().lost()).anyMatch(each -> each.value() == 5);
+  }
+
+  @Test
+  void setReplacesAnUnreadableVersionAndKeepsAConcurrentOne() {
+    workers
+        .contextOf(0, "note", StateKind.VERSIONED, StateOptions.DEFAULT)
+        .set(new EncodedValue(new byte[] {-1}));
+    var note = stale.<String>versioned("note", ConflictResolver.keepAll()).blocking();
+    note.set("kept");
+    workers.replicas.converge();
+
+    note.set("new");
+
+    assertThat(note.versions()).extracting("value").containsExactlyInAnyOrder("kept", "new");
   }
 
   @Test

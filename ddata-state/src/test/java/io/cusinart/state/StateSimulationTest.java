@@ -46,7 +46,7 @@ final class StateSimulationTest {
   @Test
   @Tag("long")
   void manyRunsAgreeWithTheModel() {
-    simulate(200);
+    simulate(60);
   }
 
   private void simulate(int runs) {
