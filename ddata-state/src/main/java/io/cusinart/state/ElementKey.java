@@ -35,7 +35,24 @@ record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqua
     EncodedValue encoded = values.encode(element);
     int hash = EncodedValue.hashOf(element);
     return new ElementKey(
-        encoded, ElementHash.tagOf(element), other -> values.isEqual(element, hash, other));
+        encoded,
+        ElementHash.tagOf(element),
+        other -> {
+          if (HashProbe.isProbe(other)) {
+            HashProbe.check(values, other);
+            return false;
+          }
+          return values.isEqual(element, hash, other);
+        });
+  }
+
+  /**
+   * Returns a key that trusts the hashes of other versions of its class, as a spread collection
+   * must.
+   */
+  ElementKey byHashAlone() {
+    long plain = ElementTag.withoutClass(tag);
+    return plain == tag ? this : new ElementKey(encoded, plain, isEqual);
   }
 
   /** Returns true if these bytes encode an equal element. */

@@ -156,7 +156,7 @@ final class ElementPlacement {
 
   private Found find(ElementKey key, int part) {
     Bucket bucket = buckets.apply(part);
-    List<EntryKey> keys = key.equalKeys(name, bucket, _ -> {});
+    List<EntryKey> keys = (spread ? key.byHashAlone() : key).equalKeys(name, bucket, _ -> {});
     Written latest = null;
     for (EntryKey each : keys) {
       Written written = LastWriterWins.of(bucket.get(each).orElseThrow());

@@ -34,6 +34,9 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
    */
   private static final int MARK_SLACK_DIVISOR = 8;
 
+  /** The number of {@link HashProbe}s that are taken from a bucket. */
+  private static final int PROBES = 4;
+
   private int home() {
     return buckets.home().index();
   }
@@ -62,10 +65,32 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
   List<ElementEntry> find(ElementKey key) {
     int part = partOf(key);
     Bucket atHome = buckets.bucket(home());
-    return key.entriesIn(
-        name,
-        part == home() ? List.of(atHome) : List.of(atHome, buckets.bucket(part)),
-        state().nowMillis());
+    List<Bucket> both = part == home() ? List.of(atHome) : List.of(atHome, buckets.bucket(part));
+    ElementKey searched = searched(key);
+    List<ElementEntry> found = searched.entriesIn(name, both, state().nowMillis());
+    if (found.isEmpty() && searched.tag() != key.tag()) {
+      both.forEach(bucket -> probe(key, bucket));
+      if (!atHome.containsName(name)) {
+        buckets.otherParts(name).limit(PROBES).forEach(other -> probe(key, buckets.bucket(other)));
+      }
+    }
+    return found;
+  }
+
+  private ElementKey searched(ElementKey key) {
+    return buckets.isSpread(name) ? key.byHashAlone() : key;
+  }
+
+  /** Fails if a sample shows that an edit of the element's class has changed the hashes. */
+  private void probe(ElementKey key, Bucket bucket) {
+    bucket
+        .rangeOf(name)
+        .forEachEdited(
+            key.tag(),
+            PROBES,
+            (element, tag) -> {
+              var _ = key.isEqual().test(HashProbe.of(element, tag));
+            });
   }
 
   ElementCount count() {
@@ -120,7 +145,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
   }
 
   CompletionStage<Void> remove(ElementKey key) {
-    NameBuckets.Remover remover = (builder, which) -> key.remove(name, builder, which);
+    NameBuckets.Remover remover = (builder, which) -> searched(key).remove(name, builder, which);
     return WorkerState.locked(
         lock().readLock(),
         () ->
@@ -141,7 +166,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
     var edits = new LinkedHashMap<Integer, Consumer<DeltaBuilder>>();
     for (int part : List.of(home(), partOf(key))) {
       // An earlier call may have removed the element here without reaching its consistency.
-      if (absent || !key.equalKeys(name, buckets.bucket(part), _ -> {}).isEmpty()) {
+      if (absent || !searched(key).equalKeys(name, buckets.bucket(part), _ -> {}).isEmpty()) {
         edits.put(part, removal);
       }
     }

@@ -16,8 +16,10 @@ import io.cusinart.core.TestSeed;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.ElementTag;
 import io.cusinart.state.crdt.EncodedValue;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -89,6 +91,40 @@ final class LargeCollectionTest {
             Stages.join(context().find(new ElementKey(absent.encoded(), absent.tag(), _ -> true))))
         .isEmpty();
     assertThat(Stages.join(context().count())).isEqualTo(new ElementCount(MANY, List.of()));
+  }
+
+  /**
+   * Stores the pages as another version of their class would, which changes some bits of each tag.
+   */
+  private void fillAsOtherVersion(long changedBits) {
+    WorkerHandleContext context = context();
+    for (int i = 0; i < MANY; i++) {
+      ElementKey key = ElementKey.of(context.values(), new Page(i));
+      context.put(
+          new ElementKey(key.encoded(), key.tag() ^ changedBits, _ -> false), EncodedValue.EMPTY);
+    }
+  }
+
+  @Test
+  void editThatKeepsTheHashesCostsFewComparisons() {
+    fillAsOtherVersion(ElementTag.of(0, 1));
+    ElementKey key = ElementKey.of(context().values(), new Page(-1));
+    var compared = new ArrayList<EncodedValue>();
+    var counting =
+        new ElementKey(key.encoded(), key.tag(), each -> compared.add(each) && key.matches(each));
+
+    assertThat(Stages.join(context().find(counting))).isEmpty();
+    assertThat(compared).hasSizeLessThan(10);
+  }
+
+  @Test
+  void editThatChangesTheHashesIsReported() {
+    fillAsOtherVersion(ElementTag.of(-1, 1));
+    var last = new Page(MANY - 1);
+
+    assertThatThrownBy(() -> pages.contains(last)).hasMessageContaining("copy the result of get()");
+    assertThatThrownBy(() -> pages.remove(last)).isInstanceOf(RuntimeFailure.Invalid.class);
+    assertThat(pages.get()).hasSize(MANY);
   }
 
   @Test

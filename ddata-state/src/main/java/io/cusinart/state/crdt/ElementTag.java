@@ -33,6 +33,11 @@ public final class ElementTag {
     return 1 << 31 | type << 16 | (layout & 0xFFFF);
   }
 
+  /** Returns the tag that an element with the same hash would have if it were not a record. */
+  public static long withoutClass(long tag) {
+    return tag == NONE || hasOneEncoding(tag) ? tag : of(hashOf(tag), shapeOf(0, 0));
+  }
+
   /** Returns the hash of the element. */
   public static int hashOf(long tag) {
     return (int) (tag >>> 32);
@@ -53,7 +58,7 @@ public final class ElementTag {
   /** Returns true for the tags of two versions of a class, whose hashes need not agree. */
   public static boolean isEdited(long one, long other) {
     int difference = (int) (one ^ other);
-    return difference != 0 && difference >>> 16 == 0;
+    return (int) one < 0 && difference != 0 && difference >>> 16 == 0;
   }
 
   /** Returns the text that is stored for a tag. */

@@ -33,11 +33,6 @@ public final class EncodedValue implements Comparable<EncodedValue> {
     return array.length;
   }
 
-  /** Like {@link #objectHash(int, Function)}, for a JVM with one build. */
-  public int objectHash(Function<EncodedValue, Object> decoder) {
-    return objectHash(0, decoder);
-  }
-
   /**
    * Returns the hash code of the decoded object. Only the first call of a build decodes it.
    *

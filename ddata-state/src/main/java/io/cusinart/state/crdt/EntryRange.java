@@ -35,6 +35,18 @@ public record EntryRange(Bucket bucket, int from, int to) {
     return found;
   }
 
+  /** Performs an action for the first few elements of other versions of the class with this tag. */
+  public void forEachEdited(long tag, int most, ObjLongConsumer<EncodedValue> each) {
+    long[] tags = bucket.tags();
+    int left = most;
+    for (int i = from; i < to && left > 0; i++) {
+      if (ElementTag.isEdited(tag, tags[i])) {
+        each.accept(bucket.keyAt(i).field(), tags[i]);
+        left--;
+      }
+    }
+  }
+
   /** Performs an action for the element and the {@link ElementTag} of each live entry. */
   public void forEachLive(long nowMillis, ObjLongConsumer<EncodedValue> each) {
     long[] tags = bucket.tags();
