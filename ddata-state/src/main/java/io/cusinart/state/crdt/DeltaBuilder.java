@@ -317,7 +317,8 @@ public final class DeltaBuilder {
    */
   public void restoreDroppedCounts(EntryKey key, DotStore earlier) {
     for (Write write : earlier.writes()) {
-      if (isOwn(write.dot())
+      if (isCounter(key)
+          && isOwn(write.dot())
           && write.content() instanceof Count count
           && !count.isDeleted()
           && count.expiresAtMillis() > author.nowMillis()

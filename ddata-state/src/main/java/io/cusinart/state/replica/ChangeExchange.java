@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +50,7 @@ final class ChangeExchange {
   private final AtomicBoolean sendPlanned = new AtomicBoolean();
   private final AtomicBoolean announcementPlanned = new AtomicBoolean();
   private volatile List<PeerLink> trusted = List.of();
+  private volatile Set<Long> firstPeers = Set.of();
   private volatile boolean closed;
 
   /**
@@ -65,6 +67,7 @@ final class ChangeExchange {
 
   /** Begins to send the changes of the replica. */
   void start() {
+    firstPeers = Set.copyOf(links.keySet());
     replica.numbers().attach(self, this);
     log.setListener(this::planSend);
     planSend();
@@ -107,6 +110,11 @@ final class ChangeExchange {
   /** Returns the links to the workers that are not suspected. */
   List<PeerLink> trusted() {
     return trusted;
+  }
+
+  /** Tests whether a worker has joined later than this one, and may be about to start its state. */
+  boolean isStarting(PeerLink link) {
+    return !firstPeers.contains(link.peer().id().incarnation()) && link.sender().sent() == 0;
   }
 
   /** Returns the number of the last change of this replica that all other workers have. */

@@ -131,7 +131,8 @@ final class ChangeLog {
 
   /** Returns the sealed changes after a number, or those of them that follow the last gap. */
   synchronized Span since(long number) {
-    List<Span> later = entries.stream().filter(each -> each.upTo() > number).toList();
+    List<Span> later =
+        entries.reversed().stream().takeWhile(each -> each.upTo() > number).toList().reversed();
     return new Span(
         later.isEmpty() ? sealed : later.getFirst().after(),
         sealed,

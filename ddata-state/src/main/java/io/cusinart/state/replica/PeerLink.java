@@ -52,7 +52,8 @@ final class PeerLink {
   synchronized Optional<String> findLag(long lastChange, long nowNanos) {
     long rounds = repair.rounds();
     boolean unsent = sending.isOverdue(sender.confirmed(), lastChange, nowNanos);
-    if (receiving.isOverdue(rounds, repair.loop().isIdle() ? rounds : rounds + 1, nowNanos)) {
+    boolean idle = repair.loop().isIdle();
+    if (receiving.isOverdue(idle ? Long.MAX_VALUE : rounds, idle ? 0 : rounds + 1, nowNanos)) {
       return Optional.of(
           describe("this node has not caught up with the state of " + peer.id(), repair.loop()));
     }

@@ -308,7 +308,8 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
       if (folder.isEmpty() || (removal.isGiven() && ReplicaId.forget(folder.get()))) {
         replica.retired().includeOwn();
       }
-      exchange().ifPresent(each -> new StateHandover(replica, each.trusted()).run());
+      exchange()
+          .ifPresent(each -> new StateHandover(replica, each.trusted(), each::isStarting).run());
     }
     removalRegistration.close();
     stopReplication();

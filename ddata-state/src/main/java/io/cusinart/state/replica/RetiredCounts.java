@@ -109,7 +109,9 @@ final class RetiredCounts {
         unfolded |= !slot.tryNow(() -> fold(slot, now));
       }
       // A fold is not sent as a delta, which would be wrong on a worker that lacks an earlier fold.
-      replica.log().addGap();
+      if (!folds.isEmpty()) {
+        replica.log().addGap();
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,16 +22,22 @@ final class StateHandover {
   private static final Duration TIMEOUT = Duration.ofMillis(4_500);
 
   /** The time that the other workers have once one has confirmed the state. */
-  private static final Duration GRACE = Duration.ofSeconds(2);
+  private static final Duration GRACE = Duration.ofMillis(1_500);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final Replica replica;
   private final List<PeerLink> links;
+  private final List<PeerLink> starting;
   private final long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
 
-  /** Creates the handover of a replica that accepts no more updates. */
-  StateHandover(Replica replica, List<PeerLink> links) {
+  /**
+   * Creates the handover of a replica that accepts no more updates.
+   *
+   * @param starting tests whether a worker that refuses calls may soon accept them
+   */
+  StateHandover(Replica replica, List<PeerLink> links, Predicate<PeerLink> starting) {
+    this.starting = links.stream().filter(starting).toList();
     this.replica = replica;
     this.links = links;
   }
@@ -46,7 +53,7 @@ final class StateHandover {
     awaitConfirmations(sealed);
     long all = replica.log().addGap();
     awaitConfirmations(all);
-    if (confirming(all).isEmpty() && confirming(Math.max(lastChange, 1)).isEmpty()) {
+    if (confirming(all).isEmpty() && (leftNanos() <= 0 || confirming(lastChange).isEmpty())) {
       LOG.warn(
           "The latest changes made on this node may be lost: no other node has confirmed them [{}]",
           links
@@ -65,16 +72,20 @@ final class StateHandover {
   }
 
   private void awaitConfirmations(long number) {
-    var pending = new HashMap<ChangeSender, CompletableFuture<Boolean>>();
-    links.forEach(each -> pending.put(each.sender(), each.sender().loop().request()));
+    var pending = new HashMap<PeerLink, CompletableFuture<Boolean>>();
+    links.forEach(each -> pending.put(each, each.sender().loop().request()));
     long graceNanos = GRACE.toNanos();
     while (!pending.isEmpty() && graceNanos > 0 && leftNanos() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      List<PeerLink> confirmed = confirming(number);
+      confirmed.forEach(pending::remove);
       pending
           .entrySet()
-          .removeIf(each -> each.getKey().confirmed() >= number || !each.getValue().getNow(true));
-      pending.replaceAll((sender, run) -> run.getNow(false) ? sender.loop().request() : run);
-      graceNanos -= confirming(number).isEmpty() ? 0 : POLL_INTERVAL.toNanos();
+          .removeIf(each ->
+              !each.getValue().getNow(true)
+                  && !(confirmed.isEmpty() && starting.contains(each.getKey())));
+      pending.replaceAll((link, run) -> run.isDone() ? link.sender().loop().request() : run);
+      graceNanos -= confirmed.isEmpty() ? 0 : POLL_INTERVAL.toNanos();
     }
   }
 

@@ -9,7 +9,12 @@ import io.cusinart.state.crdt.EntryKey;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -134,6 +139,27 @@ final class ChangeStreamTest {
         .startsWith("node-2 has not caught up with the state of this node for 30 s");
     writer.sendTo(reader);
     assertThat(link.findLag(number, PeerLink.MAX_LAG.toNanos())).isEmpty();
+  }
+
+  @Test
+  void handoverWaitsForAWorkerThatIsStartingItsState() {
+    writer.increment("visits", 1);
+    var refusals = new AtomicInteger(5);
+    Function<PeerRequest, CompletionStage<ReplicaReply>> starting =
+        request -> {
+          if (refusals.getAndDecrement() > 0) {
+            return CompletableFuture.completedStage(ReplicaReply.refused("not yet"));
+          }
+          reader.repairFrom(writer);
+          return reader.serve(request);
+        };
+    PeerLink link = writer.linkTo(new PeerReplica(reader.id, true, starting));
+
+    writer.replica.close();
+    new StateHandover(writer.replica, List.of(link), _ -> true).run();
+    link.close();
+
+    assertThat(reader.sum("visits")).isOne();
   }
 
   /** Workers of different releases compare these values. */
