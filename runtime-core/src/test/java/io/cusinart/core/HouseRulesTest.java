@@ -88,6 +88,8 @@ final class HouseRulesTest {
           // On a pool's own thread while its queue is empty.
           "IdleThreads.awaitTask",
           "IdleThreads.awaitAndCheckBodies",
+          // On a pool's own thread between two tasks, for 80 ms at most.
+          "Anticipation.awaitSuccessor",
           // On the threads that load and unload builds, and when a worker closes.
           "BuildCleanup.awaitEnd",
           "BuildCleanup.runHooks",

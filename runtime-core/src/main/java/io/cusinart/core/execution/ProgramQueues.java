@@ -90,9 +90,9 @@ final class ProgramQueues<E extends TaskQueue.Entry> {
     return next;
   }
 
-  /** Returns the program of the next task, of which there must be one. */
-  long nextProgram() {
-    return nextQueue().program;
+  /** Returns the next task, of which there must be one. */
+  E peek() {
+    return nextQueue().tasks.getFirst();
   }
 
   /** Removes and returns the next task, of which there must be one. */

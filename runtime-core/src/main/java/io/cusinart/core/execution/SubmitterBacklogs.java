@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,11 @@ final class SubmitterBacklogs {
   /** Drops expired leases, and sends the capacity to the other submitters if it has changed. */
   synchronized void sweep(Collection<TaskAttempt> attempts, long nowNanos) {
     leases.values().removeIf(lease -> nowNanos - lease.renewedNanos() > LEASE_NANOS);
+    cpu.setBacklogged(
+        leases.entrySet().stream()
+            .filter(each -> leases.size() > 1 && each.getValue().backlog().nanos() > 0)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet()));
     contended =
         leases.size() > 1 && attempts.stream().map(TaskAttempt::priority).distinct().count() > 1;
     List<Reply.Pool> pools = readPools();

@@ -197,13 +197,15 @@ final class TaskQueue<E extends TaskQueue.Entry> {
     return next;
   }
 
-  /**
-   * Returns the program of the task that {@link #poll} would return, of which there must be one.
-   */
-  long nextProgram() {
+  /** Returns the task that {@link #poll} would return, of which there must be one. */
+  E peek() {
     return resumed.isEmpty()
-        ? Objects.requireNonNull(nextFlow()).waiting.nextProgram()
-        : resumed.getFirst().program();
+        ? Objects.requireNonNull(nextFlow()).waiting.peek()
+        : resumed.getFirst();
+  }
+
+  double weightOf(Priority priority) {
+    return flowOf(priority).weight;
   }
 
   /**

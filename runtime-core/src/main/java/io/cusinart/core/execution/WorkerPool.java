@@ -6,6 +6,7 @@ import io.cusinart.core.settings.LaneSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -85,6 +86,7 @@ final class WorkerPool {
   private final TaskSlots<TaskAttempt> slots;
   private final WorkerRegistry workers;
   private final IdleThreads idle;
+  private final Anticipation anticipation;
   private final BusyTime busyTime = new BusyTime(System::nanoTime);
   private final StuckLimit stuckLimit = new StuckLimit();
   private final PoolGrowth growth = new PoolGrowth();
@@ -110,6 +112,7 @@ final class WorkerPool {
     this.queue = admission.queue();
     this.slots = new TaskSlots<>(size.threads(), limits.maxWaiting(), queue);
     this.workers = new WorkerRegistry(slots, slotReleased);
+    this.anticipation = new Anticipation(queue, lock.newCondition());
     this.idle =
         new IdleThreads(
             queue, slots, workers, lock.newCondition(), () -> factory.newThread(this::runAttempts));
@@ -162,6 +165,7 @@ final class WorkerPool {
       PoolAdmission.Result result =
           isAtStuckLimit() ? PoolAdmission.Result.STUCK : admission.offer(attempt);
       if (result == PoolAdmission.Result.ADMITTED) {
+        anticipation.onOffered();
         idle.wakeOrStartThread();
       }
       return result;
@@ -251,6 +255,11 @@ final class WorkerPool {
     return locked(workers::bodies);
   }
 
+  /** Sets the submitters for whose next tasks a thread may wait; see {@link Anticipation}. */
+  void setBacklogged(Set<Long> submitters) {
+    locked(() -> anticipation.setBacklogged(submitters));
+  }
+
   private void signalIdleThreads() {
     locked(idle::wakeAll);
   }
@@ -280,6 +289,9 @@ final class WorkerPool {
     lock.lock();
     try {
       idle.register(self);
+      if (self.current != null && !self.stuck) {
+        anticipation.awaitSuccessor(self.current);
+      }
       workers.releaseEndedSlot(self);
       self.setCurrent(null);
       if (!self.stuck && !self.builds.hasUnloaded()) {

@@ -96,6 +96,23 @@ final class ProgramSharesTest {
   }
 
   @Test
+  void threadWaitsForTheNextTinyTaskOfAProgramThatWouldFallBelowItsShare() {
+    var queue = new NestedQueue<Task>(1_000, Long.MAX_VALUE / 4);
+    var ended = new Task(new Program(2, 0), 0);
+    queue.threadShares().newMember().occupy(2);
+    assertThat(Anticipation.waitNanos(queue, ended)).as("nothing waits").isZero();
+
+    queue.offer(new Task(new Program(1, 500), 1));
+    assertThat(Anticipation.waitNanos(queue, ended)).as("the other has no thread").isZero();
+
+    queue.threadShares().newMember().occupy(1);
+    assertThat(Anticipation.waitNanos(queue, ended)).isEqualTo(50 * MILLI);
+
+    queue.offer(new Task(ended.of(), 2));
+    assertThat(Anticipation.waitNanos(queue, ended)).as("the task is here").isZero();
+  }
+
+  @Test
   void programsTakeTurnsOnASingleThread() {
     assertThat(shareOfLast(1, new Program(1, 900), new Program(2, 100))).isBetween(9L, 11L);
   }
