@@ -43,7 +43,8 @@ final class SharedWorkerTest {
   @AutoClose private final Cusinart program = Cusinart.connect(WORKER.self().address());
 
   @RegisterExtension
-  final LogRecorder warnings = new LogRecorder("io.cusinart.core.internal.programs.TaskWarnings");
+  final LogRecorder warnings =
+      new LogRecorder("io.cusinart.core.internal.programs.ReceivedWarnings");
 
   /** Holds its thread, without making the pool grow, until a {@link Server} ends it. */
   record Calls(int port) implements DistributedComputation<Integer, Integer> {

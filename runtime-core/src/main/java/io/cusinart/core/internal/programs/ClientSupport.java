@@ -37,7 +37,7 @@ public final class ClientSupport {
   private final String host;
   private final CodeSettings settings;
   private final BuildServer server;
-  private final TaskWarnings warnings = new TaskWarnings();
+  private final ReceivedWarnings warnings = new ReceivedWarnings();
   private final PeerClient<ProgramMessage, ProgramMessage> workers;
 
   /** Starts the services, and marks the client's tasks with its build. */

@@ -32,7 +32,7 @@ final class ProgramLifecycle {
 
   private final KernelServices kernel;
   private final LongConsumer onEnded;
-  private final TaskWarnings warnings = new TaskWarnings();
+  private final ReceivedWarnings warnings = new ReceivedWarnings();
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
   private final PeerClient<ProgramMessage, ProgramMessage> programs;
   private final Map<Long, CompletableFuture<ProgramEnvironment>> environments =

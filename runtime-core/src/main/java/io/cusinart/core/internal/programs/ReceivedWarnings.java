@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the first warning of each kind that any worker has about this program. Thread-safe. */
-final class TaskWarnings {
-  private static final Logger LOG = LoggerFactory.getLogger(TaskWarnings.class);
+final class ReceivedWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(ReceivedWarnings.class);
   private static final int MAX_KINDS = 100;
 
   private final Set<String> kinds = new HashSet<>();
