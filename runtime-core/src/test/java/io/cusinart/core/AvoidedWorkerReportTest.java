@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What operators see of a worker that a thin client avoids. */
+/** The reports about a worker that a thin client avoids. */
 @Tag("cluster")
 @Tag("slow")
 final class AvoidedWorkerReportTest {

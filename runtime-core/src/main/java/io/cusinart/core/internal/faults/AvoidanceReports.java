@@ -18,19 +18,19 @@ final class AvoidanceReports {
   static final int MAX_SUBMITTERS = 16;
   static final int MAX_COMPUTATIONS = 8;
 
-  private record Report(List<Avoidance> reasons, long nanos) {}
+  private record Report(List<AvoidanceReason> reasons, long nanos) {}
 
   private final Map<Long, Report> bySubmitter = new LinkedHashMap<>();
 
   /** Replaces the report of an incarnation. Drops what exceeds the limits. */
-  synchronized void update(long submitter, List<Avoidance> reasons, long nowNanos) {
+  synchronized void update(long submitter, List<AvoidanceReason> reasons, long nowNanos) {
     removeExpired(nowNanos);
     if (bySubmitter.size() < MAX_SUBMITTERS || bySubmitter.containsKey(submitter)) {
       bySubmitter.put(submitter, new Report(limit(reasons), nowNanos));
     }
   }
 
-  static List<Avoidance> limit(List<Avoidance> reasons) {
+  static List<AvoidanceReason> limit(List<AvoidanceReason> reasons) {
     return reasons.stream().limit(MAX_COMPUTATIONS).toList();
   }
 
@@ -39,20 +39,20 @@ final class AvoidanceReports {
   }
 
   /** Returns the current reasons, beginning with the submitter that has reported first. */
-  synchronized List<Avoidance> list(long nowNanos) {
+  synchronized List<AvoidanceReason> list(long nowNanos) {
     removeExpired(nowNanos);
     return bySubmitter.values().stream().flatMap(each -> each.reasons().stream()).toList();
   }
 
   /** Returns a warning with the first reason. The worker stays ready for other computations. */
   Optional<HealthIssue> findIssue(long nowNanos) {
-    List<Avoidance> all = list(nowNanos);
+    List<AvoidanceReason> all = list(nowNanos);
     return all.stream()
         .findFirst()
         .map(first -> HealthIssue.warns(HEALTH_CHECK, describe(first, all.size() - 1)));
   }
 
-  private static String describe(Avoidance first, int others) {
+  private static String describe(AvoidanceReason first, int others) {
     return "[%s] %s here%s, so %s prefers other workers%s; see %s"
         .formatted(
             first.computation(),
@@ -60,6 +60,8 @@ final class AvoidanceReports {
             first.exception().isEmpty() ? "" : " with " + first.exception(),
             first.submitter(),
             others == 0 ? "" : " (" + others + " more in `status --json`)",
-            first.reason().equals(Avoidance.HANGS) ? "`cusinart stack`" : "that program's log");
+            first.reason().equals(AvoidanceReason.HANGS)
+                ? "`cusinart stack`"
+                : "`cusinart replay`");
   }
 }

@@ -27,7 +27,7 @@ public final class FailureReporter {
   sealed interface Call {}
 
   /** Replaces the reasons for which the sender avoids the receiver. */
-  record Avoiding(List<Avoidance> reasons) implements Call {}
+  record Avoiding(List<AvoidanceReason> reasons) implements Call {}
 
   /** Only asks for the reply. */
   record Describe() implements Call {}
@@ -80,7 +80,7 @@ public final class FailureReporter {
 
   private void publishReports() {
     var _ = kernel.addHealthCheck(AvoidanceReports.HEALTH_CHECK, () -> reports.findIssue(now()));
-    for (String reason : List.of(Avoidance.FAILS, Avoidance.HANGS)) {
+    for (String reason : List.of(AvoidanceReason.FAILS, AvoidanceReason.HANGS)) {
       var _ =
           kernel
               .metrics()
@@ -113,8 +113,8 @@ public final class FailureReporter {
 
   private void report(long incarnation, List<AvoidedNode> entries) {
     MembershipView view = kernel.membership().now();
-    List<Avoidance> reasons =
-        entries.stream().map(each -> Avoidance.of(view.self().id(), each)).toList();
+    List<AvoidanceReason> reasons =
+        entries.stream().map(each -> AvoidanceReason.of(view.self().id(), each)).toList();
     if (incarnation == view.self().incarnation()) {
       reports.update(incarnation, reasons, now());
     } else {
@@ -129,7 +129,7 @@ public final class FailureReporter {
   }
 
   private CompletionStage<WorkerFailures> answer(PeerId from, Call call) {
-    if (call instanceof Avoiding(List<Avoidance> reasons)) {
+    if (call instanceof Avoiding(List<AvoidanceReason> reasons)) {
       reports.update(from.incarnation(), reasons, now());
     }
     return CompletableFuture.completedStage(ownFailures());

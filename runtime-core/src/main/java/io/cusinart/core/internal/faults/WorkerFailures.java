@@ -8,7 +8,7 @@ import java.util.List;
  * @param failed the tasks that have failed on the worker's current incarnation
  * @param avoided the current reports of submitters
  */
-public record WorkerFailures(String node, long failed, List<Avoidance> avoided) {
+public record WorkerFailures(String node, long failed, List<AvoidanceReason> avoided) {
 
   /** The name of the protocol between nodes, and of the service whose verb is {@code list}. */
   public static final String SERVICE = "cusinart-failures";

@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Test;
 final class AvoidanceReportsTest {
 
   private static final long LIFETIME = AvoidanceReports.LIFETIME.toNanos();
-  private static final Avoidance FAILING =
-      new Avoidance("a", "Read", Avoidance.FAILS, "java.io.IOException");
-  private static final Avoidance HANGING = new Avoidance("b", "two\nlines", Avoidance.HANGS, "");
+  private static final AvoidanceReason FAILING =
+      new AvoidanceReason("a", "Read", AvoidanceReason.FAILS, "java.io.IOException");
+  private static final AvoidanceReason HANGING =
+      new AvoidanceReason("b", "two\nlines", AvoidanceReason.HANGS, "");
 
   private final AvoidanceReports reports = new AvoidanceReports();
 
@@ -26,7 +27,7 @@ final class AvoidanceReportsTest {
         .contains(
             HealthIssue.warns(
                 "avoided",
-                "[Read] fails here with java.io.IOException, so a prefers other workers (1 more in `status --json`); see that program's log"));
+                "[Read] fails here with java.io.IOException, so a prefers other workers (1 more in `status --json`); see `cusinart replay`"));
     assertThat(reports.findIssue(LIFETIME + 1).map(HealthIssue::text))
         .contains("[two lines] hangs here, so b prefers other workers; see `cusinart stack`");
     assertThat(reports.findIssue(2 * LIFETIME + 1)).isEmpty();

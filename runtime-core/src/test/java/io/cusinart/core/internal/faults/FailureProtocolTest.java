@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 
 final class FailureProtocolTest {
 
-  private static final List<Avoidance> REASONS =
-      List.of(new Avoidance("client-1", "Read", Avoidance.FAILS, "java.io.IOException"));
+  private static final List<AvoidanceReason> REASONS =
+      List.of(
+          new AvoidanceReason("client-1", "Read", AvoidanceReason.FAILS, "java.io.IOException"));
 
   @Test
   void messagesKeepTheirBytesAndMalformedOnesAreRefused() throws InterruptedException {

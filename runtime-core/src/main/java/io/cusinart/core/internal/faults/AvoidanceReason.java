@@ -12,7 +12,8 @@ import io.cusinart.core.services.HealthIssue;
  * @param exception the class of the latest exception, or empty. Its message is left out, because it
  *     may contain users' data
  */
-public record Avoidance(String submitter, String computation, String reason, String exception) {
+public record AvoidanceReason(
+    String submitter, String computation, String reason, String exception) {
 
   /** The reason for tasks that fail on the worker, but not on others. */
   public static final String FAILS = "fails";
@@ -23,19 +24,20 @@ public record Avoidance(String submitter, String computation, String reason, Str
   private static final int MAX_CHARS = 90;
 
   /** Shortens each text to a part of one line. */
-  public Avoidance {
+  public AvoidanceReason {
     submitter = HealthIssue.oneLine(submitter, MAX_CHARS);
     computation = HealthIssue.oneLine(computation, MAX_CHARS);
     reason = HealthIssue.oneLine(reason, MAX_CHARS);
     exception = HealthIssue.oneLine(exception, MAX_CHARS);
   }
 
-  static Avoidance of(NodeId submitter, AvoidedNode entry) {
+  static AvoidanceReason of(NodeId submitter, AvoidedNode entry) {
     String reason =
         switch (entry.kind()) {
           case FAILS -> FAILS;
           case HANGS -> HANGS;
         };
-    return new Avoidance(submitter.value(), entry.computation(), reason, entry.exception());
+    String computation = entry.computation().replaceFirst("^(.*)\\$\\$Lambda.*", "lambda in $1");
+    return new AvoidanceReason(submitter.value(), computation, reason, entry.exception());
   }
 }
