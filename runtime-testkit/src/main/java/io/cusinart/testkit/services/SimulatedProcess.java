@@ -178,7 +178,7 @@ final class SimulatedProcess implements KernelServices {
   @Override
   public ObjectCodec objects() {
     requireRunning();
-    return UserObjects.CODEC;
+    return SimulatedObjects.CODEC;
   }
 
   @Override

@@ -6,16 +6,16 @@ import io.cusinart.core.settings.NodeSettings;
 import org.jspecify.annotations.Nullable;
 
 /** The codec for users' objects with the default settings. Thread-safe. */
-final class UserObjects implements ObjectCodec {
+final class SimulatedObjects implements ObjectCodec {
 
-  static final ObjectCodec CODEC = new UserObjects();
+  static final ObjectCodec CODEC = new SimulatedObjects();
 
   private final UserObjectCodec codec =
       UserObjectCodec.create(
           NodeSettings.defaults().kernel().serialization(),
           Thread.currentThread().getContextClassLoader());
 
-  private UserObjects() {}
+  private SimulatedObjects() {}
 
   @Override
   public byte[] encode(@Nullable Object value) {
