@@ -3,6 +3,7 @@ package io.cusinart.core.records;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import io.cusinart.core.internal.messages.PlainMessage;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +76,9 @@ public final class RecordFormat<T> {
 
   /** Encodes a message without decoding it again. */
   public byte[] encodeUnchecked(T value) {
-    return serialize(new TreeWriter(new UnknownComponents(false)).write(value, declared, root));
+    return value instanceof PlainMessage plain
+        ? PlainMessages.write(plain, root)
+        : serialize(new TreeWriter(new UnknownComponents(false)).write(value, declared, root));
   }
 
   private byte[] serialize(@Nullable Object tree) {
@@ -97,7 +100,9 @@ public final class RecordFormat<T> {
 
   /** Decodes a message. Unknown components are ignored, and missing ones are null, 0 or empty. */
   public T decode(byte[] bytes) {
-    return read(parse(bytes), null);
+    return PlainMessage.class.isAssignableFrom(type)
+        ? PlainMessages.read(bytes, type, root)
+        : read(parse(bytes), null);
   }
 
   /** Parses CBOR into mutable maps and lists, and scalars. */

@@ -1,0 +1,60 @@
+package io.cusinart.core.records;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.cusinart.core.internal.messages.PlainMessage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Maps each {@link PlainMessage} directly to and from CBOR. Stateless. */
+final class PlainMessages {
+
+  /** The default pool is thread-local, and would allocate buffers for each virtual thread. */
+  private static final ObjectMapper CBOR =
+      CBORMapper.builder(
+              CBORFactory.builder()
+                  .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
+                  .build())
+          .defaultPropertyInclusion(
+              JsonInclude.Value.construct(
+                  JsonInclude.Include.NON_DEFAULT, JsonInclude.Include.ALWAYS))
+          .defaultSetterInfo(JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
+          .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .build();
+
+  static {
+    for (Class<?> each :
+        List.of(boolean.class, int.class, long.class, String.class, byte[].class, List.class)) {
+      CBOR.configOverride(each).setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY));
+    }
+  }
+
+  private PlainMessages() {}
+
+  static byte[] write(PlainMessage message, ValuePath root) {
+    try {
+      return CBOR.writeValueAsBytes(message);
+    } catch (IOException failed) {
+      throw new RecordMappingException(root, "cannot be written as CBOR", failed);
+    }
+  }
+
+  static <T> T read(byte[] bytes, Class<T> type, ValuePath root) {
+    try {
+      return Optional.ofNullable(CBOR.readValue(bytes, type))
+          .orElseThrow(() -> new RecordMappingException(root, "is null"));
+    } catch (IOException malformed) {
+      throw new RecordMappingException(root, "cannot be read from CBOR", malformed);
+    }
+  }
+}
