@@ -1,8 +1,8 @@
 package io.cusinart.state;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.state.StateEntry;
+import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.Registration;
 import io.cusinart.state.StateClientProtocol.Call;
@@ -17,7 +17,6 @@ import io.cusinart.state.StateClientProtocol.Result;
 import io.cusinart.state.StateClientProtocol.Watch;
 import io.cusinart.state.StateClientProtocol.Write;
 import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.replica.BucketWire;
 import io.cusinart.state.replica.Replica;
 import java.util.List;
@@ -42,9 +41,18 @@ final class StateClientHandler {
   /** Serves clients until the registration is closed. */
   static Registration register(WorkerState state) {
     var handler = new StateClientHandler(state);
-    return DormantState.peersOf(state.node)
-        .register(
-            StateClientProtocol.PROTOCOL, PeerHandler.blocking((_, call) -> handler.handle(call)));
+    StateSession session = state.node.service(StateSession.class);
+    Registration operations = StateClientService.register(state);
+    Registration calls =
+        DormantState.peersOf(state.node)
+            .register(
+                StateClientProtocol.PROTOCOL,
+                PeerHandler.blocking(
+                    (_, call) -> handler.handle(call).withToken(session.writes().toBytes())));
+    return () -> {
+      operations.close();
+      calls.close();
+    };
   }
 
   private Result handle(Call call) {
@@ -64,10 +72,7 @@ final class StateClientHandler {
   }
 
   private WorkerHandleContext contextOf(Descriptor handle) {
-    var key = new EntryKey(handle.name(), StateKindCodes.numberOf(handle.kind()));
-    return state
-        .contextOf(state.values(), key, handle.kind(), handle.options())
-        .withLevel(handle.level().toConsistency());
+    return handle.contextOn(state);
   }
 
   private static Result page(Stream<StateEntry> entries) {
@@ -87,8 +92,7 @@ final class StateClientHandler {
             return Result.EMPTY;
           }));
     } catch (ArithmeticException _) {
-      throw new RuntimeFailure.Invalid(
-          "[%s] would overflow; nothing was changed".formatted(context.name()));
+      throw StateClientProtocol.overflow(context.name());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.state;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateEntry;
 import io.cusinart.api.state.StateKind;
@@ -7,6 +8,7 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
 import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.replica.BucketWire;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +42,14 @@ final class StateClientProtocol {
 
   private StateClientProtocol() {}
 
+  static RuntimeFailure unavailable(String text) {
+    return new RuntimeFailure.Unavailable(text, Duration.ofSeconds(1));
+  }
+
+  static RuntimeFailure overflow(String name) {
+    return new RuntimeFailure.Invalid("[%s] would overflow; nothing was changed".formatted(name));
+  }
+
   /** A {@link Consistency}; local if the timeout is zero. */
   record Level(boolean all, Duration timeout) {
 
@@ -62,7 +72,22 @@ final class StateClientProtocol {
   }
 
   /** The properties of the handle that makes a call. */
-  record Descriptor(String name, StateKind kind, StateOptions options, Level level) {}
+  record Descriptor(String name, StateKind kind, StateOptions options, Level level) {
+
+    Descriptor at(Level newLevel) {
+      return new Descriptor(name, kind, options, newLevel);
+    }
+
+    EntryKey entryKey() {
+      return new EntryKey(name, StateKindCodes.numberOf(kind));
+    }
+
+    WorkerHandleContext contextOn(WorkerState state) {
+      return state
+          .contextOf(state.values(), entryKey(), kind, options)
+          .withLevel(level.toConsistency());
+    }
+  }
 
   sealed interface Call {}
 
@@ -88,10 +113,22 @@ final class StateClientProtocol {
   /** Deletes a name regardless of its kind. */
   record DeleteName(String name, Level level) implements Call {}
 
-  /** The reply to any call. */
-  record Result(Optional<byte[]> bucket, List<StateEntry> entries) {
+  /**
+   * The reply to any call.
+   *
+   * @param token the writes of the worker; present if it serves {@link StateOperations}
+   */
+  record Result(Optional<byte[]> bucket, List<StateEntry> entries, Optional<byte[]> token) {
 
     static final Result EMPTY = new Result(Optional.empty(), List.of());
+
+    Result(Optional<byte[]> bucket, List<StateEntry> entries) {
+      this(bucket, entries, Optional.empty());
+    }
+
+    Result withToken(byte[] writes) {
+      return new Result(bucket, entries, Optional.of(writes));
+    }
 
     /** Returns the checksum of the bucket, or -1 without one. */
     long checksum() {

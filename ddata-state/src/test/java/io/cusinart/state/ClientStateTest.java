@@ -9,6 +9,7 @@ import io.cusinart.api.Stages;
 import io.cusinart.api.state.ConflictResolver;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.PNCounter;
+import io.cusinart.api.state.Replicated;
 import io.cusinart.api.state.StateEntry;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateManager;
@@ -16,18 +17,25 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.api.state.Version;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.core.TestSeed;
 import io.cusinart.core.settings.NodeSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -171,6 +179,111 @@ final class ClientStateTest {
   }
 
   @Test
+  void incrementsWithoutWaitingAllCount() {
+    PNCounter counter = client.pnCounter("unawaited");
+    var blocked = new CompletableFuture<Long>();
+    var _ = counter.update(_ -> blocked.join());
+
+    List<CompletionStage<Long>> results =
+        Stream.generate(counter::increment).limit(30_000).toList();
+    CompletionStage<Void> other = client.flag("beside-unawaited").enable();
+    blocked.complete(0L);
+
+    assertThat(other).succeedsWithin(TIMEOUT);
+    assertThat(results.stream().map(Stages::join).toList())
+        .isEqualTo(LongStream.rangeClosed(1, 30_000).boxed().toList());
+  }
+
+  @Test
+  void callsWithoutWaitingTakeEffectInOrderWhateverTheirEncodings() {
+    var random = new Random(TestSeed.get());
+    for (Consistency level : List.of(Consistency.local(), ALL)) {
+      var map = client.<Object, Integer>orMap("pipelined-" + level).at(level);
+      var model = new HashMap<Object, Integer>();
+      var expected = new ArrayList<Optional<Integer>>();
+      var reads = new ArrayList<CompletionStage<Optional<Integer>>>();
+      for (int i = 0; i < 300; i++) {
+        int number = random.nextInt(3);
+        Object key =
+            List.of(number, List.of(number), new ArrayList<>(List.of(number)))
+                .get(random.nextInt(3));
+        switch (random.nextInt(3)) {
+          case 0 -> {
+            var _ = map.put(key, i);
+            model.put(key, i);
+          }
+          case 1 -> {
+            var _ = map.remove(key);
+            model.remove(key);
+          }
+          default -> {
+            reads.add(map.get(key));
+            expected.add(Optional.ofNullable(model.get(key)));
+          }
+        }
+      }
+
+      assertThat(reads.stream().map(Stages::join).toList()).isEqualTo(expected);
+      assertThat(map.blocking().get()).isEqualTo(model);
+    }
+  }
+
+  @Test
+  void spreadMapIsUpdatedReadCountedWatchedAndDeletedInPages() {
+    var map = client.<Integer, String>orMap("large");
+    Map<Integer, String> content =
+        IntStream.range(0, 2_500)
+            .boxed()
+            .collect(Collectors.toMap(i -> i, i -> "x".repeat(1_000) + i));
+    map.blocking().update(_ -> content);
+
+    Latest<Map<Integer, String>> seen = Latest.of(map);
+
+    assertThat(Stages.join(seen.first())).isEqualTo(content);
+    assertThat(map.blocking().get()).isEqualTo(content);
+    assertThat(map.blocking().size()).isEqualTo(2_500);
+    map.blocking().update(_ -> Map.of(7, "left"));
+    seen.awaitValue(Map.of(7, "left"));
+    map.blocking().delete();
+    seen.awaitValue(Map.of());
+  }
+
+  @Test
+  void moreSubscriptionsThanOpenCallsGetTheirValues() {
+    client.flag("watched-flag").blocking().enable();
+    Latest<Long> wrongKind = Latest.of(client.pnCounter("watched-flag"));
+    List<Latest<Long>> seen =
+        IntStream.range(0, 12_000)
+            .mapToObj(i -> Latest.of(client.pnCounter("watched-" + i)))
+            .toList();
+    seen.forEach(each -> Stages.join(each.first()));
+
+    client.pnCounter("watched-11999").blocking().increment();
+
+    seen.getLast().awaitValue(1L);
+    assertThatThrownBy(() -> Stages.join(wrongKind.end())).hasMessageContaining("of the kind");
+    seen.forEach(each -> each.subscription().join().cancel());
+  }
+
+  @Test
+  void updateThatBlocksOnAWorkerDelaysOnlyItsOwnBucket() {
+    for (StateManager worker : workers) {
+      var waiting = new ArrayList<CompletionStage<Long>>();
+      worker
+          .pnCounter("locked")
+          .blocking()
+          .update(count -> {
+            waiting.add(client.pnCounter("locked").increment());
+            assertThat(client.flag("unlocked").enable()).succeedsWithin(TIMEOUT);
+            return count;
+          });
+      Stages.join(waiting.getFirst());
+    }
+
+    assertThat(client.pnCounter("locked").blocking().get()).isEqualTo(2);
+  }
+
+  @Test
   void expiredCounterBeginsAgainAtZero() {
     var counter =
         client
@@ -203,7 +316,7 @@ final class ClientStateTest {
   @Test
   void closingFinishesOpenCallsEndsSubscriptionsAndRefusesLaterCalls() {
     PNCounter counter = client.pnCounter("closing");
-    Latest seen = Latest.of(counter);
+    Latest<Long> seen = Latest.of(counter);
     var _ = counter.increment();
     var _ = counter.increment();
 
@@ -218,7 +331,7 @@ final class ClientStateTest {
   @Test
   void callsAndSubscriptionsMoveToAnotherWorkerWhenOneStops() {
     PNCounter counter = client.pnCounter("moving");
-    Latest seen = Latest.of(counter);
+    Latest<Long> seen = Latest.of(counter);
     for (int i = 0; i < 2; i++) {
       Cusinart node = cluster.nodes().get(i);
       workers.get(i).close();
@@ -226,7 +339,7 @@ final class ClientStateTest {
       long count = counter.blocking().increment();
 
       assertThat(count).isEqualTo(i + 1);
-      await().atMost(TIMEOUT).until(() -> seen.value().get() == count);
+      seen.awaitValue(count);
       workers.set(
           i,
           await()
@@ -237,27 +350,43 @@ final class ClientStateTest {
     }
   }
 
-  private record Latest(AtomicLong value, CompletableFuture<Void> end)
-      implements Flow.Subscriber<Long> {
+  private record Latest<V>(
+      CompletableFuture<Flow.Subscription> subscription,
+      CompletableFuture<V> first,
+      AtomicReference<V> value,
+      CompletableFuture<Void> end)
+      implements Flow.Subscriber<V> {
 
-    static Latest of(PNCounter counter) {
-      var latest = new Latest(new AtomicLong(-1), new CompletableFuture<>());
-      counter.changes().subscribe(latest);
+    static <V> Latest<V> of(Replicated<V> handle) {
+      var latest =
+          new Latest<V>(
+              new CompletableFuture<>(),
+              new CompletableFuture<>(),
+              new AtomicReference<>(),
+              new CompletableFuture<>());
+      handle.changes().subscribe(latest);
       return latest;
     }
 
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      subscription.request(Long.MAX_VALUE);
+    void awaitValue(V expected) {
+      await().atMost(TIMEOUT).until(() -> expected.equals(value.get()));
     }
 
     @Override
-    public void onNext(Long next) {
+    public void onSubscribe(Flow.Subscription started) {
+      subscription.complete(started);
+      started.request(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void onNext(V next) {
+      first.complete(next);
       value.set(next);
     }
 
     @Override
     public void onError(Throwable failure) {
+      first.completeExceptionally(failure);
       end.completeExceptionally(failure);
     }
 

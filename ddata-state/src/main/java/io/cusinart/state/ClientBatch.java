@@ -1,0 +1,151 @@
+package io.cusinart.state;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.state.StateClientProtocol.Descriptor;
+import io.cusinart.state.StateOperations.Batch;
+import io.cusinart.state.StateOperations.Operation;
+import io.cusinart.state.StateOperations.Outcome;
+import io.cusinart.state.StateOperations.PlainDescriptor;
+import io.cusinart.state.StateOperations.Reply;
+import io.cusinart.state.crdt.EncodedValue;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets an outcome for each operation of a batch. Usually that takes one round trip and no thread.
+ * Comparisons of elements, failover and workers of earlier releases take a virtual thread. Used by
+ * one thread at a time.
+ */
+final class ClientBatch {
+
+  private final ClientState state;
+  private final Descriptor handle;
+
+  /** The operations without an outcome. */
+  private final List<ClientOperation> open;
+
+  /** The request that was sent without a thread, until its reply is handled. */
+  private @Nullable CompletionStage<Reply> sent;
+
+  ClientBatch(ClientState state, List<ClientOperation> operations) {
+    this.state = state;
+    this.handle = operations.getFirst().handle();
+    this.open = new ArrayList<>(operations);
+  }
+
+  /** Sends the batch, and runs an action when all operations have ended. Never blocks. */
+  void start(Runnable done) {
+    ClientWorker worker = state.workers().current();
+    if (worker == null || !worker.servesOperations()) {
+      finishOnThread(worker, done);
+      return;
+    }
+    sent = send(worker, StateOperations.NO_BYTES, false);
+    var _ =
+        sent.whenComplete((reply, _) -> {
+          if (reply != null && reply.outcomes().size() == open.size() && !isRefused(reply)) {
+            endAll(reply.outcomes());
+            done.run();
+          } else {
+            finishOnThread(worker, done);
+          }
+        });
+  }
+
+  private CompletionStage<Reply> send(ClientWorker worker, byte[] after, boolean compared) {
+    var messages = new ArrayList<Operation>(open.size());
+    boolean writes = false;
+    for (ClientOperation each : open) {
+      messages.add(each.toMessage());
+      writes |= each.writes();
+    }
+    return worker.sendWithToken(
+        token -> new Batch(PlainDescriptor.of(handle), token, messages, after, compared),
+        handle.level(),
+        writes);
+  }
+
+  /** Returns true if no operation was run, so that another worker may run them all in order. */
+  private static boolean isRefused(Reply reply) {
+    for (Outcome each : reply.outcomes()) {
+      if (each.failure() != Outcome.UNAVAILABLE) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void endAll(List<Outcome> outcomes) {
+    for (int i = 0; i < open.size(); i++) {
+      open.get(i).end(outcomes.get(i));
+    }
+    open.clear();
+  }
+
+  private void finishOnThread(@Nullable ClientWorker first, Runnable done) {
+    Thread.startVirtualThread(() -> {
+      try {
+        state
+            .workers()
+            .withAny(
+                first,
+                worker -> {
+                  finishOn(worker);
+                  return worker;
+                });
+      } catch (RuntimeException | Error failed) { // The calls and their queue wait for an outcome.
+        endAll(Collections.nCopies(open.size(), Outcome.failed(failed)));
+      }
+      done.run();
+    });
+  }
+
+  private void finishOn(ClientWorker worker) {
+    if (!worker.servesOperations()) {
+      finishByDeltas(worker);
+      return;
+    }
+    try {
+      finishByOperations(worker);
+    } catch (RuntimeFailure.Indeterminate lost) {
+      open.stream().filter(ClientOperation::writes).forEach(each -> each.end(Outcome.failed(lost)));
+      open.removeIf(ClientOperation::writes);
+      if (!open.isEmpty()) {
+        throw StateClientProtocol.unavailable(String.valueOf(lost.getMessage()));
+      }
+    }
+  }
+
+  private void finishByOperations(ClientWorker worker) {
+    CompletionStage<Reply> first =
+        sent == null ? send(worker, StateOperations.NO_BYTES, false) : sent;
+    sent = null;
+    Reply reply = Stages.join(first);
+    while (!reply.elements().isEmpty()) {
+      List<EncodedValue> candidates = reply.elements().stream().map(EncodedValue::new).toList();
+      open.forEach(each -> each.compareWith(candidates));
+      reply = Stages.join(send(worker, reply.elements().getLast(), !reply.more()));
+    }
+    if (isRefused(reply)) {
+      reply.outcomes().getFirst().throwIfFailed();
+    }
+    endAll(reply.outcomes());
+  }
+
+  private void finishByDeltas(ClientWorker worker) {
+    var context = new ClientDeltaContext(state, worker, handle);
+    while (!open.isEmpty()) {
+      ClientOperation next = open.getFirst();
+      try {
+        next.end(Stages.join(next.toMessage().applyTo(context, next.element())));
+      } catch (RuntimeFailure.Invalid | RuntimeFailure.Indeterminate failed) {
+        next.end(Outcome.failed(failed));
+      }
+      open.removeFirst();
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package io.cusinart.state;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.state.StateClientProtocol.Descriptor;
+import io.cusinart.state.StateClientProtocol.Level;
+import io.cusinart.state.StateOperations.Apply;
+import io.cusinart.state.StateOperations.Count;
+import io.cusinart.state.StateOperations.PlainDescriptor;
+import io.cusinart.state.StateOperations.Put;
+import io.cusinart.state.StateOperations.ReadParts;
+import io.cusinart.state.StateOperations.Removal;
+import io.cusinart.state.StateOperations.Reply;
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.replica.BucketWire;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Reads, counts and updates whole sets and maps on one worker, in pages. Stateless; calls block.
+ */
+final class ClientCollections {
+
+  /** The approximate encoded size of a change, without its element and value. */
+  private static final int CHANGE_BYTES = 48;
+
+  private ClientCollections() {}
+
+  static Map<Integer, Bucket> read(ClientDeltaContext context) {
+    if (!context.worker().servesOperations()) {
+      return Map.of(0, context.fetch());
+    }
+    var parts = new TreeMap<Integer, Bucket>();
+    Descriptor handle = context.handle();
+    Reply page;
+    do {
+      page =
+          context
+              .worker()
+              .read(
+                  new ReadParts(
+                      PlainDescriptor.of(handle), parts.isEmpty() ? 0 : parts.lastKey() + 1),
+                  handle.level());
+      page.parts().forEach(each -> parts.put(each.index(), BucketWire.read(each.bucket())));
+      // The worker has fetched all parts for the first page.
+      handle = handle.at(Level.LOCAL);
+    } while (page.more());
+    return parts;
+  }
+
+  static ElementCount count(ClientDeltaContext context) {
+    if (!context.worker().servesOperations()) {
+      return Stages.join(context.count());
+    }
+    Reply reply =
+        context
+            .worker()
+            .read(new Count(PlainDescriptor.of(context.handle())), context.handle().level());
+    if (!reply.more()) {
+      return new ElementCount(
+          Math.toIntExact(reply.outcomes().getFirst().number()),
+          reply.elements().stream().map(EncodedValue::new).toList());
+    }
+    var all = new ArrayList<EncodedValue>();
+    read(context).values().forEach(part -> context.forEach(part, (key, _) -> all.add(key.field())));
+    return new ElementCount(0, all);
+  }
+
+  /**
+   * Sends the changes that an update has made to the parts that were read, and returns its result.
+   */
+  static <R> R apply(
+      ClientDeltaContext context, Map<Integer, Bucket> parts, ElementChanges<R> changes) {
+    if (!context.worker().servesOperations()) {
+      return context.change(
+          parts.getOrDefault(0, Bucket.EMPTY), builder -> changes.applyTo(context.key(), builder));
+    }
+    List<Apply> pages = pagesOf(PlainDescriptor.of(context.handle()), changes);
+    for (int i = 0; i < pages.size(); i++) {
+      try {
+        Stages.join(context.worker().send(pages.get(i), context.handle().level(), true));
+      } catch (RuntimeFailure failure) {
+        throw i == 0 && (pages.size() == 1 || !(failure instanceof RuntimeFailure.Indeterminate))
+            ? failure
+            : new RuntimeFailure.Indeterminate(
+                "the update of [%s] stopped after %d of %d steps; read it back before you repeat it: %s"
+                    .formatted(context.name(), i, pages.size(), failure.getMessage()));
+      }
+    }
+    return changes.result();
+  }
+
+  /** Removals come first, so that they make room. */
+  private static List<Apply> pagesOf(PlainDescriptor key, ElementChanges<?> changes) {
+    var pages = new ArrayList<Apply>();
+    long bytes = 0;
+    pageAt(bytes, pages, key);
+    for (ElementChanges.Removal each : changes.removals()) {
+      pageAt(bytes, pages, key)
+          .removals()
+          .add(new Removal(each.part(), each.element().array(), each.dots()));
+      bytes += CHANGE_BYTES + each.element().size();
+    }
+    for (ElementChanges.Put each : changes.puts()) {
+      pageAt(bytes, pages, key)
+          .puts()
+          .add(new Put(each.element().array(), each.tag(), each.value().array()));
+      bytes += CHANGE_BYTES + each.element().size() + each.value().size();
+    }
+    return pages;
+  }
+
+  private static Apply pageAt(long offset, List<Apply> pages, PlainDescriptor key) {
+    if (offset / StateOperations.PAGE_BYTES >= pages.size()) {
+      pages.add(new Apply(key, new ArrayList<>(), new ArrayList<>()));
+    }
+    return pages.getLast();
+  }
+}
