@@ -39,7 +39,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("security", "datadir", "configuration", "internal.handles"),
           Set.of("settings", "internal.mailbox"),
           Set.of("services", "json", "internal.files", "internal.exit"),
-          Set.of("records", "program", "internal.heap"));
+          Set.of("records", "program", "internal.heap", "internal.schemas"));
 
   private final String root;
 
