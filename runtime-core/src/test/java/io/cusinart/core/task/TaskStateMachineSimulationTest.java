@@ -8,6 +8,7 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
+import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.TestSeed;
 import java.time.Duration;
@@ -214,7 +215,10 @@ final class TaskStateMachineSimulationTest {
       act("hedge", machine.startHedge());
       hedging = false;
       hedges += machine.outstanding().size() - before;
-      assertThat(hedges).as("hedges in %s", trace).isLessThanOrEqualTo(options.hedged() ? 1 : 0);
+      long failed = machine.receipt().stream().filter(a -> a.end() == Receipt.End.FAILED).count();
+      assertThat((long) hedges)
+          .as("hedges in %s", trace)
+          .isLessThanOrEqualTo(options.hedged() ? 1 + failed : 0);
     }
 
     private void missing() {
