@@ -84,7 +84,7 @@ final class Avoidance {
     Candidates allowed = without(this::isAvoided);
     List<NodeView> avoided = drawn.nodes().stream().filter(this::isAvoided).toList();
     if (avoided.isEmpty()) {
-      return new Selection(NONE, drawn);
+      return new Selection(NONE, allowed);
     }
     boolean free = allowed.nodes().stream().anyMatch(hasCapacity);
     boolean waits = !free && !sample;
@@ -117,6 +117,9 @@ final class Avoidance {
       } else if (reasons.size() < Candidates.LARGEST_SAMPLE) {
         health.streakOf(idOf(node)).ifPresent(reasons::add);
       }
+    }
+    if (sample) {
+      reasons.addAll(health.describeSuspects(Candidates.LARGEST_SAMPLE - reasons.size()));
     }
     return new Candidates(kept, drawn.retried(), drawn.busy(), reasons);
   }

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * @param nodes sorted as in the view
  * @param retried whether nodes are included that were already tried
  * @param busy the first {@link #LARGEST_SAMPLE} nodes that were drawn but have no capacity
- * @param avoided the first {@link #LARGEST_SAMPLE} nodes that were drawn but fail the computation
+ * @param avoided the first {@link #LARGEST_SAMPLE} nodes that are left out for their failures
  */
 record Candidates(
     List<NodeView> nodes, boolean retried, List<NodeView> busy, List<AvoidedNode> avoided) {

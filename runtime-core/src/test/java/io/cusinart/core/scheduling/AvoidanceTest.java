@@ -66,6 +66,15 @@ final class AvoidanceTest {
   }
 
   @Test
+  void anExplanationNamesAnAvoidedWorkerOutsideTheSample() {
+    submitter = new ManualSubmitter(100);
+    failOn(1, 3);
+    assertThat(
+            submitter.send(TASK).orElseThrow().chosen().placement().candidates().getFirst().veto())
+        .isPresent();
+  }
+
+  @Test
   void fewCallsFailWhateverTheirRate() {
     assertThat(call(120, 100, worker -> worker == 1)).isBetween(3, 8);
     assertThat(call(120, 60_000, worker -> worker == 1)).isBetween(1, 2);

@@ -119,6 +119,15 @@ public final class ComputationHealth {
     return streaks.keySet().stream().filter(this::isSuspect).collect(Collectors.toSet());
   }
 
+  /** Describes at most this many of the {@link #suspects}. */
+  public synchronized List<AvoidedNode> describeSuspects(int limit) {
+    return streaks.entrySet().stream()
+        .filter(each -> isSuspect(each.getKey()))
+        .limit(limit)
+        .map(each -> each.getValue().describe(each.getKey(), computation))
+        .toList();
+  }
+
   private boolean isSuspect(long incarnation) {
     return standing(incarnation).isAvoided(Standing.HEALTHY, false);
   }
