@@ -115,7 +115,8 @@ final class ReplacedWorkersTest {
     assertThat(counters()).allMatch(each -> each.blocking().get() == size + replacements);
     await()
         .atMost(TIMEOUT)
-        .until(() -> gauge("bytes") < COUNTERS * (KEY_BYTES + COUNT_BYTES * (size + 1)));
+        .untilAsserted(() ->
+            assertThat(gauge("bytes") / COUNTERS).isLessThan(KEY_BYTES + COUNT_BYTES * (size + 1)));
     counters().forEach(each -> each.blocking().delete());
     await().atMost(TIMEOUT).until(() -> gauge("bytes") == 0);
   }

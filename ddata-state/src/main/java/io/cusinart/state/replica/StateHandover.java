@@ -100,11 +100,13 @@ final class StateHandover {
   private void passCounts(List<PeerLink> candidates) {
     CausalContext dots = replica.retired().release();
     var byAge = new TreeMap<Long, PeerReplica>();
-    candidates.stream()
-        .map(PeerLink::peer)
-        .filter(PeerReplica::upgraded)
-        .forEach(
-            each -> byAge.put(replica.numbers().from(each.id().incarnation()).complete(), each));
+    for (PeerLink each : candidates) {
+      long number = replica.numbers().from(each.peer().id().incarnation()).complete();
+      if (each.peer().upgraded()) {
+        // A worker whose number is unknown has joined later than this one.
+        byAge.put(number == 0 ? Long.MAX_VALUE - byAge.size() : number, each.peer());
+      }
+    }
     for (PeerReplica heir : byAge.values()) {
       if (dots.replicas() == 0 || !refuses(heir, new PeerRequest.Retire(dots))) {
         return;
