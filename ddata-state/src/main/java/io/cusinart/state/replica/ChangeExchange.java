@@ -44,12 +44,12 @@ final class ChangeExchange {
   private final ChangeLog log;
   private final long self;
   private final Function<PeerId, PeerReplica> peers;
-  private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
+  private final Map<Long, ReplicaLink> links = new ConcurrentHashMap<>();
   private final Semaphore transfers = new Semaphore(1, true);
   private final CoarseTimer silence = new CoarseTimer(MAX_SILENCE.dividedBy(4));
   private final AtomicBoolean sendPlanned = new AtomicBoolean();
   private final AtomicBoolean announcementPlanned = new AtomicBoolean();
-  private volatile List<PeerLink> trusted = List.of();
+  private volatile List<ReplicaLink> trusted = List.of();
   private volatile Set<Long> firstPeers = Set.of();
   private volatile boolean closed;
 
@@ -78,9 +78,9 @@ final class ChangeExchange {
       return;
     }
     List<PeerId> others = view.others();
-    List<PeerLink> gone =
+    List<ReplicaLink> gone =
         links.values().stream().filter(each -> !others.contains(each.peer().id())).toList();
-    gone.forEach(PeerLink::close);
+    gone.forEach(ReplicaLink::close);
     links.values().removeAll(gone);
     others.forEach(each -> links.computeIfAbsent(each.incarnation(), _ -> newLink(each)));
     trusted =
@@ -95,25 +95,25 @@ final class ChangeExchange {
     planSend();
   }
 
-  private PeerLink newLink(PeerId id) {
+  private ReplicaLink newLink(PeerId id) {
     PeerReplica peer = peers.apply(id);
-    return new PeerLink(
+    return new ReplicaLink(
         peer,
         new ChangeSender(replica, self, peer, this::stable),
         new ReplicaRepair(replica, peer, transfers));
   }
 
-  Optional<PeerLink> link(long incarnation) {
+  Optional<ReplicaLink> link(long incarnation) {
     return Optional.ofNullable(links.get(incarnation));
   }
 
   /** Returns the links to the workers that are not suspected. */
-  List<PeerLink> trusted() {
+  List<ReplicaLink> trusted() {
     return trusted;
   }
 
   /** Tests whether a worker has joined later than this one, and may be about to start its state. */
-  boolean isStarting(PeerLink link) {
+  boolean isStarting(ReplicaLink link) {
     return !firstPeers.contains(link.peer().id().incarnation()) && link.sender().sent() == 0;
   }
 
@@ -166,7 +166,7 @@ final class ChangeExchange {
 
   /** See {@link ChangeNumbers#catchUp}. */
   CompletionStage<Boolean> catchUp(long writer, long number) {
-    PeerLink link = links.get(writer);
+    ReplicaLink link = links.get(writer);
     if (closed || (link != null && !trusted.contains(link))) {
       return CompletableFuture.completedStage(false);
     }
@@ -211,9 +211,9 @@ final class ChangeExchange {
 
   /** Fetches what the trusted workers have. Completes with whether every worker has replied. */
   CompletableFuture<Boolean> repairAll() {
-    List<PeerLink> asked = trusted;
+    List<ReplicaLink> asked = trusted;
     var all = CompletableFuture.completedFuture(!closed && asked.containsAll(links.values()));
-    for (PeerLink each : asked) {
+    for (ReplicaLink each : asked) {
       all = all.thenCombine(each.repair().loop().request(), Boolean::logicalAnd);
     }
     return all;
@@ -226,13 +226,13 @@ final class ChangeExchange {
     if (closed) {
       return;
     }
-    List<PeerLink> candidates = trusted.stream().filter(each -> each.peer().upgraded()).toList();
+    List<ReplicaLink> candidates = trusted.stream().filter(each -> each.peer().upgraded()).toList();
     if (candidates.isEmpty() || StateSynchronizer.fitsGossip(replica)) {
       CoarseTimer.after(interval, () -> compareAtIntervals(interval));
       return;
     }
     long startNanos = System.nanoTime();
-    PeerLink link = candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
+    ReplicaLink link = candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
     var _ =
         link.repair()
             .loop()
@@ -256,6 +256,6 @@ final class ChangeExchange {
 
   synchronized void close() {
     closed = true;
-    links.values().forEach(PeerLink::close);
+    links.values().forEach(ReplicaLink::close);
   }
 }

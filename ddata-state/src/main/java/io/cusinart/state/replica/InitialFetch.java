@@ -103,7 +103,7 @@ final class InitialFetch {
         .map(ChangeExchange::trusted)
         .ifPresent(links -> {
           List<ReplicaRepair> missing =
-              links.stream().map(PeerLink::repair).filter(each -> !each.hasFetched()).toList();
+              links.stream().map(ReplicaLink::repair).filter(each -> !each.hasFetched()).toList();
           missing.stream()
               .map(ReplicaRepair::loop)
               .filter(RetryLoop::isIdle)

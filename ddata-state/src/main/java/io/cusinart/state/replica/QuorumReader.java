@@ -6,7 +6,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Merges buckets from as many nodes as a consistency requires, within its deadline. Immutable. */
 record QuorumReader(ChangePropagator propagator) {
@@ -21,6 +23,19 @@ record QuorumReader(ChangePropagator propagator) {
         .rejection(level)
         .<CompletionStage<BitSet>>map(CompletableFuture::failedStage)
         .orElseGet(() -> propagator.findUnchanged(level));
+  }
+
+  /** Finds the indexes of the other buckets. Never completes on an event loop or a timer. */
+  CompletionStage<List<Integer>> findDiffering(boolean onDisk, Consistency level) {
+    return CompletableFuture.completedFuture(level)
+        .thenComposeAsync(this::findUnchanged, CoarseTimer.ON_VIRTUAL_THREADS)
+        .orTimeout(ConsistencyTimeouts.timeoutOf(level).toMillis(), TimeUnit.MILLISECONDS)
+        .whenCompleteAsync((_, _) -> {}, CoarseTimer.ON_VIRTUAL_THREADS)
+        .thenApply(same ->
+            IntStream.range(0, BucketId.COUNT)
+                .filter(i -> !same.get(new BucketId(onDisk, i).ordinal()))
+                .boxed()
+                .toList());
   }
 
   /** Fetches those of these buckets that differ. */

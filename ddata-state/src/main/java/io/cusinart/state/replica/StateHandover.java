@@ -27,8 +27,8 @@ final class StateHandover {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final Replica replica;
-  private final List<PeerLink> links;
-  private final List<PeerLink> starting;
+  private final List<ReplicaLink> links;
+  private final List<ReplicaLink> starting;
   private final long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
 
   /**
@@ -36,7 +36,7 @@ final class StateHandover {
    *
    * @param starting tests whether a worker that refuses calls may soon accept them
    */
-  StateHandover(Replica replica, List<PeerLink> links, Predicate<PeerLink> starting) {
+  StateHandover(Replica replica, List<ReplicaLink> links, Predicate<ReplicaLink> starting) {
     this.starting = links.stream().filter(starting).toList();
     this.replica = replica;
     this.links = links;
@@ -67,17 +67,17 @@ final class StateHandover {
     passCounts(confirming(all));
   }
 
-  private List<PeerLink> confirming(long number) {
+  private List<ReplicaLink> confirming(long number) {
     return links.stream().filter(each -> each.sender().confirmed() >= number).toList();
   }
 
   private void awaitConfirmations(long number) {
-    var pending = new HashMap<PeerLink, CompletableFuture<Boolean>>();
+    var pending = new HashMap<ReplicaLink, CompletableFuture<Boolean>>();
     links.forEach(each -> pending.put(each, each.sender().loop().request()));
     long graceNanos = GRACE.toNanos();
     while (!pending.isEmpty() && graceNanos > 0 && leftNanos() > 0) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      List<PeerLink> confirmed = confirming(number);
+      List<ReplicaLink> confirmed = confirming(number);
       confirmed.forEach(pending::remove);
       pending
           .entrySet()
@@ -97,10 +97,10 @@ final class StateHandover {
    * Offers the counts to the oldest worker first, whose numbers are the lowest, so that they
    * collect in one place. Only a refusal leads to the next offer: two owners would count twice.
    */
-  private void passCounts(List<PeerLink> candidates) {
+  private void passCounts(List<ReplicaLink> candidates) {
     CausalContext dots = replica.retired().release();
     var byAge = new TreeMap<Long, PeerReplica>();
-    for (PeerLink each : candidates) {
+    for (ReplicaLink each : candidates) {
       long number = replica.numbers().from(each.peer().id().incarnation()).complete();
       if (each.peer().upgraded()) {
         // A worker whose number is unknown has joined later than this one.

@@ -130,15 +130,15 @@ final class ChangeStreamTest {
     reader.repairFrom(writer);
     writer.increment("visits", 1);
     long number = writer.replica.changes().lastChange();
-    PeerLink link = writer.linkTo(reader);
+    ReplicaLink link = writer.linkTo(reader);
 
     assertThat(link.findLag(number, 0)).isEmpty();
-    assertThat(link.findLag(number, PeerLink.MAX_LAG.toNanos()))
+    assertThat(link.findLag(number, ReplicaLink.MAX_LAG.toNanos()))
         .get()
         .asString()
         .startsWith("node-2 has not caught up with the state of this node for 30 s");
     writer.sendTo(reader);
-    assertThat(link.findLag(number, PeerLink.MAX_LAG.toNanos())).isEmpty();
+    assertThat(link.findLag(number, ReplicaLink.MAX_LAG.toNanos())).isEmpty();
   }
 
   @Test
@@ -153,7 +153,7 @@ final class ChangeStreamTest {
           reader.repairFrom(writer);
           return reader.serve(request);
         };
-    PeerLink link = writer.linkTo(new PeerReplica(reader.id, true, starting));
+    ReplicaLink link = writer.linkTo(new PeerReplica(reader.id, true, starting));
 
     writer.replica.close();
     new StateHandover(writer.replica, List.of(link), _ -> true).run();

@@ -46,7 +46,7 @@ final class TestWorker {
   final AtomicLong bytes = new AtomicLong();
 
   private final PeerService service;
-  private final Map<TestWorker, PeerLink> links = new HashMap<>();
+  private final Map<TestWorker, ReplicaLink> links = new HashMap<>();
 
   TestWorker(long incarnation, Optional<Path> folder, InstantSource clock) {
     id = new PeerId(new NodeId("node-" + incarnation), incarnation);
@@ -70,14 +70,14 @@ final class TestWorker {
         .thenApply(reply -> overTheWire(PeerWire.PROTOCOL.replies(), reply));
   }
 
-  PeerLink linkTo(PeerReplica peer) {
-    return new PeerLink(
+  ReplicaLink linkTo(PeerReplica peer) {
+    return new ReplicaLink(
         peer,
         new ChangeSender(replica, id.incarnation(), peer, () -> 0),
         new ReplicaRepair(replica, peer, new Semaphore(1)));
   }
 
-  PeerLink linkTo(TestWorker other) {
+  ReplicaLink linkTo(TestWorker other) {
     return links.computeIfAbsent(other, _ -> linkTo(new PeerReplica(other.id, true, other::serve)));
   }
 

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Both directions of the replication with one other worker, and their health. Thread-safe. */
-final class PeerLink {
+final class ReplicaLink {
 
   /** The time after which a worker that is behind is reported. */
   static final Duration MAX_LAG = Duration.ofSeconds(30);
@@ -30,7 +30,7 @@ final class PeerLink {
     }
   }
 
-  PeerLink(PeerReplica peer, ChangeSender sender, ReplicaRepair repair) {
+  ReplicaLink(PeerReplica peer, ChangeSender sender, ReplicaRepair repair) {
     this.peer = peer;
     this.sender = sender;
     this.repair = repair;
