@@ -7,7 +7,7 @@ import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.state.crdt.EntryKey;
-import io.cusinart.state.internal.VersionGate;
+import io.cusinart.state.internal.UpgradeGate;
 import io.cusinart.state.replica.StateSettings;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ abstract class StateContext {
     this.schemas =
         new SchemaStore(
             () -> new HandleFactory(this, values(), StateOptions.DEFAULT),
-            VersionGate.of(node)::isOpen);
+            UpgradeGate.of(node)::isOpen);
   }
 
   StateSettings settings() {

@@ -13,7 +13,7 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
-import io.cusinart.state.internal.VersionGate;
+import io.cusinart.state.internal.UpgradeGate;
 import io.cusinart.state.replica.Replica;
 import io.cusinart.state.replica.SpreadIndex;
 import io.cusinart.state.replica.StateSettings;
@@ -38,14 +38,14 @@ final class WorkerState extends StateContext {
   private final Replica replica;
   private final MemoryLimit memory;
   private final Metrics.Counter updates;
-  private final VersionGate gate;
+  private final UpgradeGate gate;
   private final List<ReadWriteLock> locks =
       Stream.<ReadWriteLock>generate(ReentrantReadWriteLock::new).limit(SpreadIndex.PARTS).toList();
 
   WorkerState(Replica replica, KernelServices node, StateSettings settings) {
     super(node, settings);
     this.replica = replica;
-    this.gate = VersionGate.of(node);
+    this.gate = UpgradeGate.of(node);
     NodeMemory budget = NodeMemory.of(node);
     budget.declareLimit(SERVICE, () -> 0, 1.0 / MemoryLimit.HEAP_DIVISOR);
     this.memory =

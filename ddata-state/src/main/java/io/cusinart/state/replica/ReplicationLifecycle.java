@@ -16,7 +16,7 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
-import io.cusinart.state.internal.VersionGate;
+import io.cusinart.state.internal.UpgradeGate;
 import io.cusinart.state.journal.JournalMetrics;
 import java.nio.file.Path;
 import java.util.Map;
@@ -55,7 +55,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final KernelServices services;
-  private final VersionGate versions;
+  private final UpgradeGate versions;
   private final InitialFetch initialFetch;
   private final RemovalNotice removal = new RemovalNotice();
   private final Registration removalRegistration;
@@ -108,7 +108,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     this.settings = settings;
     this.folder = folder;
     this.services = node;
-    this.versions = VersionGate.of(node);
+    this.versions = UpgradeGate.of(node);
     this.initialFetch = new InitialFetch(replica, membership, this::exchange);
     this.peers =
         protocols.register(

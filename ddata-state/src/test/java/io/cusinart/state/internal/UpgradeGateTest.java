@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the formats of this version of state may be written. */
-final class VersionGateTest {
+final class UpgradeGateTest {
   private static final NodeInfo NEW = worker("a", 1);
   private static final NodeInfo OLD = worker("b", -1);
 
@@ -60,8 +60,8 @@ final class VersionGateTest {
         Cusinart client =
             Cusinart.connect(
                 settings.withName("client").withSeeds(List.of(worker.self().address())))) {
-      assertThat(VersionGate.of(worker.services()).isOpen()).isTrue();
-      assertThat(VersionGate.of(client.services()).isOpen()).isTrue();
+      assertThat(UpgradeGate.of(worker.services()).isOpen()).isTrue();
+      assertThat(UpgradeGate.of(client.services()).isOpen()).isTrue();
     }
   }
 }

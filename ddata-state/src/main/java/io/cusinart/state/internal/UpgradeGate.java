@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * encodings may be written. They are always read, because the gate closes again when a worker of an
  * earlier release joins. Thread-safe.
  */
-public final class VersionGate {
+public final class UpgradeGate {
   private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(10);
 
   private final KernelServices node;
@@ -28,19 +28,19 @@ public final class VersionGate {
   private Registration recheck = () -> {};
   private volatile boolean open;
 
-  private VersionGate(KernelServices node) {
+  private UpgradeGate(KernelServices node) {
     this.node = node;
   }
 
   /** Returns the gate of a worker or client. */
-  public static VersionGate of(KernelServices node) {
-    return node.findService(VersionGate.class).orElseGet(() -> install(node));
+  public static UpgradeGate of(KernelServices node) {
+    return node.findService(UpgradeGate.class).orElseGet(() -> install(node));
   }
 
-  private static VersionGate install(KernelServices node) {
-    var gate = new VersionGate(node);
+  private static UpgradeGate install(KernelServices node) {
+    var gate = new UpgradeGate(node);
     var _ = node.membership().onChange(_ -> gate.update());
-    var _ = node.provide(VersionGate.class, gate);
+    var _ = node.provide(UpgradeGate.class, gate);
     return gate;
   }
 
