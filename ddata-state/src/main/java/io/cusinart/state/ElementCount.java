@@ -1,9 +1,8 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.state.crdt.ElementTag;
 import io.cusinart.state.crdt.EncodedValue;
-import io.cusinart.state.crdt.EntryRange;
+import io.cusinart.state.crdt.internal.ElementTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

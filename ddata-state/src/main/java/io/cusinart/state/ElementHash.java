@@ -1,7 +1,7 @@
 package io.cusinart.state;
 
-import io.cusinart.core.internal.records.RecordEquality;
-import io.cusinart.state.crdt.ElementTag;
+import io.cusinart.core.internal.schemas.RecordEquality;
+import io.cusinart.state.crdt.internal.ElementTag;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -43,7 +43,7 @@ final class ElementHash {
   }
 
   /**
-   * What is known of a record class.
+   * The structure of a record class.
    *
    * @param fields empty if the record has its own {@code equals}
    * @param layout differs between versions of the class and of the records that it contains

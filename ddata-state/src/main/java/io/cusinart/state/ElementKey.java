@@ -5,9 +5,9 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.DotStore;
-import io.cusinart.state.crdt.ElementTag;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.crdt.internal.ElementTag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -73,7 +73,7 @@ record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqua
       return byBytes;
     }
     var equal = new ArrayList<>(byBytes);
-    for (EntryKey each : bucket.rangeOf(name).candidates(tag)) {
+    for (EntryKey each : EntryRange.of(bucket, name).candidates(tag)) {
       try {
         if (!each.field().equals(encoded) && isEqual.test(each.field())) {
           equal.add(each);

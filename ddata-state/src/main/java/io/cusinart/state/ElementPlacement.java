@@ -3,10 +3,10 @@ package io.cusinart.state;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.DotValue.Written;
-import io.cusinart.state.crdt.ElementTag;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
-import io.cusinart.state.replica.SpreadIndex;
+import io.cusinart.state.crdt.internal.ElementTag;
+import io.cusinart.state.crdt.internal.SpreadLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ final class ElementPlacement {
   static int partOf(int home, ElementKey key) {
     return key.tag() == ElementTag.NONE
         ? home
-        : SpreadIndex.partOf(home, ElementTag.hashOf(key.tag()));
+        : SpreadLayout.partOf(home, ElementTag.hashOf(key.tag()));
   }
 
   Map<Integer, Part> parts() {
@@ -91,7 +91,9 @@ final class ElementPlacement {
     Part atHome = part(home);
     Bucket bucket = buckets.apply(home);
     long room = BucketLimit.HOME_BYTES - atHome.bytes;
-    return atHome.bytes <= 0 || bucket.bytes() <= room || bucket.rangeOf(name).bytes() <= room;
+    return atHome.bytes <= 0
+        || bucket.bytes() <= room
+        || EntryRange.of(bucket, name).bytes() <= room;
   }
 
   void remove(ElementChanges.Removal removal) {

@@ -110,7 +110,8 @@ interface HandleContext {
 
   /** Counts the elements of a set or map. */
   default CompletionStage<ElementCount> count() {
-    return read(bucket -> ElementCount.of(bucket.rangeOf(key()), List.of(), state().nowMillis()));
+    return read(
+        bucket -> ElementCount.of(EntryRange.of(bucket, key()), List.of(), state().nowMillis()));
   }
 
   /** Like {@link #read}, with all buckets of a set or map, by their indexes. */

@@ -1,8 +1,8 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.state.crdt.ElementTag;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.internal.ElementTag;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -6,6 +6,7 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.SpreadCollections;
 import io.cusinart.state.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -32,6 +32,10 @@ record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
   /** Removes those of some writes in a bucket whose dots match. */
   interface Remover {
     void remove(DeltaBuilder builder, Predicate<Dot> which);
+  }
+
+  private SpreadCollections index() {
+    return replica.spread();
   }
 
   boolean isLocal() {
@@ -54,20 +58,20 @@ record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
   }
 
   boolean isSpread(EntryKey name) {
-    return replica.spread().namesAt(home.durable(), home.index()).contains(name);
+    return index().namesAt(home.durable(), home.index()).contains(name);
   }
 
   /** Returns the parts of a collection other than its home. */
   IntStream otherParts(EntryKey name) {
-    return replica.spread().partsOf(name, home.durable(), home.index());
+    return index().partsOf(name, home.durable(), home.index());
   }
 
   /**
    * Returns true if this worker, or one from which it has fetched the home, may have other parts.
    */
   boolean mayBeSpread() {
-    return !replica.spread().namesAt(home.durable(), home.index()).isEmpty()
-        || replica.spread().wasReported(home.durable(), home.index());
+    return !index().namesAt(home.durable(), home.index()).isEmpty()
+        || index().wasReported(home.durable(), home.index());
   }
 
   CompletionStage<Void> fetchHome() {
@@ -138,33 +142,27 @@ record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
    * effect in their order.
    *
    * @param parts the buckets that may have such writes
-   * @param unconfirmed selects the parts that the second step writes even if it removes nothing
    */
   CompletionStage<Void> remove(
       IntStream parts,
       Supplier<CompletionStage<Void>> firstStep,
       Supplier<CompletionStage<Void>> fetch,
-      Remover remover,
-      IntPredicate unconfirmed) {
+      Remover remover) {
     if (isLocal()) {
       return firstStep.get();
     }
     Map<Integer, Bucket> before = snapshot(parts);
-    return allOf(
-        List.of(firstStep.get(), removeFetched(before, fetch.get(), remover, unconfirmed)));
+    return allOf(List.of(firstStep.get(), removeFetched(before, fetch.get(), remover)));
   }
 
   private CompletionStage<Void> removeFetched(
-      Map<Integer, Bucket> before,
-      CompletionStage<?> fetched,
-      Remover remover,
-      IntPredicate unconfirmed) {
+      Map<Integer, Bucket> before, CompletionStage<?> fetched, Remover remover) {
     return indeterminateIfFailed(fetched)
         .thenCompose(_ -> {
           var edits = new TreeMap<Integer, Consumer<DeltaBuilder>>();
           before.forEach((part, earlier) -> {
             Bucket now = bucket(part);
-            if (unconfirmed.test(part) || (!now.isSameObject(earlier) && changes(now, remover))) {
+            if (!now.isSameObject(earlier) && changes(now, remover)) {
               edits.put(
                   part,
                   builder ->
@@ -174,6 +172,19 @@ record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
           });
           return write(edits, Optional.empty());
         });
+  }
+
+  /** Has the consistency confirm what earlier calls have removed from any part on this node. */
+  CompletionStage<Void> confirmRemovals() {
+    if (isLocal() || !mayBeSpread()) {
+      return CompletableFuture.completedStage(null);
+    }
+    return indeterminateIfFailed(replica.findDiffering(home.durable(), level))
+        .thenCompose(parts ->
+            allOf(
+                parts.stream()
+                    .map(part -> write(locationOf(part), _ -> {}, Optional.empty()))
+                    .toList()));
   }
 
   private static boolean changes(Bucket bucket, Remover remover) {

@@ -1,10 +1,8 @@
 package io.cusinart.state;
 
-import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.Declaration;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EntryKey;
-import io.cusinart.state.replica.SpreadIndex;
+import io.cusinart.state.crdt.internal.SpreadLayout;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +24,9 @@ record NameDeletion(NameBuckets buckets, List<EntryKey> collections, NameBuckets
         name.isOfCollection() ? List.of(name) : List.of(),
         (builder, which) -> {
           builder.before().forEachOf(name, (each, _) -> builder.remove(each, which));
-          Declaration.remove(builder, name, which);
+          builder
+              .before()
+              .forEachDeclarationOf(name, (at, dot) -> builder.remove(at, which.and(dot::equals)));
         });
   }
 
@@ -51,15 +51,12 @@ record NameDeletion(NameBuckets buckets, List<EntryKey> collections, NameBuckets
     IntStream.concat(collections.stream().flatMapToInt(buckets::otherParts), IntStream.of(home))
         .forEach(part -> edits.put(part, builder -> remover.remove(builder, _ -> true)));
     boolean oneBucket = collections.isEmpty();
-    return buckets.remove(
-        oneBucket ? IntStream.of(home) : IntStream.range(0, SpreadIndex.PARTS),
-        () -> buckets.write(edits, Optional.empty()),
-        () -> (oneBucket ? buckets.fetchHome() : buckets.fetchAll()).thenRun(onFetched),
-        remover,
-        // An earlier call may have emptied a part on this node without reaching the others.
-        part ->
-            buckets.mayBeSpread()
-                && !edits.containsKey(part)
-                && !buckets.bucket(part).equals(Bucket.EMPTY));
+    CompletionStage<Void> removed =
+        buckets.remove(
+            oneBucket ? IntStream.of(home) : IntStream.range(0, SpreadLayout.PARTS),
+            () -> buckets.write(edits, Optional.empty()),
+            () -> (oneBucket ? buckets.fetchHome() : buckets.fetchAll()).thenRun(onFetched),
+            remover);
+    return oneBucket ? removed : removed.thenCompose(_ -> buckets.confirmRemovals());
   }
 }

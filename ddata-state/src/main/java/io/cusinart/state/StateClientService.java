@@ -22,7 +22,7 @@ import io.cusinart.state.StateOperations.Reply;
 import io.cusinart.state.StateOperations.Request;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
-import io.cusinart.state.replica.SpreadIndex;
+import io.cusinart.state.crdt.internal.SpreadLayout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +165,7 @@ final class StateClientService implements Registration {
             apply.removals().stream()
                 .map(each ->
                     new ElementChanges.Removal(
-                        Objects.checkIndex(each.part(), SpreadIndex.PARTS),
+                        Objects.checkIndex(each.part(), SpreadLayout.PARTS),
                         new EncodedValue(each.element()),
                         each.dots()))
                 .toList(),

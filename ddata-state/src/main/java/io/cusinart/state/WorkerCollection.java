@@ -83,8 +83,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
 
   /** Fails if a sample shows that an edit of the element's class has changed the hashes. */
   private void probe(ElementKey key, Bucket bucket) {
-    bucket
-        .rangeOf(name)
+    EntryRange.of(bucket, name)
         .forEachEdited(
             key.tag(),
             PROBES,
@@ -95,8 +94,11 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
 
   ElementCount count() {
     return ElementCount.of(
-        buckets.bucket(home()).rangeOf(name),
-        buckets.otherParts(name).mapToObj(part -> buckets.bucket(part).rangeOf(name)).toList(),
+        EntryRange.of(buckets.bucket(home()), name),
+        buckets
+            .otherParts(name)
+            .mapToObj(part -> EntryRange.of(buckets.bucket(part), name))
+            .toList(),
         state().nowMillis());
   }
 
@@ -153,8 +155,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
                 IntStream.of(home(), ElementPlacement.partOf(home(), key)),
                 () -> removeKnown(key, remover),
                 () -> fetch(key),
-                remover,
-                _ -> false));
+                remover));
   }
 
   private CompletionStage<Void> removeKnown(ElementKey key, NameBuckets.Remover remover) {

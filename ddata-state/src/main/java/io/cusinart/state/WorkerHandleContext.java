@@ -198,8 +198,7 @@ record WorkerHandleContext(
             IntStream.of(location().index()),
             () -> changeHome(builder -> builder.remove(key)),
             buckets::fetchHome,
-            (builder, which) -> builder.remove(key, which),
-            _ -> false));
+            (builder, which) -> builder.remove(key, which)));
   }
 
   /** Makes a write if the name, the clock and the available workers allow it. */

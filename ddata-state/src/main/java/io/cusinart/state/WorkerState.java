@@ -13,9 +13,10 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.crdt.internal.SpreadLayout;
+import io.cusinart.state.internal.SpreadCollections;
 import io.cusinart.state.internal.UpgradeGate;
 import io.cusinart.state.replica.Replica;
-import io.cusinart.state.replica.SpreadIndex;
 import io.cusinart.state.replica.StateSettings;
 import java.time.Duration;
 import java.util.HashSet;
@@ -40,7 +41,9 @@ final class WorkerState extends StateContext {
   private final Metrics.Counter updates;
   private final UpgradeGate gate;
   private final List<ReadWriteLock> locks =
-      Stream.<ReadWriteLock>generate(ReentrantReadWriteLock::new).limit(SpreadIndex.PARTS).toList();
+      Stream.<ReadWriteLock>generate(ReentrantReadWriteLock::new)
+          .limit(SpreadLayout.PARTS)
+          .toList();
 
   WorkerState(Replica replica, KernelServices node, StateSettings settings) {
     super(node, settings);
@@ -215,7 +218,8 @@ final class WorkerState extends StateContext {
   /** Elements in other buckets keep a name in use if they have survived its deletion. */
   private int kindAt(Replica.Location home, long now) {
     int kind = replica.bucketOf(home).kindOf(home.name(), now);
-    if (kind != 0 || replica.spread().namesAt(home.durable(), home.index()).isEmpty()) {
+    SpreadCollections spread = replica.spread();
+    if (kind != 0 || spread.namesAt(home.durable(), home.index()).isEmpty()) {
       return kind;
     }
     var buckets = new NameBuckets(replica, home, Consistency.local());

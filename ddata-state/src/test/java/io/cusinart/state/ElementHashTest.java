@@ -2,8 +2,8 @@ package io.cusinart.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.state.crdt.ElementTag;
-import io.cusinart.state.replica.SpreadIndex;
+import io.cusinart.state.crdt.internal.ElementTag;
+import io.cusinart.state.crdt.internal.SpreadLayout;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;
@@ -92,7 +92,7 @@ final class ElementHashTest {
     assertThat(samples.map(each -> "%08x".formatted(hashOf(each))).collect(Collectors.joining(" ")))
         .isEqualTo(
             "dd694e0c 5eba5f71 559d7b3a 23223141 ebe6d966 585bb9e6 ab169eb8 b93429d7 b18c3d27 bc09dd83 5da8c1c1 8a788f72 1f5f08e6 6de6cb3b 2bf9df70 dbf6ce8d 95c7da2a");
-    assertThat(SpreadIndex.partOf(1_000, 0xC000_0000)).isEqualTo(744);
+    assertThat(SpreadLayout.partOf(1_000, 0xC000_0000)).isEqualTo(744);
     assertThat(ElementTag.toText(ElementHash.tagOf("ada"))).isEmpty();
     assertThat(ElementTag.toText(ElementHash.tagOf(new Item("tea", 2, Color.RED))))
         .isEqualTo("#95c7da2af0a1e7d2");
@@ -127,9 +127,9 @@ final class ElementHashTest {
     List<IntFunction<Object>> kinds =
         List.of(i -> i, i -> (long) i << 32, i -> "page-" + i, i -> new Point(i / 320, i % 320));
     for (IntFunction<Object> kind : kinds) {
-      int[] sizes = new int[SpreadIndex.PARTS];
+      int[] sizes = new int[SpreadLayout.PARTS];
       IntStream.range(0, 100 * sizes.length)
-          .forEach(i -> sizes[SpreadIndex.partOf(0, hashOf(kind.apply(i)))]++);
+          .forEach(i -> sizes[SpreadLayout.partOf(0, hashOf(kind.apply(i)))]++);
 
       assertThat(Arrays.stream(sizes).max().orElseThrow()).isLessThan(150);
     }

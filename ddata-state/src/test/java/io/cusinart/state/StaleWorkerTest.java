@@ -132,6 +132,19 @@ final class StaleWorkerTest {
   }
 
   @Test
+  void deletionConfirmsAnEarlierLocalOneOfASpreadSet() {
+    var set = stale.orSet("set");
+    set.blocking().update(_ -> Set.copyOf(IntStream.range(0, 6_000).boxed().toList()));
+    workers.replicas.converge();
+    workers.replicas.isolate(0);
+
+    set.blocking().delete();
+    set.at(MAJORITY).blocking().delete();
+
+    assertThat(workers.at(1).orSet("set").blocking().size()).isZero();
+  }
+
+  @Test
   void deletionReportsANameThatOnlyOthersHad() {
     missed(state -> state.flag("open").at(MAJORITY).blocking().enable());
 

@@ -1,5 +1,6 @@
 package io.cusinart.state.crdt;
 
+import io.cusinart.state.crdt.internal.ElementTag;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -65,6 +66,12 @@ public record DotStore(List<Write> writes) {
       }
     }
     return true;
+  }
+
+  long tag() {
+    return writes.getFirst().content() instanceof DotValue.Written written
+        ? ElementTag.fromText(written.node())
+        : ElementTag.NONE;
   }
 
   int bytes() {

@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.SpreadCollections;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -18,19 +19,18 @@ import java.util.stream.Stream;
  * <p>The index follows the entries, and not only the mark in the home bucket, because an element
  * may arrive before the mark, or survive a concurrent deletion that removes the mark.
  */
-public final class SpreadIndex {
-
-  /** The number of buckets over which a collection is spread. */
-  public static final int PARTS = BucketId.COUNT;
+final class SpreadIndex implements SpreadCollections {
 
   private static final BitSet NO_PARTS = new BitSet();
 
   /** By the ordinal of the home bucket. A bit set is never changed once it is in a map. */
   private final List<Map<EntryKey, BitSet>> byHome =
-      Stream.<Map<EntryKey, BitSet>>generate(ConcurrentHashMap::new).limit(2 * PARTS).toList();
+      Stream.<Map<EntryKey, BitSet>>generate(ConcurrentHashMap::new)
+          .limit(2 * BucketId.COUNT)
+          .toList();
 
   /** The indexed version of each bucket. Each is guarded by the lock of its slot. */
-  private final Bucket[] indexed = new Bucket[2 * PARTS];
+  private final Bucket[] indexed = new Bucket[2 * BucketId.COUNT];
 
   private final Set<Integer> reported = ConcurrentHashMap.newKeySet();
   private final IntConsumer partChanged;
@@ -44,11 +44,6 @@ public final class SpreadIndex {
   SpreadIndex(IntConsumer partChanged) {
     this.partChanged = partChanged;
     Arrays.fill(indexed, Bucket.EMPTY);
-  }
-
-  /** Returns the index of the bucket for the elements with this hash. Must never change. */
-  public static int partOf(int home, int elementHash) {
-    return (home + (elementHash >>> 22)) % PARTS;
   }
 
   /** Indexes the next version of a bucket. Must be called with its slot locked. */
@@ -68,7 +63,7 @@ public final class SpreadIndex {
           name,
           (_, before) -> {
             BitSet parts =
-                before == null ? new BitSet(PARTS) : BitSet.valueOf(before.toLongArray());
+                before == null ? new BitSet(BucketId.COUNT) : BitSet.valueOf(before.toLongArray());
             parts.set(id.index(), holds);
             return parts.isEmpty() ? null : parts;
           });
@@ -88,17 +83,17 @@ public final class SpreadIndex {
     reported.add(ordinal);
   }
 
-  /** Returns true if another worker has ever reported a spread collection with this home. */
+  @Override
   public boolean wasReported(boolean durable, int home) {
     return reported.contains(new BucketId(durable, home).ordinal());
   }
 
-  /** Returns the spread collections with this home bucket. */
+  @Override
   public Set<EntryKey> namesAt(boolean durable, int home) {
     return byHome.get(new BucketId(durable, home).ordinal()).keySet();
   }
 
-  /** Returns the indexes of the buckets, other than its home, that have entries of a collection. */
+  @Override
   public IntStream partsOf(EntryKey name, boolean durable, int home) {
     return byHome.get(new BucketId(durable, home).ordinal()).getOrDefault(name, NO_PARTS).stream()
         .filter(part -> part != home);

@@ -1,6 +1,5 @@
-package io.cusinart.state.crdt;
+package io.cusinart.state.crdt.internal;
 
-import io.cusinart.state.crdt.DotValue.Written;
 import java.util.HexFormat;
 
 /**
@@ -66,12 +65,8 @@ public final class ElementTag {
     return hasOneEncoding(tag) ? "" : PREFIX + HexFormat.of().toHexDigits(tag);
   }
 
-  /** Returns the tag of an entry. That of an element with one encoding lacks the hash. */
-  static long storedIn(DotStore store) {
-    if (!(store.writes().getFirst().content() instanceof Written written)) {
-      return NONE;
-    }
-    String text = written.node();
+  /** Parses a stored text. The tag of an element with one encoding lacks the hash. */
+  public static long fromText(String text) {
     if (text.isEmpty()) {
       return ONE_ENCODING;
     }

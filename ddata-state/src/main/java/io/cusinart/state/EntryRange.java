@@ -1,5 +1,9 @@
-package io.cusinart.state.crdt;
+package io.cusinart.state;
 
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.crdt.internal.ElementTag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
@@ -9,22 +13,27 @@ import java.util.function.ObjLongConsumer;
  *
  * @param to exclusive
  */
-public record EntryRange(Bucket bucket, int from, int to) {
+record EntryRange(Bucket bucket, int from, int to) {
+
+  static EntryRange of(Bucket bucket, EntryKey name) {
+    var next = new EntryKey(name.name(), name.kind() + 1);
+    return new EntryRange(bucket, bucket.ceilingIndexOf(name), bucket.ceilingIndexOf(next));
+  }
 
   /** Returns the number of entries, including expired ones. */
-  public int size() {
+  int size() {
     return to - from;
   }
 
   /** Returns the approximate encoded size. */
-  public int bytes() {
+  int bytes() {
     return 2 * size() < bucket.size()
         ? bucket.sumOfBytes(from, to)
         : bucket.bytes() - bucket.sumOfBytes(0, from) - bucket.sumOfBytes(to, bucket.size());
   }
 
   /** Returns the keys whose elements may be equal to one with this {@link ElementTag}. */
-  public List<EntryKey> candidates(long tag) {
+  List<EntryKey> candidates(long tag) {
     var found = new ArrayList<EntryKey>();
     long[] tags = bucket.tags();
     for (int i = from; i < to; i++) {
@@ -36,7 +45,7 @@ public record EntryRange(Bucket bucket, int from, int to) {
   }
 
   /** Performs an action for the first few elements of other versions of the class with this tag. */
-  public void forEachEdited(long tag, int most, ObjLongConsumer<EncodedValue> each) {
+  void forEachEdited(long tag, int most, ObjLongConsumer<EncodedValue> each) {
     long[] tags = bucket.tags();
     int left = most;
     for (int i = from; i < to && left > 0; i++) {
@@ -48,7 +57,7 @@ public record EntryRange(Bucket bucket, int from, int to) {
   }
 
   /** Performs an action for the element and the {@link ElementTag} of each live entry. */
-  public void forEachLive(long nowMillis, ObjLongConsumer<EncodedValue> each) {
+  void forEachLive(long nowMillis, ObjLongConsumer<EncodedValue> each) {
     long[] tags = bucket.tags();
     for (int i = from; i < to; i++) {
       if (!bucket.storeAt(i).isExpired(nowMillis)) {

@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.records;
+package io.cusinart.core.internal.schemas;
 
 import java.io.IOException;
 import java.io.InputStream;
