@@ -244,7 +244,7 @@ final class WorkerPool {
         new Counts(queue.size(), workers.runningCount(), workers.stuckCount(), stuckLimit.value()));
   }
 
-  /** Returns how many bodies have run, or are predicted to run, for longer than this. */
+  /** Returns how many bodies may run for longer than this. */
   int countLongerThan(Duration limit) {
     return locked(
         () -> workers.countLongerThan(TimeUnit.NANOSECONDS.convert(limit), System.nanoTime()));

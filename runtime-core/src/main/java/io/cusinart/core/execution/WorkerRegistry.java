@@ -19,6 +19,8 @@ final class WorkerRegistry {
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkerRegistry.class);
 
+  private static final long MIN_OVERRUN_NANOS = 1_000_000_000;
+
   private final Set<Worker> workers = new LinkedHashSet<>();
   private final TaskSlots<TaskAttempt> slots;
   private final Condition slotReleased;
@@ -53,13 +55,22 @@ final class WorkerRegistry {
     return (int) workers.stream().filter(each -> each.isRunning() && !each.isFinishing()).count();
   }
 
-  /** Returns how many bodies that are not cancelled take longer than this, or are predicted to. */
+  /** Returns how many bodies that are not cancelled may take longer than this. */
   int countLongerThan(long nanos, long nowNanos) {
     return (int)
         running()
             .filter(each -> each.hasStarted() && !each.cancelled())
-            .filter(each -> Math.max(nowNanos - each.startedNanos(), each.predictedNanos()) > nanos)
+            .filter(
+                each -> mayOutlast(nanos, nowNanos - each.startedNanos(), each.predictedNanos()))
             .count();
+  }
+
+  /**
+   * Tests if a body may exceed a limit. One that is far beyond its prediction may take any time.
+   */
+  static boolean mayOutlast(long limitNanos, long ranNanos, long predictedNanos) {
+    return Math.max(ranNanos, predictedNanos) > limitNanos
+        || (ranNanos > MIN_OVERRUN_NANOS && ranNanos / 2 > predictedNanos);
   }
 
   private Stream<TaskAttempt> running() {

@@ -291,8 +291,17 @@ final class WorkerPoolLimitsTest {
   }
 
   @Test
+  void youngTaskIsLongOnceItIsFarBeyondItsPrediction() {
+    long second = 1_000_000_000;
+    assertThat(WorkerRegistry.mayOutlast(10 * second, 3 * second, second)).isTrue();
+    assertThat(WorkerRegistry.mayOutlast(10 * second, 3 * second, 2 * second)).isFalse();
+    assertThat(WorkerRegistry.mayOutlast(10 * second, second / 2, 0)).isFalse();
+  }
+
+  @Test
   void onlyRunningTasksThatOutlastADrainAreLong() throws Exception {
-    run(new Gated(), 1);
+    offer(predicted(1, Duration.ofSeconds(9)).computing(new Gated()));
+    started.acquire();
     offer(predicted(2, Duration.ofHours(1)).computing(new Gated()));
     assertThat(pools.countLongTasks()).isZero();
 
