@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -37,6 +38,7 @@ final class BrokenWorkerTest {
   // The tasks run in this JVM.
   private static final AtomicReference<String> BROKEN = new AtomicReference<>("");
   private static final List<String> FAILED_ON = new CopyOnWriteArrayList<>();
+  private static final AtomicBoolean LACKS_LIBRARY = new AtomicBoolean();
   private static final PerWorker<Integer> MODEL = PerWorker.of(() -> Integer.valueOf("no GPU"));
 
   private final ExecutionEngine engine = CLUSTER.nodes().getFirst().engine();
@@ -103,6 +105,26 @@ final class BrokenWorkerTest {
       check.accept(cached);
       check.accept(failingOnOne(cached, fault));
     }
+  }
+
+  private record Image(int width) {
+    Image {
+      if (LACKS_LIBRARY.getAndSet(false)) {
+        throw new UnsatisfiedLinkError("no codec");
+      }
+    }
+  }
+
+  @Test
+  void aPartitionThatOneWorkerCannotDecodeGoesToTheOther() {
+    Dataset<Image> images = Dataset.of(engine, List.of(new Image(640)), 1);
+    LACKS_LIBRARY.set(true);
+
+    assertThat(images.map(Image::width).toList()).containsExactly(640);
+    assertThat(LACKS_LIBRARY).isFalse();
+    LACKS_LIBRARY.set(true);
+    assertThat(images.map(Image::width).reduce(Integer::sum)).contains(640);
+    assertThat(LACKS_LIBRARY).isFalse();
   }
 
   private Dataset<Integer> failingEverywhere(Fault fault, Options options) {
