@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       options say so, and only after a {@link TaskAction.Pause} unless a service was missing. A
  *       task that cannot be decoded or whose result cannot be sent would fail again. The exception
  *       is a failure that the node may have caused: it is retried at once, on another node only.
- *   <li>There is at most one hedge, on a node that has not had the task, and only while exactly one
- *       attempt is outstanding and its node is trusted.
+ *   <li>There is at most one hedge, and one more after each retried failure, on a node that has not
+ *       had the task, and only while exactly one attempt is outstanding and its node is trusted.
  *   <li>A task is not started again after {@value #MAX_NODE_DEATHS} nodes have died while running
  *       it, or seem to have died.
  *   <li>The outcomes "cancelled" and "rejected" are used only if they are proved; otherwise the
@@ -221,8 +221,8 @@ public class TaskStateMachine {
   }
 
   /**
-   * Starts a hedge, because the first attempt is late. This is tried only once for each task: if no
-   * other node is found, there is no hedge.
+   * Starts a hedge, because the first attempt is late. This is tried only once, and once more after
+   * each failure: if no other node is found, there is no hedge.
    */
   public final TaskAction startHedge() {
     if (!mayHedge()) {
@@ -258,6 +258,8 @@ public class TaskStateMachine {
       return end(new TaskOutcome.Failed(failed.cause()));
     }
     int failures = attempts.keepFailure(failed.cause());
+    // The other attempt of a hedged task may hang, so a further hedge serves as the retry.
+    hedgeUsed = false;
     if (failed.missingService() && maxAttempts() > 1) {
       attempts.recordMissingService(incarnation);
       return continueTask();
