@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +85,10 @@ final class SpillFiles {
       write(value, chunks, offset);
       lastFailure = null;
     } catch (IOException failed) {
-      lastFailure = new FailedWrite(String.valueOf(failed.getMessage()), System.nanoTime());
+      // The message of a FileSystemException may be only the path.
+      String reason =
+          failed instanceof FileSystemException ? failed.toString() : failed.getMessage();
+      lastFailure = new FailedWrite(String.valueOf(reason), System.nanoTime());
       throw failed;
     }
   }
