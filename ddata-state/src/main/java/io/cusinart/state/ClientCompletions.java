@@ -15,7 +15,10 @@ final class ClientCompletions {
   private static final Executor CHECKS =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
 
-  /** The number of checks after which callbacks that only compute count as blocked too. */
+  /**
+   * The number of checks after which callbacks that compute or wait for a monitor count as blocked
+   * too.
+   */
   private static final int MAX_CHECKS = 100;
 
   private final List<? extends ClientFuture<?>> futures;
@@ -55,15 +58,21 @@ final class ClientCompletions {
       if (i == futures.size() - 1) {
         beforeLast.run();
       }
-      if (!futures.get(i).handToWaiter()) {
-        callbacks.execute(futures.get(i)::finish);
+      ClientFuture<?> future = futures.get(i);
+      if (future.getNumberOfDependents() == 0) {
+        future.finish();
+      } else if (!future.handToWaiter()) {
+        callbacks.execute(future::finish);
       }
     }
   }
 
   private void checkLater(Thread thread, int check) {
     CHECKS.execute(() -> {
-      if (thread.getState() != Thread.State.RUNNABLE || check == MAX_CHECKS) {
+      Thread.State state = thread.getState();
+      if (state == Thread.State.WAITING
+          || state == Thread.State.TIMED_WAITING
+          || check == MAX_CHECKS) {
         drain(Thread::startVirtualThread);
       } else if (next.get() < futures.size()) {
         checkLater(thread, check + 1);

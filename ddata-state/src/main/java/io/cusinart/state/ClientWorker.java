@@ -11,7 +11,10 @@ import io.cusinart.state.StateClientProtocol.Call;
 import io.cusinart.state.StateClientProtocol.Describe;
 import io.cusinart.state.StateClientProtocol.Level;
 import io.cusinart.state.StateClientProtocol.Result;
+import io.cusinart.state.StateClientProtocol.Write;
+import io.cusinart.state.StateOperations.Apply;
 import io.cusinart.state.StateOperations.CatchUp;
+import io.cusinart.state.StateOperations.Count;
 import io.cusinart.state.StateOperations.Reply;
 import io.cusinart.state.StateOperations.Request;
 import java.time.Duration;
@@ -29,6 +32,9 @@ final class ClientWorker {
 
   /** The longest time for which a worker waits for the writes of a token. */
   private static final Duration CATCH_UP_TIME = Duration.ofSeconds(30);
+
+  /** Additional time for a call that may visit a million elements on a busy worker. */
+  private static final Duration COLLECTION_TIME = Duration.ofMinutes(1);
 
   private final PeerId id;
   private final PeerClient<Call, Result> calls;
@@ -84,7 +90,9 @@ final class ClientWorker {
 
   /** Makes a call that may write. Blocks. */
   Result write(Call call, Level level) {
-    Result result = Stages.join(calls.call(id, call, timeoutOf(level)));
+    Duration timeout =
+        call instanceof Write ? timeoutOf(level) : timeoutOf(level).plus(COLLECTION_TIME);
+    Result result = Stages.join(calls.call(id, call, timeout));
     result.token().ifPresent(this::observe);
     return result;
   }
@@ -97,7 +105,8 @@ final class ClientWorker {
 
   /** Sends a request. The stage may complete on an event loop. */
   CompletionStage<Reply> send(Request request, Level level, boolean writes) {
-    return send(request, timeoutOf(level), writes);
+    boolean whole = request instanceof Apply || request instanceof Count;
+    return send(request, whole ? timeoutOf(level).plus(COLLECTION_TIME) : timeoutOf(level), writes);
   }
 
   private CompletionStage<Reply> send(Request request, Duration timeout, boolean writes) {

@@ -99,7 +99,9 @@ final class ClientWorkers {
         prefer(worker);
         return result;
       } catch (RuntimeFailure.Unavailable failed) {
-        problem = "no worker could read the state; %s: %s".formatted(id, failed.getMessage());
+        problem =
+            "no worker could read the state or change it; %s: %s"
+                .formatted(id, failed.getMessage());
         tried.add(id);
       }
     }

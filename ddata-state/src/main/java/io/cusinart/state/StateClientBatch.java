@@ -102,7 +102,8 @@ final class StateClientBatch {
     writes |= operation.writes();
     CompletionStage<Outcome> outcome;
     try {
-      outcome = operation.applyTo(context, key);
+      // Above local, this is a virtual thread, which may wait for a fetch.
+      outcome = operation.applyTo(context.forBlockingCalls().orElse(context), key);
     } catch (RuntimeFailure | ArithmeticException failure) {
       outcome = CompletableFuture.failedStage(failure);
     }
