@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.cusinart.core.internal.messages.PlainMessage;
+import io.cusinart.core.internal.records.PlainMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.cusinart.core.records;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
-import io.cusinart.core.internal.messages.PlainMessage;
+import io.cusinart.core.internal.records.PlainMessage;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.messages;
+package io.cusinart.core.internal.records;
 
 /**
  * A frequent message that {@code RecordCodec} maps without an intermediate tree. It is a record of

@@ -1,5 +1,5 @@
 /** Properties of the messages that the runtime's own services send. */
 @NullMarked
-package io.cusinart.core.internal.messages;
+package io.cusinart.core.internal.records;
 
 import org.jspecify.annotations.NullMarked;
