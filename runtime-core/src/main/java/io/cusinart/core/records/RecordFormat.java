@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import io.cusinart.core.internal.records.PlainMessage;
+import io.cusinart.core.internal.records.PlainMessages;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -77,8 +78,24 @@ public final class RecordFormat<T> {
   /** Encodes a message without decoding it again. */
   public byte[] encodeUnchecked(T value) {
     return value instanceof PlainMessage plain
-        ? PlainMessages.write(plain, root)
+        ? encodePlain(plain)
         : serialize(new TreeWriter(new UnknownComponents(false)).write(value, declared, root));
+  }
+
+  private byte[] encodePlain(PlainMessage message) {
+    try {
+      return PlainMessages.write(message);
+    } catch (IOException failed) {
+      throw new RecordMappingException(root, "cannot be written as CBOR", failed);
+    }
+  }
+
+  private T decodePlain(byte[] bytes) {
+    try {
+      return PlainMessages.read(bytes, type);
+    } catch (IOException malformed) {
+      throw new RecordMappingException(root, "cannot be read from CBOR", malformed);
+    }
   }
 
   private byte[] serialize(@Nullable Object tree) {
@@ -101,7 +118,7 @@ public final class RecordFormat<T> {
   /** Decodes a message. Unknown components are ignored, and missing ones are null, 0 or empty. */
   public T decode(byte[] bytes) {
     return PlainMessage.class.isAssignableFrom(type)
-        ? PlainMessages.read(bytes, type, root)
+        ? decodePlain(bytes)
         : read(parse(bytes), null);
   }
 

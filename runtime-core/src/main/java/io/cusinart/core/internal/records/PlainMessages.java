@@ -1,4 +1,4 @@
-package io.cusinart.core.records;
+package io.cusinart.core.internal.records;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -10,13 +10,12 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.cusinart.core.internal.records.PlainMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Maps each {@link PlainMessage} directly to and from CBOR. Stateless. */
-final class PlainMessages {
+public final class PlainMessages {
 
   /** The default pool is thread-local, and would allocate buffers for each virtual thread. */
   private static final ObjectMapper CBOR =
@@ -41,20 +40,14 @@ final class PlainMessages {
 
   private PlainMessages() {}
 
-  static byte[] write(PlainMessage message, ValuePath root) {
-    try {
-      return CBOR.writeValueAsBytes(message);
-    } catch (IOException failed) {
-      throw new RecordMappingException(root, "cannot be written as CBOR", failed);
-    }
+  /** Encodes a message. */
+  public static byte[] write(PlainMessage message) throws IOException {
+    return CBOR.writeValueAsBytes(message);
   }
 
-  static <T> T read(byte[] bytes, Class<T> type, ValuePath root) {
-    try {
-      return Optional.ofNullable(CBOR.readValue(bytes, type))
-          .orElseThrow(() -> new RecordMappingException(root, "is null"));
-    } catch (IOException malformed) {
-      throw new RecordMappingException(root, "cannot be read from CBOR", malformed);
-    }
+  /** Decodes a message of this class, or throws if the bytes are malformed. */
+  public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
+    return Optional.ofNullable(CBOR.readValue(bytes, type))
+        .orElseThrow(() -> new IOException("the message is null"));
   }
 }

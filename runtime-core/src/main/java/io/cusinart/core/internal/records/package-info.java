@@ -1,4 +1,4 @@
-/** Properties of the messages that the runtime's own services send. */
+/** A direct mapping for the frequent messages that the runtime's own services send. */
 @NullMarked
 package io.cusinart.core.internal.records;
 
