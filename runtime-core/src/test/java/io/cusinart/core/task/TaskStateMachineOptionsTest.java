@@ -201,6 +201,17 @@ final class TaskStateMachineOptionsTest {
       assertThat(machine.outstanding()).extracting(Attempt::incarnation).containsExactly(A);
     }
 
+    @Test
+    void aHedgeThatFailsIsRetriedWhileTheFirstAttemptHangs() {
+      TaskStateMachine retrying = runningOnA(Options.DEFAULT.withHedging().withRetryOfFailures());
+      retrying.startHedge();
+      attemptPlaced(retrying, B);
+      var cause = new RuntimeFailure.ComputationFailed(new NodeId("b"), "T", "no file", "");
+      endAttempt(retrying, 2, B, new AttemptResult.Failed(cause));
+
+      assertThat(retrying.startHedge()).isEqualTo(new TaskAction.Dispatch(3, Set.of(A, B)));
+    }
+
     // Fails if a task can be hedged twice.
     @Test
     void taskIsHedgedOnlyOnce() {
