@@ -18,7 +18,7 @@ final class LinkEstimate {
   private static final double CAUTIOUS_NANOS_PER_BYTE = 250;
 
   /** Shorter round trips differ by the scheduling of threads rather than by their links. */
-  private static final long MIN_LATENCY_NANOS = 2_000_000;
+  private static final long MIN_LATENCY_NANOS = 5_000_000;
 
   /** Pauses only ever lengthen a sample, so the latency is the minimum of this many. */
   private static final int LATENCY_SAMPLES = 4;
@@ -33,6 +33,8 @@ final class LinkEstimate {
   /** True while long round trips are being collected. */
   private volatile boolean rising;
 
+  private volatile int round;
+
   // Guarded by this object.
   private long leastNanos = Long.MAX_VALUE;
   private int samples;
@@ -42,19 +44,26 @@ final class LinkEstimate {
   /**
    * Learns from the round trip of a small message.
    *
-   * @param pipelined true if it may have waited behind many others, so that it is an upper bound
+   * @param upperBound true if it may have waited behind many others, or in the same pause as an
+   *     earlier sample
    */
-  void observeLatency(long nanos, boolean pipelined) {
+  void observeLatency(long nanos, boolean upperBound) {
     long sample = nanos < MIN_LATENCY_NANOS ? 0 : nanos;
     if (sample < latencyNanos) {
       latencyNanos = sample;
     }
-    if (!pipelined && (sample > 0 || rising)) {
+    if (!upperBound && (sample > 0 || rising)) {
       addLatencySample(sample);
     }
   }
 
+  /** Returns a number that changes with each sample of the latency. */
+  int round() {
+    return round;
+  }
+
   private synchronized void addLatencySample(long nanos) {
+    round = round + 1;
     latencyIsFresh = true;
     leastNanos = Math.min(leastNanos, nanos);
     rising = nanos > 0 && ++samples < LATENCY_SAMPLES;

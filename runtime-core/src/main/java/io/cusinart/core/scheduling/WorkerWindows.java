@@ -64,6 +64,7 @@ public final class WorkerWindows {
     private final long bytesAhead;
     private final long transferNanos;
     private final boolean pipelined;
+    private final int linkRound;
     private long share;
     private long memoryBytes;
     private long bytesInFlight;
@@ -76,6 +77,7 @@ public final class WorkerWindows {
       this.computation = request.computation();
       this.bytesAhead = window.link.bytesInFlight.get();
       this.transferNanos = window.link.measuredNanos(request.encodedBytes());
+      this.linkRound = window.link.round();
       this.pipelined = share < THREAD && load.used.get() > 0;
       if (!computation.equals(load.lastComputation)) {
         load.lastComputation = computation;
@@ -97,7 +99,7 @@ public final class WorkerWindows {
     public void observeTransit(long nanos, long bytes) {
       boolean loaded = bytesAhead + bytes > LinkEstimate.LARGE_BYTES;
       if (!loaded) {
-        window.link.observeLatency(nanos, pipelined);
+        window.link.observeLatency(nanos, pipelined || linkRound != window.link.round());
       } else if (bytes > LinkEstimate.SMALL_BYTES) {
         window.link.observeRate(Math.max(nanos, 2), bytesAhead + bytes);
       }

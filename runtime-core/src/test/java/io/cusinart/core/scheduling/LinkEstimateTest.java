@@ -11,6 +11,7 @@ import io.cusinart.api.Target;
 import io.cusinart.core.scheduling.LateBinding.Demand;
 import io.cusinart.core.scheduling.LateBinding.Position;
 import io.cusinart.core.scheduling.ManualSubmitter.Sent;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests placement with worker 1 behind a slow link. */
@@ -60,6 +61,19 @@ final class LinkEstimateTest {
 
     assertThat(submitter.windows.link(1).measuredNanos(0)).isEqualTo(60 * Views.MILLI);
     assertThat(submitter.fill(demand(request(0, Target.anywhere())))).endsWith(1L, 1L);
+  }
+
+  @Test
+  void onePauseDoesNotRaiseTheLatencyHoweverManyTasksItDelays() {
+    var pool = new WorkerWindows.Pool(4, 4, 0);
+    submitter.windows.report(1, pool, pool);
+    Demand task = demand(request(0, Target.node("w1")));
+    Stream.generate(() -> submitter.send(task).orElseThrow())
+        .limit(4)
+        .toList()
+        .forEach(sent -> sent.reservation().observeTransit(300 * Views.MILLI, 0));
+
+    assertThat(submitter.windows.link(1).measuredNanos(0)).isZero();
   }
 
   @Test
