@@ -139,6 +139,17 @@ final class AvoidanceTest {
   }
 
   @Test
+  void theEndOfARunOfBadInputsCutsTheBackoffShort() {
+    failOn(1, 3);
+    submitter.fill(TASK);
+    submitter.pass(300);
+    assertThat(call(1, 0, _ -> true)).isOne();
+    submitter.failures.succeeded(NAME, 2, ++submitter.now);
+
+    assertThat(submitter.fill(TASK)).containsExactly(1L);
+  }
+
+  @Test
   void aLongProbeClearsItsWorkerBeforeItEnds() {
     failOn(1, 3);
     long sent = ++submitter.now;

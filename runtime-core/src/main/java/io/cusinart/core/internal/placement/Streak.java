@@ -32,6 +32,7 @@ final class Streak {
   private long intervalNanos = FIRST_INTERVAL_NANOS;
   private int successesPerProbe = 1;
   private boolean probeFollowsSuccess;
+  private boolean anyProbeFollowedSuccess;
 
   /** Starts a streak with an attempt, after this many successes of the computation. */
   Streak(long sentNanos, long nowNanos, long successes) {
@@ -100,9 +101,9 @@ final class Streak {
     return nowNanos - probedNanos >= intervalNanos;
   }
 
-  /** Tests if a later input has succeeded elsewhere, and no probe has followed the streak yet. */
+  /** Tests if a later input has succeeded elsewhere, and no probe has followed such a success. */
   boolean awaitsFirstProbe(long succeededSentNanos) {
-    return probes == 0 && succeededSentNanos > lastSentNanos;
+    return !anyProbeFollowedSuccess && succeededSentNanos > lastSentNanos;
   }
 
   /** Tests if enough tasks have succeeded since the last probe to risk one without need. */
@@ -115,6 +116,7 @@ final class Streak {
     probedNanos = nowNanos;
     successesAtProbe = successes;
     probeFollowsSuccess = succeededSentNanos > lastSentNanos;
+    anyProbeFollowedSuccess |= probeFollowsSuccess;
     intervalNanos = Math.min(BACKOFF_FACTOR * intervalNanos, MAX_INTERVAL_NANOS);
     successesPerProbe = Math.min(BACKOFF_FACTOR * successesPerProbe, MAX_SUCCESSES_PER_PROBE);
   }
