@@ -39,7 +39,8 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("security", "datadir", "configuration", "internal.handles"),
           Set.of("settings", "internal.mailbox"),
           Set.of("services", "json", "internal.files", "internal.exit"),
-          Set.of("records", "program", "internal.heap", "internal.schemas"));
+          Set.of("records", "program", "internal.heap", "internal.schemas"),
+          Set.of("internal.records"));
 
   private final String root;
 
