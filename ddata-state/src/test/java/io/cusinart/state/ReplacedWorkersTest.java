@@ -7,11 +7,13 @@ import io.cusinart.api.state.PNCounter;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
+import io.cusinart.core.node.NodeControl;
 import io.cusinart.core.node.NodeHooks;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,14 +23,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.DoubleSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Tests embedded workers without data directories that are replaced as in a rolling deployment. */
+/** Tests embedded workers that are replaced as in a rolling deployment. */
 @Tag("cluster")
 @Timeout(600)
 final class ReplacedWorkersTest {
@@ -66,7 +70,11 @@ final class ReplacedWorkersTest {
   }
 
   private void startWorker() {
-    NodeSettings settings = NodeSettings.defaults().withName("shop-" + gauges.size()).withPort(0);
+    startWorker(NodeSettings.defaults());
+  }
+
+  private void startWorker(NodeSettings base) {
+    NodeSettings settings = base.withName("shop-" + gauges.size()).withPort(0);
     var own = new Gauges(new ConcurrentHashMap<>());
     Cusinart node =
         Cusinart.start(
@@ -131,5 +139,49 @@ final class ReplacedWorkersTest {
   @Tag("long")
   void sixteenReplacementsLeaveOneMoreCountInEachCounter() {
     checkReplacements(3, 16);
+  }
+
+  @Test
+  @Tag("long")
+  void drainedWorkerPassesItsCountsAndMayReturnWithItsDisk(@TempDir Path data) {
+    NodeSettings withDisk = NodeSettings.defaults().withData(data.toString());
+    startWorker(withDisk);
+    count();
+    startWorker();
+    Cusinart drained = workers.remove();
+    assertThat(drained.services().service(NodeControl.class).handOver()).isEmpty();
+    drained.close();
+
+    try (Cusinart returned =
+        Cusinart.start(
+            withDisk
+                .withName("shop-0")
+                .withPort(0)
+                .withSeeds(List.of(workers.getLast().self().address())))) {
+      PNCounter first = returned.services().service(StateManager.class).pnCounter("visits/0");
+      await().atMost(TIMEOUT).until(() -> first.blocking().get() == 1);
+      counters().forEach(each -> each.blocking().delete());
+      await().atMost(TIMEOUT).until(() -> gauge("bytes") == 0);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void workerThatDoesNotReceiveTheStateIsReportedUntilItDoes() {
+    startWorker();
+    startWorker();
+    Cusinart writer = workers.getFirst();
+    Supplier<Stream<HealthIssue>> issues =
+        () -> writer.healthIssues().stream().filter(each -> each.check().equals("replication"));
+
+    ReplicatedState.start(writer).pnCounter("visits").blocking().increment();
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            issues.get().anyMatch(each -> !each.blocking() && each.text().contains("shop-1")));
+
+    ReplicatedState reader = ReplicatedState.start(workers.getLast());
+    await().atMost(TIMEOUT).until(() -> issues.get().findAny().isEmpty());
+    assertThat(reader.pnCounter("visits").blocking().get()).isOne();
   }
 }

@@ -52,6 +52,11 @@ final class InitialFetch {
     return fetched;
   }
 
+  /** Completes when the disk was read, and no more buckets arrive. */
+  CompletionStage<Void> transferred() {
+    return repaired.minimalCompletionStage();
+  }
+
   void start(ChangeExchange first, Consistency enough) {
     var all = new StateTransfer(replica, enough, replica::open, replica::isClosed);
     replica.setPriorityFetcher(all::fetchNow);

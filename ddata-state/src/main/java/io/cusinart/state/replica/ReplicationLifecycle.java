@@ -167,6 +167,8 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     exchange.compareAtIntervals(settings.gossipInterval());
     if (!started.getAndSet(true)) {
       initialFetch.start(exchange, enough());
+      // A call for a large collection needs all buckets, and fails if it waits too long.
+      node.delayTasks(initialFetch.transferred());
       new ReplicaSweeper(replica, settings.maxClockSkew()).runAtIntervals(services, this::exchange);
     } else {
       replica.log().addGap();

@@ -45,6 +45,9 @@ public interface ActorAccess {
   /** Keeps the node from being ready until a step of its start has ended in any way. */
   default void delayReadiness(CompletionStage<?> step) {}
 
+  /** Keeps tasks away from a node that is still starting until a step has ended, for up to 20 s. */
+  default void delayTasks(CompletionStage<?> step) {}
+
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */
   Registration onIncarnation(IncarnationListener listener);
 

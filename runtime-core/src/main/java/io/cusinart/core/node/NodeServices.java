@@ -122,6 +122,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
     rejoinState.diagnostics().delayReadiness(step);
   }
 
+  @Override
+  public void delayTasks(CompletionStage<?> step) {
+    rejoinState.services().progress().extendBy(step);
+  }
+
   /** Reloads the TLS certificate and key at intervals, if their files have changed. */
   private void reloadLater(TlsIdentity identity) {
     var _ =

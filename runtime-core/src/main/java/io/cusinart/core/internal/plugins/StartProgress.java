@@ -38,6 +38,13 @@ public final class StartProgress {
     var _ = step.whenComplete((_, _) -> awaited.decrementAndGet());
   }
 
+  /** Adds a step unless all earlier ones have ended, so that the node may already take tasks. */
+  public void extendBy(CompletionStage<?> step) {
+    if (awaited.get() > 0) {
+      awaitAlso(step);
+    }
+  }
+
   void onServiceStarted() {
     advancedNanos = nanoClock.getAsLong();
   }

@@ -41,4 +41,18 @@ final class StartProgressTest {
     progress.onServiceStarted();
     assertThat(takesTasks.getAsBoolean()).isTrue();
   }
+
+  @Test
+  void onlyAStartInProgressIsExtended() {
+    var first = new CompletableFuture<Void>();
+    var second = new CompletableFuture<Void>();
+    var extended = new StartProgress(first, () -> 0);
+    extended.extendBy(second);
+    first.complete(null);
+    assertThat(extended.gateForTasks().getAsBoolean()).isFalse();
+
+    second.complete(null);
+    extended.extendBy(new CompletableFuture<>());
+    assertThat(extended.gateForTasks().getAsBoolean()).isTrue();
+  }
 }
