@@ -1,6 +1,7 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.ORSet;
 import io.cusinart.api.state.StateManager;
@@ -104,27 +105,39 @@ final class SchemaStore implements SchemaRegistry {
       return known.schema;
     }
     Optional<String> schema =
-        CompletableFuture.supplyAsync(() -> search(fingerprint), Thread::startVirtualThread)
-            .completeOnTimeout(Optional.empty(), READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-            .join();
+        Stages.join(
+            CompletableFuture.supplyAsync(() -> search(fingerprint), Thread::startVirtualThread)
+                .orTimeout(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionallyCompose(
+                    failed -> CompletableFuture.failedStage(unavailable(failed))));
     putBounded(lookups, fingerprint, new Lookup(schema, nanosAfter(RETRY_INTERVAL)));
     return schema;
+  }
+
+  private static RuntimeFailure unavailable(Throwable failed) {
+    return new RuntimeFailure.Unavailable(
+        "the schema of a stored value cannot be read now (%s); try again"
+            .formatted(PeerClient.causeOf(failed)),
+        RETRY_INTERVAL);
   }
 
   /** Asks the other workers last, for a value that has arrived before its schema. */
   private Optional<String> search(long fingerprint) {
     ORSet<String> inMemory = setOf(fingerprint, false);
-    return read(inMemory)
-        .or(() -> read(setOf(fingerprint, true)))
-        .or(() -> read(inMemory.at(ALL_WORKERS)));
+    Optional<String> local = read(inMemory).or(() -> read(setOf(fingerprint, true)));
+    try {
+      return local.or(() -> read(inMemory.at(ALL_WORKERS)));
+    } catch (RuntimeFailure.Unavailable _) { // a worker is down
+      return Optional.empty();
+    }
   }
 
   private static Optional<String> read(ORSet<String> set) {
-    return set.get()
-        .thenApply(schemas -> schemas.stream().findFirst())
-        .exceptionally(_ -> Optional.empty())
-        .toCompletableFuture()
-        .join();
+    try {
+      return set.blocking().get().stream().findFirst();
+    } catch (RuntimeFailure.Invalid _) { // the worker has no data directory
+      return Optional.empty();
+    }
   }
 
   private static <V> void putBounded(Map<Long, V> cache, long fingerprint, V value) {

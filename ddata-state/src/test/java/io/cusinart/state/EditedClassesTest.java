@@ -3,6 +3,7 @@ package io.cusinart.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.ConflictResolver;
 import io.cusinart.api.state.StateEntry;
 import io.cusinart.api.state.StateManager;
@@ -115,6 +116,26 @@ final class EditedClassesTest {
     var items = new LinkedHashMap<Object, Object>();
     ((List<?>) version.value(0)).forEach(each -> items.put(each, each));
     return items;
+  }
+
+  @Test
+  void unreachableSchemaDoesNotCountAsMissing() throws Exception {
+    var before = CompiledVersion.of(directory, "record R() {}", "new R()");
+    var after = CompiledVersion.of(directory, "record R(int a) {}", "");
+    try (Cusinart worker = startWorker(before);
+        Cusinart client = connect(after, worker)) {
+      var stored = new EncodedValue(worker.services().objects().encode(before.value(0)));
+      ReplicatedState state = ReplicatedState.start(client);
+      Supplier<ValueCodec> codec =
+          () ->
+              new ValueCodec(
+                  client.services().objects(), new SchemaStore(() -> state, () -> false));
+      assertThatThrownBy(() -> codec.get().decode(stored)).hasMessageContaining("was not stored");
+
+      state.close();
+      assertThatThrownBy(() -> codec.get().decode(stored))
+          .isInstanceOf(RuntimeFailure.Unavailable.class);
+    }
   }
 
   @Test

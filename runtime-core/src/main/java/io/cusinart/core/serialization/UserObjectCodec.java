@@ -218,6 +218,8 @@ public final class UserObjectCodec {
     session.schemas().useRegistry(schemas);
     try {
       return session.read(bytes, 0, bytes.length);
+    } catch (RuntimeFailure.Unavailable ofRegistry) {
+      throw ofRegistry;
     } catch (RuntimeException | LinkageError e) { // from Kryo, the JDK or the application
       throw unreadableStored(bytes.length, session, e);
     } finally {

@@ -11,6 +11,10 @@ public interface SchemaRegistry {
   /** Stores a schema unless it is known. Called for each class of each value. */
   void register(long fingerprint, String schema);
 
-  /** Returns a stored schema. May block. */
+  /**
+   * Returns a stored schema. May block.
+   *
+   * @throws io.cusinart.api.RuntimeFailure.Unavailable if the schemas cannot be read now
+   */
   Optional<String> find(long fingerprint);
 }
