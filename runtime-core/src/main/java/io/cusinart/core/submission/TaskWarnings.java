@@ -36,10 +36,14 @@ final class TaskWarnings {
       LOG.warn(
           "Node [{}] is avoided for [{}] until a task succeeds there: {}{}",
           views.nameOf(node.incarnation()),
-          task.name(),
+          nameOf(task),
           node.reason(),
           node.kind() == AvoidedNode.Kind.FAILS ? retry : hedgeAdvice(task));
     }
+  }
+
+  private static String nameOf(EncodedTask task) {
+    return task.name().replaceFirst("^(.*)\\$\\$Lambda.*", "lambda in $1");
   }
 
   private static String hedgeAdvice(EncodedTask task) {
@@ -51,7 +55,7 @@ final class TaskWarnings {
     if (entry.group != null && entry.group.recordStall()) {
       LOG.warn(
           "An input of [{}] has run for {} s on node [{}], over ten times as long as predicted; `cusinart stack {}` shows what it does{}",
-          entry.task.name(),
+          nameOf(entry.task),
           TimeUnit.NANOSECONDS.toSeconds(ageNanos),
           views.nameOf(incarnation),
           entry.id,
@@ -65,7 +69,7 @@ final class TaskWarnings {
         && isFirst("timeout " + task.name())) {
       LOG.warn(
           "A task of [{}] declares a run time of {} ms, but is cancelled after {} ms; allow more time with Options.withTimeout",
-          task.name(),
+          nameOf(task),
           TimeUnit.MILLISECONDS.convert(task.cost().cpuTime()),
           task.options().timeout().toMillis());
     }
