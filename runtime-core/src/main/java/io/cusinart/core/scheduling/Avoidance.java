@@ -5,9 +5,7 @@ import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.ComputationHealth.Probe;
 import io.cusinart.core.internal.placement.Standing;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -29,7 +27,10 @@ final class Avoidance {
   private final boolean sample;
   private final Probe kind;
   private final long nowNanos;
-  private final Map<Long, Standing> unhealthy = new HashMap<>();
+
+  /** The standing of each drawn node, in their order. */
+  private final Standing[] standings;
+
   private final Standing best;
 
   /**
@@ -50,12 +51,10 @@ final class Avoidance {
     Probe first = request.elements() > 1 ? Probe.BATCH : Probe.TASK;
     this.kind = request.excluded().tried().isEmpty() ? first : Probe.RETRY;
     Standing lowest = sample ? Standing.HEALTHY : Standing.BROKEN;
-    for (NodeView node : drawn.nodes()) {
-      Standing standing = health.standing(idOf(node));
-      lowest = standing.compareTo(lowest) < 0 ? standing : lowest;
-      if (standing != Standing.HEALTHY) {
-        unhealthy.put(idOf(node), standing);
-      }
+    this.standings = new Standing[drawn.nodes().size()];
+    for (int i = 0; i < standings.length; i++) {
+      standings[i] = health.standing(idOf(drawn.nodes().get(i)));
+      lowest = standings[i].compareTo(lowest) < 0 ? standings[i] : lowest;
     }
     this.best = lowest;
   }
@@ -64,14 +63,18 @@ final class Avoidance {
     return node.info().incarnation();
   }
 
-  private boolean isAvoided(NodeView node) {
-    return unhealthy
-        .getOrDefault(idOf(node), Standing.HEALTHY)
-        .isAvoided(best, kind == Probe.RETRY);
+  private boolean isAvoided(Standing standing) {
+    return standing.isAvoided(best, kind == Probe.RETRY);
   }
 
-  private boolean isBroken(NodeView node) {
-    return unhealthy.get(idOf(node)) == Standing.BROKEN;
+  private List<NodeView> nodesWith(Predicate<Standing> test) {
+    var nodes = new ArrayList<NodeView>();
+    for (int i = 0; i < standings.length; i++) {
+      if (test.test(standings[i])) {
+        nodes.add(drawn.nodes().get(i));
+      }
+    }
+    return nodes;
   }
 
   /** Returns the candidates of an attempt that never waits and is no probe, such as a hedge. */
@@ -82,7 +85,7 @@ final class Avoidance {
   /** Returns the candidates of a task that may be held. */
   Selection select(Predicate<NodeView> hasCapacity) {
     Candidates allowed = without(this::isAvoided);
-    List<NodeView> avoided = drawn.nodes().stream().filter(this::isAvoided).toList();
+    List<NodeView> avoided = nodesWith(this::isAvoided);
     if (avoided.isEmpty()) {
       return new Selection(NONE, allowed);
     }
@@ -90,9 +93,9 @@ final class Avoidance {
     boolean waits = !free && !sample;
     if (free) {
       health.endWait(nowNanos);
-    } else if (waits && !keepWaiting(allowed, avoided)) {
-      allowed = without(this::isBroken);
-      avoided = avoided.stream().filter(this::isBroken).toList();
+    } else if (waits && !keepWaiting(allowed)) {
+      allowed = without(Standing.BROKEN::equals);
+      avoided = nodesWith(Standing.BROKEN::equals);
     }
     List<NodeView> due =
         avoided.stream()
@@ -102,25 +105,20 @@ final class Avoidance {
     return new Selection(new Candidates(due, drawn.retried()), allowed);
   }
 
-  private boolean keepWaiting(Candidates allowed, List<NodeView> avoided) {
-    int unproven = (int) avoided.stream().filter(node -> !isBroken(node)).count();
+  private boolean keepWaiting(Candidates allowed) {
+    int unproven = nodesWith(each -> each != Standing.BROKEN && isAvoided(each)).size();
     List<Long> busy = allowed.nodes().stream().map(Avoidance::idOf).toList();
     return health.keepWaiting(busy, unproven, nowNanos);
   }
 
-  private Candidates without(Predicate<NodeView> vetoed) {
-    var kept = new ArrayList<NodeView>();
-    var reasons = new ArrayList<AvoidedNode>();
-    for (NodeView node : drawn.nodes()) {
-      if (!vetoed.test(node)) {
-        kept.add(node);
-      } else if (reasons.size() < Candidates.LARGEST_SAMPLE) {
-        health.streakOf(idOf(node)).ifPresent(reasons::add);
-      }
-    }
-    if (sample) {
-      reasons.addAll(health.describeSuspects(Candidates.LARGEST_SAMPLE - reasons.size()));
-    }
-    return new Candidates(kept, drawn.retried(), drawn.busy(), reasons);
+  private Candidates without(Predicate<Standing> vetoed) {
+    List<AvoidedNode> reasons =
+        sample && kind != Probe.RETRY
+            ? health.describeSuspects(Candidates.LARGEST_SAMPLE)
+            : nodesWith(vetoed).stream()
+                .limit(Candidates.LARGEST_SAMPLE)
+                .flatMap(node -> health.streakOf(idOf(node)).stream())
+                .toList();
+    return new Candidates(nodesWith(vetoed.negate()), drawn.retried(), drawn.busy(), reasons);
   }
 }

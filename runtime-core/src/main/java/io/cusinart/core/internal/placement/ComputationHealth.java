@@ -181,6 +181,7 @@ public final class ComputationHealth {
     long running =
         busy.stream()
             .filter(each -> seenRunningNanos.getOrDefault(each, NEVER) >= nowNanos - RUNNING_NANOS)
+            .limit(avoided)
             .count();
     if (running >= avoided || waitingSinceNanos == NEVER) {
       waitingSinceNanos = nowNanos;
