@@ -1,5 +1,7 @@
 package io.cusinart.core.scheduling;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The expected run time of one task and its reliability. Immutable.
  *
@@ -18,15 +20,26 @@ package io.cusinart.core.scheduling;
  * @param costs the cost model
  * @param baseNanos expected run time on an average node
  * @param measured whether runs of this size were measured
+ * @param links the measurements of the links, or null to assume the settings
  */
-record ExpectedRun(TaskRequest request, CostModel costs, long baseNanos, boolean measured) {
+record ExpectedRun(
+    TaskRequest request,
+    CostModel costs,
+    long baseNanos,
+    boolean measured,
+    @Nullable WorkerWindows links) {
 
-  static ExpectedRun of(TaskRequest request, CostModel costs) {
+  static ExpectedRun of(TaskRequest request, CostModel costs, @Nullable WorkerWindows links) {
     String name = request.computation();
     long bytes = request.inputBytes();
     long each = costs.predictBaseNanos(name, bytes, request.cost());
     long all = request.elements() == 1 ? each : ClampedNanos.of((double) each * request.elements());
-    return new ExpectedRun(request, costs, all, costs.isMeasured(name, bytes, request.cost()));
+    return new ExpectedRun(
+        request, costs, all, costs.isMeasured(name, bytes, request.cost()), links);
+  }
+
+  @Nullable LinkEstimate linkTo(long incarnation) {
+    return links == null ? null : links.link(incarnation);
   }
 
   /** Returns the expected run time on a node. */

@@ -197,9 +197,8 @@ public final class LateBinding {
     return scheduler.chooseAmong(
         view,
         drawn.preferringFreeHeap(request),
-        ExpectedRun.of(request, costs),
+        ExpectedRun.of(request, costs, windows),
         outstanding,
-        windows,
         immediateTurns.getAndIncrement(),
         random);
   }
@@ -274,10 +273,9 @@ public final class LateBinding {
           free.preferring(node -> windows.hasMemory(node, memoryBytes))
               .preferringFreeHeap(demand.request());
     }
-    var expected = ExpectedRun.of(demand.request(), costs);
+    var expected = ExpectedRun.of(demand.request(), costs, windows);
     Decision.Chosen chosen =
-        scheduler.chooseAmong(
-            view, free, expected, outstanding, windows, turns.getAndIncrement(), random);
+        scheduler.chooseAmong(view, free, expected, outstanding, turns.getAndIncrement(), random);
     return scheduler.isCostAware() && isWaitingQuicker(view, demand, expected, chosen)
         ? Optional.empty()
         : Optional.of(chosen);

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides on which node a task runs. Immutable and thread-safe.
@@ -160,7 +159,7 @@ public final class TaskScheduler {
       return noNode(view, request);
     }
     return chooseAmong(
-        view, drawn, ExpectedRun.of(request, costs), outstanding, null, turn, random);
+        view, drawn, ExpectedRun.of(request, costs, null), outstanding, turn, random);
   }
 
   /** Adds the owner of the key to a request whose target names a key. */
@@ -187,14 +186,13 @@ public final class TaskScheduler {
       Candidates drawn,
       ExpectedRun expected,
       Outstanding outstanding,
-      @Nullable WorkerWindows links,
       long turn,
       RandomGenerator random) {
     TaskRequest request = expected.request();
     var scored = new ArrayList<ScoredNode>(drawn.nodes().size());
     for (NodeView node : drawn.nodes()) {
       long run = expected.nanosOn(node.info().incarnation());
-      LinkEstimate link = links == null ? null : links.link(node.info().incarnation());
+      LinkEstimate link = expected.linkTo(node.info().incarnation());
       scored.add(prediction.score(node, view.isHome(node), request, outstanding, run, link));
     }
     List<ScoredNode> candidates = Collections.unmodifiableList(scored);

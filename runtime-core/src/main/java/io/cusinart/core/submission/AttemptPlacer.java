@@ -1,8 +1,10 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.Decision;
 import io.cusinart.core.scheduling.Exclusions;
@@ -37,6 +39,7 @@ final class AttemptPlacer {
   private static final Set<NodeState> COMING = Set.of(NodeState.SUSPECTED, NodeState.JOINING);
 
   private final PendingTasks.Dependencies dependencies;
+  private final StateSession session;
   final IncompatibleClasses incompatible = new IncompatibleClasses();
   final WorkerWindows windows;
   final ResultSizes resultSizes = new ResultSizes();
@@ -45,7 +48,8 @@ final class AttemptPlacer {
   private volatile Routes routes = Routes.NONE;
 
   /** Creates a placer without routes. */
-  AttemptPlacer(PendingTasks.Dependencies dependencies) {
+  AttemptPlacer(PendingTasks.Dependencies dependencies, StateSession session) {
+    this.session = session;
     this.dependencies = dependencies;
     this.windows = new WorkerWindows(dependencies.settings().blockingThreads());
     this.binding =
@@ -93,6 +97,11 @@ final class AttemptPlacer {
   Set<Long> suspectsOf(PendingTask entry) {
     ComputationHealth health = failures.of(entry.task.name());
     return health == null ? Set.of() : health.suspects();
+  }
+
+  /** Returns the origin of an attempt, with the writes that its worker must see. */
+  @Nullable Origin originFor(PendingTask entry, Decision.Chosen chosen) {
+    return Origin.withWrites(entry.originFor(chosen.node()), session.token());
   }
 
   Routes routes() {

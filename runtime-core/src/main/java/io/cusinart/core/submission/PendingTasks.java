@@ -96,7 +96,7 @@ public final class PendingTasks {
     this.dependencies = dependencies;
     this.session = session;
     this.completions = new CompletionExecutor(Runtime.getRuntime().availableProcessors(), session);
-    this.placer = new AttemptPlacer(dependencies);
+    this.placer = new AttemptPlacer(dependencies, session);
     this.inFlight = new InFlightLimiter(limits, completions, now);
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
     this.queue = new DispatchQueue(dependencies.costs(), placer);
@@ -106,8 +106,7 @@ public final class PendingTasks {
     this.rebalancer = new Rebalancer(dependencies, placer);
     this.heapWarnings = new HeapWarnings(dependencies.views());
     this.driver =
-        new TaskDriver(
-            dependencies, placer, queue, failures, inspector, session, this::forgetEnded);
+        new TaskDriver(dependencies, placer, queue, failures, inspector, this::forgetEnded);
     this.sweeper = new TaskSweeper(entries.values(), driver, placer);
     this.results = new AttemptResultHandler(dependencies, entries, driver, failures, waits, placer);
     this.metrics = new TaskMetrics(registry, this::tasksOut, placer.failures);

@@ -4,7 +4,6 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
-import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.handles.InputGate;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
@@ -43,7 +42,6 @@ final class TaskDriver {
   private final HedgingPolicy hedges;
   private final DeadlineAdmission deadlines;
   private final TaskInspector inspector;
-  private final StateSession session;
   private final Consumer<PendingTask> onEnd;
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong redispatched = new AtomicLong();
@@ -60,7 +58,6 @@ final class TaskDriver {
       DispatchQueue queue,
       FailureMonitor failures,
       TaskInspector inspector,
-      StateSession session,
       Consumer<PendingTask> onEnd) {
     this.dependencies = dependencies;
     this.placer = placer;
@@ -69,7 +66,6 @@ final class TaskDriver {
     this.hedges = failures.hedges();
     this.deadlines = new DeadlineAdmission(dependencies.costs());
     this.inspector = inspector;
-    this.session = session;
     this.onEnd = onEnd;
   }
 
@@ -340,7 +336,7 @@ final class TaskDriver {
     }
     Origin origin;
     try {
-      origin = Origin.withWrites(entry.originFor(chosen.node()), session.token());
+      origin = placer.originFor(entry, chosen);
     } catch (RuntimeFailure.Invalid tooLarge) {
       applyEvent(entry, machine -> machine.inputFailed(tooLarge));
       return;

@@ -1,4 +1,4 @@
-/** What a submitter learns from failed and overdue attempts. The classes are pure. */
+/** The record that a submitter keeps of failed and overdue attempts. The classes are pure. */
 @NullMarked
 package io.cusinart.core.internal.placement;
 
