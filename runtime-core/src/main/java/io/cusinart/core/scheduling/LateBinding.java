@@ -327,7 +327,7 @@ public final class LateBinding {
           && (health == null || health.standing(incarnation) == Standing.HEALTHY)) {
         int size = windows.threads(node, demand.lane());
         threads += size;
-        tasksPerNano += size / totalNanos;
+        tasksPerNano += windows.link(incarnation).tasksPerNano(bytes, size, runNanos);
         // On average, half of the work that a worker has is done already.
         tasksAhead += outstanding.nanosOn(incarnation) / runNanos / 2;
         tasksAhead += windows.pool(incarnation, demand.lane().blocking()).queued();

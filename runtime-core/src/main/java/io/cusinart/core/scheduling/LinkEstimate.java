@@ -108,6 +108,12 @@ final class LinkEstimate {
         : ClampedNanos.of((measured == 0 ? CAUTIOUS_NANOS_PER_BYTE : measured) * (double) bytes);
   }
 
+  /** Returns the throughput of a worker, which either its threads or its link limit. */
+  double tasksPerNano(long bytes, int threads, double runNanos) {
+    double sendNanos = nanosPerByte * (double) bytes;
+    return threads / Math.max((double) latencyNanos + sendNanos + runNanos, threads * sendNanos);
+  }
+
   /** Returns the part of an attempt's time in transit that rests on measurements. */
   long measuredNanos(long bytes) {
     return transferNanos(bytes, 0, 0);

@@ -27,7 +27,11 @@ final class LinkEstimateTest {
   }
 
   private void transfer(int bytes, long millis) {
-    Sent sent = submitter.send(demand(request(bytes, Target.node("w1")))).orElseThrow();
+    transfer("w1", bytes, millis);
+  }
+
+  private void transfer(String worker, int bytes, long millis) {
+    Sent sent = submitter.send(demand(request(bytes, Target.node(worker)))).orElseThrow();
     sent.reservation().observeTransit(millis * Views.MILLI, bytes);
     sent.reservation().release();
   }
@@ -42,6 +46,17 @@ final class LinkEstimateTest {
     assertThat(submitter.fill(new Demand(large, LANE, new Position(true, 100, 0), false)))
         .containsExactly(1L);
     assertThat(submitter.windows.horizonNanos(1)).isEqualTo(submitter.windows.horizonNanos(2));
+  }
+
+  @Test
+  void theInputsOfRunningTasksDoNotMakeNearWorkersLookSlow() {
+    learnRun(200);
+    transfer(LARGE, 3_200);
+    transfer("w2", LARGE, 100);
+    transfer("w3", LARGE, 100);
+    var job = new Demand(request(LARGE, Target.anywhere()), LANE, new Position(true, 35, 0), false);
+
+    assertThat(submitter.fill(job)).hasSize(4).doesNotContain(1L);
   }
 
   @Test
