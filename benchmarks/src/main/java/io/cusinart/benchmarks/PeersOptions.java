@@ -65,7 +65,13 @@ final class PeersOptions {
     PeersResults results = new PeersRun(plan, err::println).run();
     print(plan, environment, results, out);
     List<String> lines = PeersReport.markdown(plan, environment, results);
-    resultsOption.save(spec, lines);
+    String name =
+        switch (suite) {
+          case STATE_CLIENTS -> "state-clients";
+          case STATE_GROWTH -> "state-growth";
+          default -> spec.name();
+        };
+    resultsOption.save(spec, name, lines);
     return results.failed() ? 1 : 0;
   }
 

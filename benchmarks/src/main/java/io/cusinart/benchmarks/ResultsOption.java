@@ -20,8 +20,13 @@ final class ResultsOption {
 
   /** Writes the report to a file with the command's name, unless the option is {@code none}. */
   void save(CommandSpec command, List<String> lines) throws IOException {
+    save(command, command.name(), lines);
+  }
+
+  /** Writes the report to a file with this name, unless the option is {@code none}. */
+  void save(CommandSpec command, String name, List<String> lines) throws IOException {
     if (!NONE.equals(directory)) {
-      Path file = ResultsFile.write(directory, command.name(), lines);
+      Path file = ResultsFile.write(directory, name, lines);
       command.commandLine().getErr().println("written: " + file);
     }
   }

@@ -10,23 +10,28 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A very short run with this project alone, because the other systems need a build of their own.
  */
 @Tag("long")
-@Timeout(120)
+@Timeout(600)
 final class StateBenchIT {
 
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
 
-  @Test
-  void stateBenchmarkHasAFigureForEveryMetric() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"members, STATE", "clients, STATE_CLIENTS", "growth, STATE_GROWTH"})
+  void stateBenchmarkHasAFigureForEveryMetric(String part, BenchmarkSuite suite)
+      throws IOException {
     String[] args = {
       "state",
+      "--part",
+      part,
       "--only",
       "cusinart",
       "--seconds",
@@ -41,7 +46,7 @@ final class StateBenchIT {
 
     assertThat(status).as("status; %s%n%s", err, out).isZero();
     JsonNode rows = JsonMapper.builder().build().readTree(out.toString()).get("rows");
-    for (Metric metric : BenchmarkSuite.STATE.metrics()) {
+    for (Metric metric : suite.metrics()) {
       assertThat(rows.at("/%s/CUSINART/median".formatted(metric)).asDouble(-1))
           .as("%s in%n%s", metric, out)
           .isNotNegative();

@@ -115,6 +115,8 @@ public enum BenchmarkedSystem {
     return switch (suite) {
       case TASKS -> List.of(values());
       case STATE -> List.of(CUSINART, HAZELCAST, INFINISPAN, IGNITE, PEKKO);
+      case STATE_CLIENTS -> List.of(CUSINART, HAZELCAST);
+      case STATE_GROWTH -> List.of(CUSINART);
       case JOBS, GRANULARITY -> List.of(CUSINART, HAZELCAST, IGNITE);
     };
   }

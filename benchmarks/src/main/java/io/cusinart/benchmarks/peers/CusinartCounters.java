@@ -44,6 +44,18 @@ public final class CusinartCounters implements CounterPeer {
         state.pnCounter("majority").at(Consistency.majority(TIMEOUT)));
   }
 
+  @Override
+  public Client connect(MemberAddress address) {
+    var state =
+        ReplicatedState.start(
+            Cusinart.connect(CusinartPeer.settings(address, Map.of()).withPort(0)));
+    var map = state.<String, String>orMap("map").blocking();
+    return new Client(
+        state.pnCounter("client").blocking()::increment,
+        map::put,
+        key -> map.get(key).orElseThrow());
+  }
+
   private record Member(
       Cusinart node, CompletionStage<Void> learned, PNCounter here, PNCounter majority)
       implements CounterMember {

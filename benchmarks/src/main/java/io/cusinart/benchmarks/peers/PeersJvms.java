@@ -1,5 +1,6 @@
 package io.cusinart.benchmarks.peers;
 
+import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.DriverMessage;
 import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.PeerMain;
@@ -54,6 +55,7 @@ final class PeersJvms implements AutoCloseable {
           case TASKS -> startDriver("driver", pickPorts(), victim);
           case GRANULARITY -> startDriver("granularity", pickPorts(), victim);
           case STATE -> startCounters(pickPorts());
+          case STATE_CLIENTS, STATE_GROWTH -> startDriver("state-client", pickPorts(), victim);
           case JOBS -> startJobs();
         };
     measuring.onLine(line -> DriverMessage.parse(line).ifPresent(listener));
@@ -112,12 +114,16 @@ final class PeersJvms implements AutoCloseable {
   /** Starts the members and then the driver, which measures. */
   private JavaProcess startDriver(String role, String ports, int victim) {
     long forkedMillis = System.currentTimeMillis();
+    boolean state = role.equals("state-client");
+    String member = state ? "state-member" : "member";
     for (int i = 1; i <= PeersPlan.MEMBERS; i++) {
       String number = Integer.toString(i);
-      members.add(start("member-" + i, false, own -> List.of("member", number, ports, own)));
+      members.add(start("member-" + i, false, own -> List.of(member, number, ports, own)));
     }
     if (plan.usesLauncher(system)) {
       members.forEach(LaunchedPeer::awaitUp);
+    } else if (state) {
+      members.forEach(each -> each.awaitLine(PeerMain.FORMED::equals, "all members", TIMEOUT));
     }
     String pids = join(members.stream().map(JavaProcess::pid).toList());
     return start(
@@ -144,10 +150,11 @@ final class PeersJvms implements AutoCloseable {
     try {
       Path own = Files.createDirectory(jvms.directory().resolve(name));
       List<String> words = arguments.create(own.toString());
+      boolean growth = driver && plan.suite() == BenchmarkSuite.STATE_GROWTH;
       JavaCommand command =
           plan.usesLauncher(system)
               ? LaunchedPeer.command(new Launcher(plan.home()), words)
-              : JavaCommand.of(PeerMain.class)
+              : JavaCommand.of(growth ? StateGrowthMain.class : PeerMain.class)
                   .withClassPath(system.classPath(plan.home()))
                   .withArgs(words);
       return jvms.start(

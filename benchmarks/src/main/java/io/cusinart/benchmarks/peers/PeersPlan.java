@@ -85,7 +85,8 @@ public record PeersPlan(
 
   private String describeProcesses() {
     return switch (suite) {
-      case TASKS, GRANULARITY -> String.format(Locale.ROOT, "%d members and a driver", MEMBERS);
+      case TASKS, GRANULARITY, STATE_CLIENTS, STATE_GROWTH ->
+          String.format(Locale.ROOT, "%d members and a driver", MEMBERS);
       case STATE ->
           String.format(
               Locale.ROOT, "%d members, of which one runs the program that counts", MEMBERS);
@@ -128,6 +129,12 @@ public record PeersPlan(
               "a job has %d tasks and new submitters; the event time is %.1f s after its start",
               JobScenario.EQUAL.taskMillis(length).size(),
               seconds / 5);
+      case STATE_CLIENTS ->
+          String.format(
+              Locale.ROOT,
+              "a measurement is %.1f s; the warm-up repeats the cold loads twice",
+              seconds);
+      case STATE_GROWTH -> "each measurement is a fixed number of calls";
       case GRANULARITY ->
           String.format(
               Locale.ROOT,

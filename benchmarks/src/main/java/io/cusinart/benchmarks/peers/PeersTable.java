@@ -54,7 +54,7 @@ final class PeersTable {
   }
 
   private static String number(Metric metric, double value) {
-    return metric.unit().equals(Metric.RATIO)
+    return metric.unit().equals(Metric.RATIO) || metric.unit().equals(Metric.FACTOR)
         ? String.format(Locale.ROOT, "%.2f", value)
         : Table.number(value);
   }

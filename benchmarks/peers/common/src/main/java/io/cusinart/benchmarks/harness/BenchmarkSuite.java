@@ -10,6 +10,10 @@ public enum BenchmarkSuite {
   TASKS(Metric.FORMED, Metric.KILL_DUPLICATES),
   /** Replicated counters. */
   STATE(Metric.HERE_1, Metric.MAJORITY_64),
+  /** A thin client's calls to a counter and a map. */
+  STATE_CLIENTS(Metric.COLD_INCREMENT_1, Metric.WARM_GET_64),
+  /** The costs of replicated state as it grows and ages. */
+  STATE_GROWTH(Metric.GROWTH_ADD_CPU, Metric.GROWTH_MEMORY),
   /** Whole jobs of many tasks. */
   JOBS(Metric.JOB_EQUAL, Metric.JOB_KILL),
   /** The overhead for tasks of several lengths. */

@@ -10,20 +10,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A closed-loop load on a counter: each thread makes an increment, waits for the acknowledgement,
- * and makes the next. Immutable.
+ * A closed-loop load on state: each thread makes a call, waits for the acknowledgement, and makes
+ * the next. Immutable.
  */
-record CounterLoop(CounterMember member, AckLevel level, int threads) {
+record CounterLoop(ResultLog.Measurement call, int threads) {
 
   private static final int TIMEOUT_SECONDS = 20;
 
-  /** The number of increments and their rate. */
-  record Result(long increments, double perSecond) {}
+  /** The number of calls and their rate. */
+  record Result(long calls, double perSecond) {}
 
   /**
-   * Increments the counter for some time. Blocks.
+   * Makes calls for some time. Blocks.
    *
-   * @throws MeasurementFailure if an increment fails, or is not acknowledged in time
+   * @throws MeasurementFailure if a call fails, or is not acknowledged in time
    */
   Result run(Duration length) throws InterruptedException {
     long beganNanos = System.nanoTime();
@@ -42,10 +42,10 @@ record CounterLoop(CounterMember member, AckLevel level, int threads) {
       }
     } catch (CancellationException _) {
       throw new MeasurementFailure(
-          "an increment was not acknowledged in %d s, with %d in flight"
+          "a call was not acknowledged in %d s, with %d in flight"
               .formatted(TIMEOUT_SECONDS, threads));
     } catch (ExecutionException failed) {
-      throw new MeasurementFailure("an increment failed: " + failed.getCause());
+      throw new MeasurementFailure("a call failed: " + failed.getCause());
     } finally {
       executor.shutdownNow();
     }
@@ -55,7 +55,7 @@ record CounterLoop(CounterMember member, AckLevel level, int threads) {
   private long count(long endsNanos) throws Exception {
     long count = 0;
     while (System.nanoTime() - endsNanos < 0) {
-      member.increment(level);
+      call.run();
       count++;
     }
     return count;

@@ -78,8 +78,8 @@ final class CounterRun {
     }
 
     private double count(int threads, Duration time) throws InterruptedException {
-      CounterLoop.Result made = new CounterLoop(member, level, threads).run(time);
-      sum += made.increments();
+      CounterLoop.Result made = new CounterLoop(() -> member.increment(level), threads).run(time);
+      sum += made.calls();
       long endedNanos = System.nanoTime();
       readings.await(level, sum, SEEN_WITHIN);
       longestNanos = Math.max(longestNanos, System.nanoTime() - endedNanos);

@@ -87,6 +87,39 @@ public enum Metric {
       "the same with another counter, acknowledged when two of three members have the increment"),
   MAJORITY_16("acknowledged by a majority, 16 in flight", "1/s", "the same by 16 threads"),
   MAJORITY_64("acknowledged by a majority, 64 in flight", "1/s", "the same by 64 threads"),
+  COLD_INCREMENT_1(
+      "cold: increments, one at a time",
+      "1/s",
+      "a thread of a thin client increments one counter and waits for the reply; the cold rows are the first load of new JVMs, in this order"),
+  COLD_PUT_1(
+      "cold: puts, one at a time", "1/s", "the same with a random key of a map of 1,000 strings"),
+  COLD_GET_1("cold: gets, one at a time", "1/s", "the same; each value is checked"),
+  COLD_INCREMENT_64(
+      "cold: increments, 64 in flight", "1/s", "the same by 64 threads; the sum is checked"),
+  COLD_PUT_64("cold: puts, 64 in flight", "1/s", "the same"),
+  COLD_GET_64("cold: gets, 64 in flight", "1/s", "the same"),
+  WARM_INCREMENT_1("warm: increments, one at a time", "1/s", "the same after the warm-up"),
+  WARM_PUT_1("warm: puts, one at a time", "1/s", "the same after the warm-up"),
+  WARM_GET_1("warm: gets, one at a time", "1/s", "the same after the warm-up"),
+  WARM_INCREMENT_64("warm: increments, 64 in flight", "1/s", "the same after the warm-up"),
+  WARM_PUT_64("warm: puts, 64 in flight", "1/s", "the same after the warm-up"),
+  WARM_GET_64("warm: gets, 64 in flight", "1/s", "the same after the warm-up"),
+
+  GROWTH_ADD_CPU(
+      "add, 100,000 over 10,000: CPU",
+      Metric.FACTOR,
+      "CPU time of all processes for a thin client's add to a set of 100,000 strings, over that with 10,000; one call at a time, with replication"),
+  GROWTH_ADD_BYTES("  bytes", Metric.FACTOR, "the same for the bytes on the loopback interface"),
+  GROWTH_GET_CPU("get(key), 100,000 over 10,000: CPU", Metric.FACTOR, "the same for a map"),
+  GROWTH_GET_BYTES("  bytes", Metric.FACTOR, "the same"),
+  GROWTH_COUNTERS(
+      "100,000 new counters: on all workers",
+      Metric.FACTOR,
+      "the time from the first increment on one worker until both others have read all counters, over the time of the increments"),
+  GROWTH_MEMORY(
+      "2,000 counters: after 16 replacements",
+      Metric.FACTOR,
+      "cusinart_state_bytes after 16 graceful replacements among three embedded workers, over that after one; each worker increments each counter"),
   JOB_EQUAL(
       "equal workers",
       Metric.RATIO,
@@ -192,6 +225,9 @@ public enum Metric {
 
   /** The unit of a job's duration relative to the ideal queue. */
   public static final String RATIO = "x ideal";
+
+  /** The unit of a quotient of two measurements. */
+  public static final String FACTOR = "x";
 
   private final String title;
   private final String unit;

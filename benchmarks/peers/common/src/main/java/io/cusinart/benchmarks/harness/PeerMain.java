@@ -15,9 +15,13 @@ import java.util.stream.Stream;
  * worker INDEX PORTS DIRECTORY}, and a driver of their own, {@code jobs PORTS DIRECTORY SCENARIOS
  * LENGTH-NANOS SUBMITTER-PORTS VICTIM-PID}. A member that only reports its view of the cluster is
  * {@code scale INDEX PORTS DIRECTORY}. The driver {@code granularity} has the arguments of {@code
- * driver}. Lists are comma-separated.
+ * driver}. So has {@code state-client}, whose members are {@code state-member INDEX PORTS
+ * DIRECTORY}. Lists are comma-separated.
  */
 public final class PeerMain {
+
+  /** The line that a {@code state-member} prints when it sees all members. */
+  public static final String FORMED = "all members are up";
 
   /** System property with the process id of the parent; this process exits when the parent does. */
   private static final String PARENT_PID = "cusinart.parent.pid";
@@ -39,6 +43,17 @@ public final class PeerMain {
         }
         case "driver", "granularity" -> runDriver(loadService(Peer.class), args);
         case "counter" -> runCounter(loadService(CounterPeer.class), args);
+        case "state-member" -> runStateMember(loadService(CounterPeer.class), args);
+        case "state-client" -> {
+          Duration length = Duration.ofNanos(Long.parseLong(args[3]));
+          new StateClientRun(
+                  loadService(CounterPeer.class),
+                  parseAddress(0, args[1], args[2]),
+                  length,
+                  PeerMain::send)
+              .run();
+          finish();
+        }
         case "worker" ->
             new JobWorkers(parseAddress(Integer.parseInt(args[1]), args[2], args[3]))
                 .serve(loadService(JobPeer.class));
@@ -66,6 +81,13 @@ public final class PeerMain {
     }
     new CounterRun(peer, address, Duration.ofNanos(Long.parseLong(args[4])), PeerMain::send).run();
     finish();
+  }
+
+  private static void runStateMember(CounterPeer peer, String[] args) throws Exception {
+    MemberAddress address = parseAddress(Integer.parseInt(args[1]), args[2], args[3]);
+    address.awaitMembers(peer.join(address)::members);
+    System.out.println(FORMED);
+    new CountDownLatch(1).await();
   }
 
   private static void runDriver(Peer peer, String[] args) throws Exception {
@@ -113,7 +135,8 @@ public final class PeerMain {
     System.out.println(word.line());
   }
 
-  static MemberAddress parseAddress(int index, String ports, String directory) {
+  /** Parses the arguments {@code PORTS DIRECTORY}. */
+  public static MemberAddress parseAddress(int index, String ports, String directory) {
     List<Integer> numbers = splitList(ports).map(Integer::valueOf).toList();
     return new MemberAddress(index, numbers, Path.of(directory));
   }
@@ -122,7 +145,8 @@ public final class PeerMain {
     return Arrays.stream(list.split(",", -1));
   }
 
-  static void exitWithParent() {
+  /** Ends this process when its parent has ended. */
+  public static void exitWithParent() {
     Long pid = Long.getLong(PARENT_PID);
     if (pid != null) {
       ProcessHandle.of(pid)

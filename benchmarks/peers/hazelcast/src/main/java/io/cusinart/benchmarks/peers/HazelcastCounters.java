@@ -1,5 +1,7 @@
 package io.cusinart.benchmarks.peers;
 
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.crdt.pncounter.PNCounter;
 import com.hazelcast.map.IMap;
@@ -40,6 +42,16 @@ public final class HazelcastCounters implements CounterPeer {
     // Partitions are assigned when they are first used.
     var _ = map.size();
     return new Member(instance, address.ports().get(1), instance.getPNCounter("here"), map);
+  }
+
+  @Override
+  public Client connect(MemberAddress address) {
+    var config = new ClientConfig().setClusterName(HazelcastPeer.config(address).getClusterName());
+    config.getNetworkConfig().setAddresses(address.addresses());
+    config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
+    HazelcastInstance client = HazelcastClient.newHazelcastClient(config);
+    IMap<String, String> map = client.getMap("map");
+    return new Client(client.getPNCounter("client")::incrementAndGet, map::set, map::get);
   }
 
   private record Member(
