@@ -26,12 +26,13 @@ import java.util.stream.Stream;
  * @param steps a flat list, because the depth of an encoded value is limited
  * @param sink turns the last stream into the result
  */
+@Recomputable
 record Stage<R>(
     String computationName,
     DistributedComputation<Object, Stream<Object>> reader,
     List<PartitionFunction<Object, Stream<Object>>> steps,
     PartitionFunction<Object, R> sink)
-    implements DistributedComputation<Partition, R>, NamedComputation, Recomputable {
+    implements DistributedComputation<Partition, R>, NamedComputation {
 
   @Override
   @SuppressWarnings("unchecked") // A copy has the class of the original.

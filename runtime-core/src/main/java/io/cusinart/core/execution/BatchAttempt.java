@@ -115,7 +115,8 @@ final class BatchAttempt {
       sendAll();
       throw foreign;
     } catch (RuntimeFailure.Invalid unreadable) {
-      if (body instanceof Recomputable && NodeFaults.isNamedBy(unreadable.getMessage())) {
+      if (body.getClass().isAnnotationPresent(Recomputable.class)
+          && NodeFaults.isNamedBy(unreadable.getMessage())) {
         throw unreadable; // Another node gets this element and the following ones.
       }
       addFlaw(unusable(ThrowableFormatter.shorten(unreadable.getMessage())));

@@ -88,8 +88,8 @@ public final class PackedInputs {
     return SplitText.of(task.service(ObjectStore.class), split);
   }
 
-  private record Scan(CsvDialect dialect)
-      implements DistributedComputation<Split, CsvScan>, Recomputable {
+  @Recomputable
+  private record Scan(CsvDialect dialect) implements DistributedComputation<Split, CsvScan> {
     @Override
     public CsvScan execute(Split split, TaskContext task) {
       return textOf(split, task).scan(dialect);

@@ -47,7 +47,7 @@ public final class NodeFaults {
   public static boolean isRetriedElsewhere(
       @Nullable Class<?> computation, Throwable thrown, @Nullable Throwable ofFactory) {
     return computation != null
-        && Recomputable.class.isAssignableFrom(computation)
+        && computation.isAnnotationPresent(Recomputable.class)
         && ExceptionCodec.chainOf(thrown).stream()
             .anyMatch(each -> each == ofFactory || mayBeCausedByNode(each));
   }
