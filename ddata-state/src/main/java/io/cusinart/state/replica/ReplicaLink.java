@@ -50,10 +50,11 @@ final class ReplicaLink {
 
   /** Describes the direction that has been behind for too long. Must be called at intervals. */
   synchronized Optional<String> findLag(long lastChange, long nowNanos) {
-    long rounds = repair.rounds();
+    // A comparison under many writes is slow, but no sign of lag while its replies arrive.
+    long steps = repair.rounds() + repair.replies();
     boolean unsent = sending.isOverdue(sender.confirmed(), lastChange, nowNanos);
     boolean idle = repair.loop().isIdle();
-    if (receiving.isOverdue(idle ? Long.MAX_VALUE : rounds, idle ? 0 : rounds + 1, nowNanos)) {
+    if (receiving.isOverdue(idle ? Long.MAX_VALUE : steps, idle ? 0 : steps + 1, nowNanos)) {
       return Optional.of(
           describe("this node has not caught up with the state of " + peer.id(), repair.loop()));
     }
