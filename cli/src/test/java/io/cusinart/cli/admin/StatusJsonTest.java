@@ -29,7 +29,8 @@ final class StatusJsonTest {
                 new Status("c", "a", "", List.of(new NodeLine(node, load, List.of()))),
                 List.of(),
                 new MemoryList(List.of()),
-                new SharedResultList(List.of()))
+                new SharedResultList(List.of()),
+                FailureList.UNKNOWN)
             .replaceAll("\\s", "");
 
     assertThat(json)
@@ -47,7 +48,8 @@ final class StatusJsonTest {
                     new Status("c", "a", "", List.of(line)),
                     List.of(),
                     new MemoryList(List.of()),
-                    new SharedResultList(List.of()))
+                    new SharedResultList(List.of()),
+                    FailureList.UNKNOWN)
                 .replaceAll("\\s", ""))
         .contains("\"reasons\":[{\"check\":\"disk\",\"blocking\":true,\"text\":\"full\"}]");
     assertThat(StatusJson.of("b", new Event(7, 1_000, "up", "a", "a is up")))
