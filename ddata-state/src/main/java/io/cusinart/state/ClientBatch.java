@@ -40,7 +40,7 @@ final class ClientBatch {
   /** Sends the batch, and runs an action when all operations have ended. Never blocks. */
   void start(Runnable done) {
     ClientWorker worker = state.workers().current();
-    if (worker == null || !worker.servesOperations()) {
+    if (worker == null || !worker.servesOperations() || needsPing(worker)) {
       finishOnThread(worker, done);
       return;
     }
@@ -48,12 +48,18 @@ final class ClientBatch {
     var _ =
         sent.whenComplete((reply, _) -> {
           if (reply != null && reply.outcomes().size() == open.size() && !isRefused(reply)) {
+            worker.markHeard();
             endAll(reply.outcomes());
             done.run();
           } else {
             finishOnThread(worker, done);
           }
         });
+  }
+
+  /** A read can go to another worker if this one hangs, whereas a write would be indeterminate. */
+  private boolean needsPing(ClientWorker worker) {
+    return !worker.wasHeardRecently() && open.stream().anyMatch(ClientOperation::writes);
   }
 
   private CompletionStage<Reply> send(ClientWorker worker, byte[] after, boolean compared) {
@@ -121,6 +127,10 @@ final class ClientBatch {
   }
 
   private void finishByOperations(ClientWorker worker) {
+    if (sent == null && needsPing(worker)) {
+      worker.read(
+          new StateOperations.CatchUp(StateOperations.NO_BYTES), StateClientProtocol.Level.LOCAL);
+    }
     CompletionStage<Reply> first =
         sent == null ? send(worker, StateOperations.NO_BYTES, false) : sent;
     sent = null;
@@ -130,6 +140,7 @@ final class ClientBatch {
       open.forEach(each -> each.compareWith(candidates));
       reply = Stages.join(send(worker, reply.elements().getLast(), !reply.more()));
     }
+    worker.markHeard();
     if (isRefused(reply)) {
       reply.outcomes().getFirst().throwIfFailed();
     }

@@ -36,6 +36,9 @@ final class ClientWorker {
   /** Additional time for a call that may visit a million elements on a busy worker. */
   private static final Duration COLLECTION_TIME = Duration.ofMinutes(1);
 
+  /** The silence after which a worker may have begun to hang without the client's noticing. */
+  private static final long MAX_SILENCE_NANOS = 100_000_000;
+
   private final PeerId id;
   private final PeerClient<Call, Result> calls;
   private final PeerClient<Request, Reply> requests;
@@ -48,6 +51,8 @@ final class ClientWorker {
 
   /** The last token of the worker's own writes, which many replies repeat. */
   private volatile byte[] observed = StateOperations.NO_BYTES;
+
+  private volatile long heardNanos = System.nanoTime();
 
   /** Asks a worker which protocols it serves, which also starts its state. Blocks. */
   ClientWorker(
@@ -69,6 +74,15 @@ final class ClientWorker {
   /** Returns false for a worker of a release without {@link StateOperations}. */
   boolean servesOperations() {
     return servesOperations;
+  }
+
+  /** Records that the worker has answered a batch. */
+  void markHeard() {
+    heardNanos = System.nanoTime();
+  }
+
+  boolean wasHeardRecently() {
+    return System.nanoTime() - heardNanos < MAX_SILENCE_NANOS;
   }
 
   /** Makes a call that changes nothing, and therefore is never indeterminate. Blocks. */
