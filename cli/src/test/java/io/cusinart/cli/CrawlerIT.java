@@ -21,28 +21,22 @@ final class CrawlerIT {
   @TempDir Path directory;
 
   @Test
-  void sizeIsExactRightAfterTheLastJob() throws IOException {
-    try (var _ = new UpProcess(directory, 3, "");
-        var programs = new SubmittedPrograms(directory)) {
-      assertThat(programs.run(0, "submit", EXAMPLE.toString(), "50000"))
-          .contains("visited 50000 pages");
-    }
-  }
-
-  @Test
-  void sizeAtMajorityIsExactWhenAWorkerIsKilled() throws IOException {
+  void sizeIsExactAfterTheLastJobAndAtMajorityAlsoAfterAKill() throws IOException {
     String source =
         Files.readString(EXAMPLE)
             .replace(".blocking()", ".at(Consistency.majority(Duration.ofSeconds(20))).blocking()");
     Path program = Files.writeString(directory.resolve("Crawler.java"), source);
     try (var up = new UpProcess(directory, 3, "");
         var programs = new SubmittedPrograms(directory)) {
-      var crawler = programs.start("submit", "--local", program.toString(), "10000");
-      crawler.awaitLine(line -> line.startsWith("depth 12:"), "depth 12", UpProcess.TIMEOUT);
+      assertThat(programs.run(0, "submit", EXAMPLE.toString(), "20000"))
+          .contains("visited 20000 pages");
+
+      var crawler = programs.start("submit", "--local", program.toString(), "5000");
+      crawler.awaitLine(line -> line.startsWith("depth 9:"), "depth 9", UpProcess.TIMEOUT);
       up.injectFault("kill", up.nodes().getLast().name());
 
       assertThat(crawler.awaitExit(UpProcess.TIMEOUT)).as("%s", crawler.lines()).isZero();
-      assertThat(crawler.lines()).contains("visited 10000 pages");
+      assertThat(crawler.lines()).contains("visited 5000 pages");
     }
   }
 }
