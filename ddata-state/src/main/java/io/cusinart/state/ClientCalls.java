@@ -76,7 +76,7 @@ final class ClientCalls {
           && queue.peekLast() instanceof ClientOperation last
           && last.acceptsIncrement(handle, by)) {
         if (addedUp == MAX_ADDED_UP) {
-          return refuse("%d increments are open; wait for their results".formatted(MAX_ADDED_UP));
+          return refuse("%s increments are open; wait for their results".formatted(MAX_ADDED_UP));
         }
         addedUp++;
         return last.addIncrement(by);
@@ -101,7 +101,7 @@ final class ClientCalls {
         return refuse("the state of this client is closed");
       }
       if (open == MAX_OPEN) {
-        return refuse("%d calls are open; wait for their results".formatted(MAX_OPEN));
+        return refuse("%s calls are open; wait for their results".formatted(MAX_OPEN));
       }
       open++;
       Deque<Pending> queue = queues.get(name);
