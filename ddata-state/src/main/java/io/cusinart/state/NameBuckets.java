@@ -6,6 +6,7 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.BucketAddress;
 import io.cusinart.state.internal.SpreadCollections;
 import io.cusinart.state.replica.Replica;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import java.util.stream.IntStream;
  * The buckets that hold one name on a worker, either in memory or on disk, as calls of one
  * consistency use them. A <i>part</i> is the index of such a bucket. Immutable.
  */
-record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
+record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
 
   /** Removes those of some writes in a bucket whose dots match. */
   interface Remover {
@@ -42,8 +43,8 @@ record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
     return level instanceof Consistency.Local;
   }
 
-  Replica.Location locationOf(int part) {
-    return new Replica.Location(home.name(), home.durable(), part);
+  BucketAddress locationOf(int part) {
+    return new BucketAddress.Indexed(home.name(), home.durable(), part);
   }
 
   Bucket bucket(int part) {
@@ -117,7 +118,7 @@ record NameBuckets(Replica replica, Replica.Location home, Consistency level) {
   }
 
   private CompletionStage<?> write(
-      Replica.Location part, Consumer<DeltaBuilder> edit, Optional<Duration> timeToLive) {
+      BucketAddress part, Consumer<DeltaBuilder> edit, Optional<Duration> timeToLive) {
     var made = new AtomicBoolean();
     Function<DeltaBuilder, Boolean> update =
         Handle.withoutResult(edit.andThen(_ -> made.set(true)));

@@ -4,7 +4,7 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
-import io.cusinart.state.replica.Replica;
+import io.cusinart.state.internal.BucketAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -110,7 +110,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
     }
     try {
       var ran = new AtomicBoolean();
-      Replica.Location other = buckets.locationOf(ElementPlacement.partOf(home(), key));
+      BucketAddress other = buckets.locationOf(ElementPlacement.partOf(home(), key));
       return context.tryNow(() -> ran.set(buckets.replica().tryNow(other, work))) && ran.get();
     } finally {
       shared.unlock();

@@ -9,7 +9,7 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
-import io.cusinart.state.replica.Replica;
+import io.cusinart.state.internal.BucketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +50,7 @@ record WorkerHandleContext(
         : Optional.of(new WorkerHandleContext(state, values, key, kind, options, buckets, true));
   }
 
-  Replica.Location location() {
+  BucketAddress location() {
     return buckets.home();
   }
 

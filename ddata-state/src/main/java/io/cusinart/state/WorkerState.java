@@ -14,6 +14,7 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.crdt.internal.SpreadLayout;
+import io.cusinart.state.internal.BucketAddress;
 import io.cusinart.state.internal.SpreadCollections;
 import io.cusinart.state.internal.UpgradeGate;
 import io.cusinart.state.replica.Replica;
@@ -69,7 +70,7 @@ final class WorkerState extends StateContext {
   }
 
   /** Returns the lock of the collections with this home. It is taken before that of a bucket. */
-  ReadWriteLock lockOf(Replica.Location home) {
+  ReadWriteLock lockOf(BucketAddress home) {
     return locks.get(home.index());
   }
 
@@ -110,7 +111,8 @@ final class WorkerState extends StateContext {
   @Override
   WorkerHandleContext contextOf(
       ValueCodec values, EntryKey key, StateKind kind, StateOptions options) {
-    var home = new Replica.Location(key.name(), options.durable());
+    int index = new Replica.Location(key.name(), options.durable()).index();
+    var home = new BucketAddress.Indexed(key.name(), options.durable(), index);
     return new WorkerHandleContext(
         this,
         values,
@@ -210,13 +212,13 @@ final class WorkerState extends StateContext {
   Optional<Usage> usageOf(String name, int home) {
     long now = nowMillis();
     int onDisk =
-        settings().store().isEmpty() ? 0 : kindAt(new Replica.Location(name, true, home), now);
-    int kind = onDisk != 0 ? onDisk : kindAt(new Replica.Location(name, false, home), now);
+        settings().store().isEmpty() ? 0 : kindAt(new BucketAddress.Indexed(name, true, home), now);
+    int kind = onDisk != 0 ? onDisk : kindAt(new BucketAddress.Indexed(name, false, home), now);
     return kind == 0 ? Optional.empty() : Optional.of(new Usage(kind, onDisk != 0));
   }
 
   /** Elements in other buckets keep a name in use if they have survived its deletion. */
-  private int kindAt(Replica.Location home, long now) {
+  private int kindAt(BucketAddress home, long now) {
     int kind = replica.bucketOf(home).kindOf(home.name(), now);
     SpreadCollections spread = replica.spread();
     if (kind != 0 || spread.namesAt(home.durable(), home.index()).isEmpty()) {

@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.BucketAddress;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,7 +48,7 @@ final class DurableNameMerger {
   }
 
   private void merge(EntryKey name, int index) {
-    Bucket memory = replica.bucketOf(new Replica.Location(name.name(), false, index));
+    Bucket memory = replica.bucketOf(new BucketAddress.Indexed(name.name(), false, index));
     Merged last = merged.get(index);
     if (!memory.containsName(name) || (last != null && last.is(name, memory))) {
       return;
