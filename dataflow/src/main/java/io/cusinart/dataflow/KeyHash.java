@@ -1,7 +1,7 @@
 package io.cusinart.dataflow;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.schemas.RecordEquality;
+import io.cusinart.api.internal.RecordEquality;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;

@@ -1,6 +1,6 @@
 package io.cusinart.state;
 
-import io.cusinart.core.internal.schemas.RecordEquality;
+import io.cusinart.api.internal.RecordEquality;
 import io.cusinart.state.crdt.internal.ElementTag;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

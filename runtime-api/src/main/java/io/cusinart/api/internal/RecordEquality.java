@@ -1,4 +1,4 @@
-package io.cusinart.core.internal.schemas;
+package io.cusinart.api.internal;
 
 import java.io.IOException;
 import java.io.InputStream;
