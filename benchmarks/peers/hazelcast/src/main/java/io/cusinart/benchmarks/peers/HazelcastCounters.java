@@ -12,6 +12,7 @@ import io.cusinart.benchmarks.harness.CounterPeer;
 import io.cusinart.benchmarks.harness.MemberAddress;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /** Counters of Hazelcast OSS: its CRDT counter, and a map entry with one backup. */
 public final class HazelcastCounters implements CounterPeer {
@@ -51,7 +52,10 @@ public final class HazelcastCounters implements CounterPeer {
     config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
     HazelcastInstance client = HazelcastClient.newHazelcastClient(config);
     IMap<String, String> map = client.getMap("map");
-    return new Client(client.getPNCounter("client")::incrementAndGet, map::set, map::get);
+    return new Client(
+        client.getPNCounter("client")::incrementAndGet,
+        map::set,
+        key -> Objects.requireNonNullElse(map.get(key), ""));
   }
 
   private record Member(
