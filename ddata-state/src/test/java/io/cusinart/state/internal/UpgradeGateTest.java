@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the formats of this version of state may be written. */
+@Tag("cluster")
 final class UpgradeGateTest {
   private static final NodeInfo NEW = worker("a", 1);
   private static final NodeInfo OLD = worker("b", -1);
@@ -53,7 +54,6 @@ final class UpgradeGateTest {
   }
 
   @Test
-  @Tag("cluster")
   void gateOfANewClusterIsOpenOnWorkersAndClients() {
     NodeSettings settings = NodeSettings.defaults().withPort(0);
     try (Cusinart worker = Cusinart.start(settings);
