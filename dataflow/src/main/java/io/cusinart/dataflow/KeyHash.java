@@ -2,6 +2,9 @@ package io.cusinart.dataflow;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.internal.RecordEquality;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -109,7 +112,7 @@ final class KeyHash {
   }
 
   private static List<Method> accessorsOf(Class<?> type) {
-    if (RecordEquality.declaresEquals(type)) {
+    if (declaresEquals(type)) {
       throw new RuntimeFailure.Invalid(
           "a key is or contains the record %s, whose own equals may ignore its components; remove that method, and normalize the components instead"
               .formatted(type.getName()));
@@ -118,5 +121,14 @@ final class KeyHash {
         Arrays.stream(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
     accessors.forEach(each -> each.setAccessible(true));
     return accessors;
+  }
+
+  private static boolean declaresEquals(Class<?> type) {
+    try (InputStream file =
+        type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+      return RecordEquality.declaresEquals(type, file == null ? new byte[0] : file.readAllBytes());
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 }

@@ -2,6 +2,9 @@ package io.cusinart.state;
 
 import io.cusinart.api.internal.RecordEquality;
 import io.cusinart.state.crdt.internal.ElementTag;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -182,7 +185,7 @@ final class ElementHash {
         Arrays.stream(type.getDeclaredFields())
             .filter(each -> !Modifier.isStatic(each.getModifiers()))
             .toList();
-    return RecordEquality.declaresEquals(type) || !fields.stream().allMatch(Field::trySetAccessible)
+    return declaresEquals(type) || !fields.stream().allMatch(Field::trySetAccessible)
         ? Optional.empty()
         : Optional.of(fields);
   }
@@ -203,5 +206,14 @@ final class ElementHash {
       }
     }
     return layout;
+  }
+
+  private static boolean declaresEquals(Class<?> type) {
+    try (InputStream file =
+        type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+      return RecordEquality.declaresEquals(type, file == null ? new byte[0] : file.readAllBytes());
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
   }
 }

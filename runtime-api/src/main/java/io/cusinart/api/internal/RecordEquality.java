@@ -1,8 +1,5 @@
 package io.cusinart.api.internal;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.reflect.Modifier;
@@ -12,15 +9,17 @@ public final class RecordEquality {
 
   private RecordEquality() {}
 
-  /** Returns true if a record class has its own {@code equals}. Reads the class file each time. */
-  public static boolean declaresEquals(Class<?> type) {
+  /**
+   * Returns true if a record class has its own {@code equals}.
+   *
+   * @param classFile empty if it is not available
+   */
+  public static boolean declaresEquals(Class<?> type, byte[] classFile) {
     // The compiler's method is final, and calls a bootstrap method of the same name.
-    try (InputStream file =
-        type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+    try {
       return !Modifier.isFinal(type.getMethod("equals", Object.class).getModifiers())
-          || (file != null && !hasGeneratedEquals(file.readAllBytes()));
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
+          || (classFile.length > 0 && !hasGeneratedEquals(classFile));
+
     } catch (NoSuchMethodException impossible) {
       throw new IllegalStateException(impossible);
     }
