@@ -8,7 +8,7 @@ final class LeaseTimes {
   static final Duration RENEW_INTERVAL = Duration.ofSeconds(2);
 
   /** The silence after which a client prefers the views of another worker. */
-  static final Duration LATE_AFTER = RENEW_INTERVAL.plusMillis(750);
+  static final Duration LATE_AFTER = RENEW_INTERVAL.plusMillis(250);
 
   /** The silence after which each side suspects the other. */
   static final Duration SUSPECT_AFTER = Duration.ofSeconds(5);
