@@ -159,7 +159,6 @@ public final class KernelMeasurement {
    */
   public static void run(Path launcher, Consumer<String> out) throws IOException {
     var measurement = new KernelMeasurement(new Launcher(launcher.resolveSibling("")));
-    measurement.launcher.createCaches(out);
     for (int round = 0; round < ROUNDS; round++) {
       try (var jvms = new BenchJvms("kernels")) {
         measurement.runRound(jvms);
