@@ -46,12 +46,12 @@ final class BucketLimit {
                   name.name(),
                   next.bytes(),
                   limit,
-                  cure(next),
+                  describeFix(next),
                   upgraded ? "" : ", or upgrade all workers"));
     }
   }
 
-  private static String cure(Bucket full) {
+  private static String describeFix(Bucket full) {
     return full.largestName()
         .map(largest ->
             String.format(

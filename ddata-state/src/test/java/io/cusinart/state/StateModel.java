@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What one node knows of all names, as plain sets of writes and of removals. It has no buckets,
- * dots or hashes. Not thread-safe.
+ * One node's view of all names, as plain sets of writes and of removals. It has no buckets, dots or
+ * hashes. Not thread-safe.
  */
 final class StateModel {
 

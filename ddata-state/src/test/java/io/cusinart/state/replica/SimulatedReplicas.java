@@ -118,7 +118,7 @@ public final class SimulatedReplicas {
     return get(node).slots().get(like.id().ordinal());
   }
 
-  /** Reaches a majority through one other node, which it chooses anew for each request. */
+  /** Reaches a majority through one other node, which it chooses again for each request. */
   private final class Link implements ChangePropagator {
     private final int node;
 

@@ -3,7 +3,7 @@ package io.cusinart.core.execution;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Successive readings of the processor time of threads or processes. Pure; not thread-safe. */
+/** Successive readings of the CPU time of threads or processes. Pure; not thread-safe. */
 final class CpuSamples {
 
   /** Less than the elapsed time divided by this number counts as no use of a processor. */

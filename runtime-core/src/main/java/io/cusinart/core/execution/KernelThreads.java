@@ -46,8 +46,8 @@ final class KernelThreads {
   }
 
   /**
-   * Returns the processor time of a process. On Linux, it includes the children that have ended,
-   * which do all the work of a shell script.
+   * Returns the CPU time of a process. On Linux, it includes the children that have ended, which do
+   * all the work of a shell script.
    */
   static Duration cpuTimeOf(ProcessHandle process) {
     return readStat(PROC.resolve(Long.toString(process.pid())))

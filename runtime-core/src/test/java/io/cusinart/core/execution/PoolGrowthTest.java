@@ -227,7 +227,7 @@ final class PoolGrowthTest {
     assertThat(windowAfter(3, SWEEP_NANOS)).isOne();
   }
 
-  /** The clock of the sweeps races, so the tasks seem to get almost no processor time. */
+  /** The clock of the sweeps races, so the tasks seem to get almost no CPU time. */
   @Test
   void tasksThatComputeOnABusyMachineGetNoHint() throws Exception {
     fill(1, new Compresses());
