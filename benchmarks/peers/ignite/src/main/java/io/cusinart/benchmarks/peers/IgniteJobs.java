@@ -27,7 +27,7 @@ public final class IgniteJobs implements JobPeer {
   /** A node sends no further steal request until its last has expired. The default is 1 s. */
   private static final int STEAL_REQUEST_MILLIS = 20;
 
-  /** A broken node is idle and steals jobs back. With the default of 5, the whole task fails. */
+  /** More than the default of 5, because a broken node is idle and steals jobs back. */
   private static final int FAILOVER_ATTEMPTS = 20;
 
   @Override
