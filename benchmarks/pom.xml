@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>benchmarks</artifactId>
+  <name>Cusinart Benchmarks</name>
   <description>How fast the engine is, beside a bare echo.</description>
 
   <properties>

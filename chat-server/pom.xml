@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>chat-server</artifactId>
+  <name>Cusinart Chat Server</name>
   <description>One chat room over many equal servers, for plain TCP clients.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>cli</artifactId>
+  <name>Cusinart Command</name>
   <description>The cusinart command.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>commit-log</artifactId>
+  <name>Cusinart Commit Log</name>
   <description>A durable, replicated commit log, over HTTP and gRPC and for computations.</description>
 
   <properties>

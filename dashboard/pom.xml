@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>dashboard</artifactId>
+  <name>Cusinart Dashboard</name>
   <description>A read-only view of a cluster in the browser.</description>
 
   <properties>

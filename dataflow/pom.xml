@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>dataflow</artifactId>
+  <name>Cusinart Dataflow</name>
   <description>Partitioned collections whose elements stay on the workers.</description>
 
   <properties>

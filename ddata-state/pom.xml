@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>ddata-state</artifactId>
+  <name>Cusinart Replicated State</name>
   <description>State replicated without consensus: CRDTs, versioned values, conflict resolvers.</description>
 
   <properties>

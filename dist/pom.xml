@@ -10,6 +10,7 @@
   </parent>
   <artifactId>dist</artifactId>
   <packaging>pom</packaging>
+  <name>Cusinart Archive</name>
   <description>The archive that operators install.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>file-store</artifactId>
+  <name>Cusinart File Store</name>
   <description>A replicated object store for S3 clients, whose data tasks read where it lies.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>healing</artifactId>
+  <name>Cusinart Self-Healing</name>
   <description>A cluster that heals, grows and shrinks by itself.</description>
 
   <properties>

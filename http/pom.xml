@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>http</artifactId>
+  <name>Cusinart HTTP</name>
   <description>The HTTP server that services share, and the limits for the clients of all ports.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>kvs-sample</artifactId>
+  <name>Cusinart Key-Value Store</name>
   <description>A replicated key-value store that any Redis client can use.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>process-tools</artifactId>
+  <name>Cusinart Process Tools</name>
   <description>Child JVMs, and relays between them, for the command and for tests.</description>
 
   <properties>

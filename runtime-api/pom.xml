@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>runtime-api</artifactId>
+  <name>Cusinart API</name>
   <description>What a user compiles against: computations, costs, outcomes, failures. No Pekko, no I/O.</description>
 
   <properties>

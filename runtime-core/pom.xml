@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>runtime-core</artifactId>
+  <name>Cusinart Runtime</name>
   <description>A node: membership, health, serialization, scheduling, execution, settings.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>runtime-testkit</artifactId>
+  <name>Cusinart Testkit</name>
   <description>Processes and clusters for tests and tools, faults included.</description>
 
   <properties>

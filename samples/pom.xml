@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>samples</artifactId>
+  <name>Cusinart Samples</name>
   <description>One idea, one main, one paragraph each.</description>
 
   <properties>

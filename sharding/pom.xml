@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>sharding</artifactId>
+  <name>Cusinart Sharding</name>
   <description>Keys with a home: hash space, replicated state machines (Raft), entities.</description>
 
   <properties>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>cusinart-spring-boot-starter</artifactId>
+  <name>Cusinart Spring Boot Starter</name>
   <description>A node inside a Spring Boot application.</description>
 
   <properties>

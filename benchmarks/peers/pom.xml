@@ -11,6 +11,7 @@
   </parent>
   <artifactId>benchmarks-peers</artifactId>
   <packaging>pom</packaging>
+  <name>Cusinart Benchmark Peers</name>
   <description>The systems that ours is measured beside, each with a class path of its own.</description>
 
   <modules>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-coherence</artifactId>
+  <name>Cusinart Benchmark Peers: Coherence</name>
   <description>Coherence CE, to be measured beside.</description>
 
   <dependencies>

@@ -10,6 +10,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>peers-common</artifactId>
+  <name>Cusinart Benchmark Peers: Common</name>
   <description>What every JVM of a measurement beside the peers runs, by the JDK alone.</description>
 
   <dependencies>

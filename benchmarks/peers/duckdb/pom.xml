@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-duckdb</artifactId>
+  <name>Cusinart Benchmark Peers: DuckDB</name>
   <description>DuckDB, which gives the expected answers of TPC-H, and the generator of its tables.</description>
 
   <dependencies>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-hazelcast</artifactId>
+  <name>Cusinart Benchmark Peers: Hazelcast</name>
   <description>Hazelcast OSS, to be measured beside.</description>
 
   <dependencies>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-ignite</artifactId>
+  <name>Cusinart Benchmark Peers: Ignite</name>
   <description>Apache Ignite 2, to be measured beside.</description>
 
   <dependencies>

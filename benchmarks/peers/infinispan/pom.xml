@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-infinispan</artifactId>
+  <name>Cusinart Benchmark Peers: Infinispan</name>
   <description>Infinispan, to be measured beside.</description>
 
   <!-- What Maven would choose of those that differ: the nearest. -->

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-kafka</artifactId>
+  <name>Cusinart Benchmark Peers: Kafka</name>
   <description>Apache Kafka, with which the commit log is compared.</description>
 
   <dependencyManagement>

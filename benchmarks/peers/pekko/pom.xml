@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-pekko</artifactId>
+  <name>Cusinart Benchmark Peers: Pekko</name>
   <description>Apache Pekko, asked by hand, to be measured beside.</description>
 
   <dependencies>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-ratis</artifactId>
+  <name>Cusinart Benchmark Peers: Ratis</name>
   <description>Apache Ratis, to be measured beside.</description>
 
   <dependencies>

@@ -9,6 +9,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>peer-spark</artifactId>
+  <name>Cusinart Benchmark Peers: Spark</name>
   <description>Apache Spark, with which datasets are compared.</description>
 
   <dependencyManagement>
