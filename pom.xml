@@ -101,6 +101,10 @@
     <cusinart.test.seed>1</cusinart.test.seed>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
     <excluded.test.groups>long,slow</excluded.test.groups>
+    <!-- What the profile long-only runs. A scaled test is in every build, and makes more runs with -Plong. -->
+    <long.test.groups>long,scaled</long.test.groups>
+    <!-- The output of a test class goes to a file beside its report. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- True if the tests with the tag slow run. -->
     <slow.tests>false</slow.tests>
     <!-- True in modules that have tests of this kind: a JVM that dies early must not pass for none. -->
@@ -635,8 +639,7 @@
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <!-- A scaled test is in every build, and makes more runs with -Plong. -->
-              <groups>long,scaled</groups>
+              <groups>${long.test.groups}</groups>
               <includes>
                 <include>**/*Test.java</include>
                 <include>**/*IT.java</include>

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the engine's scheduling decisions in simulated time. */
+@Tag("pure")
 final class JobSimulationTest {
   private static DoubleSummaryStatistics ratios(Scenario scenario) {
     return LongStream.rangeClosed(1, 10)

@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The room of several servers while connections, nodes and the network fail, in simulated time. A
  * failure names the seed that repeats it: {@code -Dcusinart.test.seed=…}.
  */
+@Tag("pure")
 final class ChatSimulationTest {
 
   private static final int SEEDS = TestSeed.count(100);

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.lang.ArchRule;
 import io.cusinart.mutant.chat.OpensStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The dependencies that packages of the chat server may have. */
+@Tag("pure")
 final class ChatArchitectureTest {
 
   private static final String CHAT = "io.cusinart.chat";

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A retention that is lowered below the size or the time span of a segment. */
+@Tag("pure")
 final class LoweredRetentionTest {
 
   private static SimulatedLogs withOneSegment(long seed) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pipelining producers and a reader under seeded power cuts and partitions. */
 @Tag("slow")
+@Tag("pure")
 final class RandomFaultsTest {
 
   private static final int WINDOW = 4;

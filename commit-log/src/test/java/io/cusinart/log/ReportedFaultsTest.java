@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Situations from public reports about other logs, on simulated nodes. */
+@Tag("pure")
 final class ReportedFaultsTest {
 
   /** nats-server#2068 */

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.lang.ArchRule;
 import io.cusinart.mutant.crdt.Impure;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the allowed dependencies between the packages of replicated state. */
+@Tag("pure")
 final class StateArchitectureTest {
 
   private static final String STATE = "io.cusinart.state";

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @SuppressWarnings("NullAway.Init")
 @Tag("slow")
+@Tag("client")
 final class ClientStateTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

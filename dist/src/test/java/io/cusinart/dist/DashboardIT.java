@@ -90,6 +90,7 @@ final class DashboardIT {
   }
 
   @Test
+  @Tag("required")
   void thePageShowsASlowNodeAKillTheRedispatchAFailureAndItsOwnDisconnection(
       @TempDir Path directory) throws IOException {
     try (var browser = new Browser();

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The Java API on a client and in tasks, with two nodes that hold the data. */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("client")
 final class ObjectStoreTest {
 
   private static final String B = "bucket";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
+@Tag("client")
 final class KvsServerTest {
 
   private static final KvsSettings SETTINGS = KvsSettings.defaults().withPort(0);

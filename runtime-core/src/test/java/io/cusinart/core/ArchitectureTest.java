@@ -20,6 +20,7 @@ import io.cusinart.mutant.transport.UsesActors;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks the dependencies between packages. Every rule is also run on a class that violates it, so
  * that a rule that no longer detects anything is noticed.
  */
+@Tag("pure")
 final class ArchitectureTest {
 
   private static final String CORE = "io.cusinart.core";

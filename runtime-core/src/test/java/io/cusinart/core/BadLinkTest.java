@@ -29,6 +29,7 @@ import org.junit.jupiter.api.parallel.Execution;
  */
 @Tag("long")
 @Timeout(120)
+@Tag("required")
 final class BadLinkTest {
 
   private static final String TEST_MODE = "pekko.remote.artery.advanced.test-mode";

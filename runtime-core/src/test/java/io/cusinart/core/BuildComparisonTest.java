@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 @Tag("slow")
+@Tag("client")
 final class BuildComparisonTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Extensions SHIPPING = TestBuild.withCode("shipping = on");

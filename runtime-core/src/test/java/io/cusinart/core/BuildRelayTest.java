@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Workers fetch the large files of a build from each other. */
 @Tag("long")
 @Timeout(120)
+@Tag("client")
 final class BuildRelayTest {
 
   private static final int SIZE = 2_500_000;

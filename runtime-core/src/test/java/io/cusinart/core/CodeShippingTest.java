@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 @Tag("slow")
+@Tag("client")
 public final class CodeShippingTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Extensions SHIPPING =

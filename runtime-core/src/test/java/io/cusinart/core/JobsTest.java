@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests jobs and shared values with two workers and a client. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("client")
 final class JobsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final AtomicInteger TABLES = new AtomicInteger();

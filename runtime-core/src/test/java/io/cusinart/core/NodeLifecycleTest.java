@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests how nodes start, fail to start, leave and close. */
 @Tag("cluster")
 @Timeout(90)
+@Tag("client")
 final class NodeLifecycleTest {
 
   private static Cusinart first;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("cluster")
 @Timeout(90)
+@Tag("client")
 final class OperatorTasksTest {
 
   private static Cusinart worker;

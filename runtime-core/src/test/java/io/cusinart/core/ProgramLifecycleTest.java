@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 @Tag("slow")
+@Tag("client")
 public final class ProgramLifecycleTest {
 
   /** Objects that tasks have reported, by name. Public, because shipped code uses it. */

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(120)
 @Tag("slow")
+@Tag("client")
 final class SharedResultsTest {
 
   private static final AtomicInteger RUNS = new AtomicInteger();

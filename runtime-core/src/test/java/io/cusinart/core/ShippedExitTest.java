@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests that shipped code cannot end the JVM of its worker, which is that of this test. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("client")
 public final class ShippedExitTest {
 
   /** Holds a task that ignores its exit. Public, because shipped code uses it. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests which nodes accept the ordinary classes of a program. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("client")
 final class ShippedTypesTest {
   private static final DistributedComputation<Box, Box> WRAP = (box, _) -> new Box("outer", box);
 

@@ -8,9 +8,11 @@ import io.cusinart.sharding.internal.replica.ShardReplica;
 import io.cusinart.sharding.internal.storage.RaftJournal;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The dependencies that the packages of sharding may have. */
+@Tag("pure")
 final class ShardingArchitectureTest {
 
   private static final String SHARDING = "io.cusinart.sharding";

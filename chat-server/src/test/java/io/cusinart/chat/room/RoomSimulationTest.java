@@ -15,12 +15,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates two to four servers whose users take random names, while the links between the servers
  * fail and recover at random. Names are taken without a registry, as in a network partition.
  */
+@Tag("pure")
 final class RoomSimulationTest {
 
   private static final int SEEDS = TestSeed.count(5_000);

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The dashboard over real sockets, and as a service of a real node. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("client")
 final class DashboardTest {
   private static final List<String> ROUTES =
       List.of("/", "/main.js", "/uplot.js", "/api/overview", "/api/task?id=t-1-1");

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  * Tests a journal on a disk that may fail at any call: acknowledged values survive, and no others
  * appear. {@code -Dcusinart.test.seed} repeats a scenario.
  */
+@Tag("pure")
 final class JournalCrashTest {
 
   private static final int SOME = 3_000;

@@ -108,6 +108,7 @@ final class StateProcessesIT {
   /** Turns red when a replicator does not start with the state of its node. */
   @Test
   @EnabledOnOs(OS.LINUX)
+  @Tag("required")
   void writesOfBothSidesOfAPartitionReachAllWorkers() {
     startWriting(false, false);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store on replicated shards, in a simulated cluster of three nodes that are killed. */
 @Tag("slow")
+@Tag("pure")
 final class StoreFaultsTest {
 
   private static final Bytes KEY = Bytes.of("key");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * reaches some or all of the others.
  */
 @Tag("scaled")
+@Tag("pure")
 final class JoinSimulationTest {
 
   /**

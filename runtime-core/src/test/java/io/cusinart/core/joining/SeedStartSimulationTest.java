@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * one by one while they continue to run, and some pairs may not reach each other.
  */
 @Tag("scaled")
+@Tag("pure")
 final class SeedStartSimulationTest {
 
   /**

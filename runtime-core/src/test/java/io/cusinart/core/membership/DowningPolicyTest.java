@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the policies of all members against a model of the network and of gossip, in which all
  * members monitor each other, as they do beside workers of an earlier release.
  */
+@Tag("pure")
 final class DowningPolicyTest {
 
   private static final Duration STABLE_AFTER = Duration.ofSeconds(3);

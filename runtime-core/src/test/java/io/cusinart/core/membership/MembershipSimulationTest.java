@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failure detection and removal in simulated clusters of up to 200 members, with fixed seeds. */
 @Tag("slow")
+@Tag("pure")
 final class MembershipSimulationTest {
   private static final int WORKERS = 190;
   private static final int CLIENTS = 10;

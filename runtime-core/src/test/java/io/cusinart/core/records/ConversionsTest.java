@@ -44,10 +44,12 @@ import java.util.Random;
 import java.util.TimeZone;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads values of every leaf type as every other one. */
 @SuppressWarnings("JavaUtilDate") // States may contain dates.
+@Tag("pure")
 final class ConversionsTest {
 
   private static final long SEED = TestSeed.get();

@@ -41,11 +41,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a record reads back equal or is refused. */
 @SuppressWarnings("ArrayRecordComponent") // Compared recursively.
+@Tag("pure")
 final class RecordFormatTest {
 
   private static final CBORMapper FIRST_FORMAT =

@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Properties that hold for generated clusters and tasks. Failures name the seed. */
+@Tag("pure")
 class PlacementPropertyTest {
 
   private static final int SEEDS = TestSeed.count(5_000);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("pure")
 class PlacementSimulationTest {
 
   private static final int FEW_SEEDS = 200;

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * a prefix of all operations, with at least those that were confirmed. {@code -Dcusinart.test.seed}
  * repeats a scenario.
  */
+@Tag("pure")
 final class LogCrashTest {
 
   private static final int SOME = 1_000;

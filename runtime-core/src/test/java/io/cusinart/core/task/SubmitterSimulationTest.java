@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * A seeded simulation of a submitter with many tasks, the scheduler, executors with bounded queues,
  * and nodes that are suspected, drain and die, in virtual time and without side effects.
  */
+@Tag("pure")
 final class SubmitterSimulationTest {
 
   /**

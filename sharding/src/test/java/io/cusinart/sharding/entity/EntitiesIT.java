@@ -38,6 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests entities on three processes, from a client and from the workers. */
 @Tag("long")
+@Tag("required")
 final class EntitiesIT {
 
   /** A hash tag for each shard. */

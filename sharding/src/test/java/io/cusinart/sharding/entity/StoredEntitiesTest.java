@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests stored entities under faults and misuse, on a simulated cluster. */
+@Tag("pure")
 final class StoredEntitiesTest {
 
   private static final ShardSettings SETTINGS =

@@ -77,6 +77,7 @@ final class RaftShardsIT {
 
   @Test
   @Tag("long")
+  @Tag("required")
   void majorityGoesOnDuringPartitionsInBothDirectionsAndInOne() {
     nodes.startAll();
     partition(other -> {

@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * simulation that finds nothing in them would prove nothing about the rest. Takes a minute.
  */
 @Tag("long")
+@Tag("required")
+@Tag("pure")
 final class MutationTest {
 
   private static final Path SOURCES = Path.of("src/main/java/io/cusinart/sharding/raft");

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests shards on simulated disks that are full, slow, broken, restored and lost. */
+@Tag("pure")
 final class SimulatedDisksTest {
 
   private final SimulatedShards shards =

@@ -11,9 +11,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests, in simulated time, what joins and failures cost the writers and the other nodes. */
+@Tag("pure")
 final class SimulatedGrowthTest {
 
   private static final Duration WRITE_INTERVAL = Duration.ofMillis(400);

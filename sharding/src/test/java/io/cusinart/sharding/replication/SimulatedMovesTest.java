@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how shards follow the nodes of a simulated cluster. */
 @Tag("slow")
+@Tag("pure")
 final class SimulatedMovesTest {
 
   private static final ShardSettings SETTINGS =

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * restarts, wiped disks and large snapshots, while a client writes. {@code -Dcusinart.test.seed=N}
  * begins with another seed, and {@code -Dseeds=N} runs more.
  */
+@Tag("pure")
 final class SimulatedOperationsTest {
 
   private static final int MAX_NODES = 7;

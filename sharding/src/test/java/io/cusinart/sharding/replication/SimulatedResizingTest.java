@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests drains, stops, restarts and nodes of different sizes on a simulated cluster. */
+@Tag("pure")
 final class SimulatedResizingTest {
 
   private static final ShardSettings SETTINGS = SimulatedShards.SETTINGS.withSnapshotBytes(2_000);

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * Checks the histories of clients on a simulated cluster whose nodes are killed, paused and cut
  * off. {@code -Dcusinart.test.seed=N} begins with another seed.
  */
+@Tag("pure")
 final class SimulatedShardFaultsTest {
 
   private static final ShardSettings SMALL_LOGS =

@@ -9,9 +9,11 @@ import io.cusinart.core.services.Storage;
 import io.cusinart.sharding.internal.storage.SnapshotStore;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests stores that were founded apart from each other and meet in one cluster. */
+@Tag("pure")
 final class SimulatedStoresTest {
 
   /** Founds one store on the first nodes and one on as many further nodes, and then joins them. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the founding of shards, and a drain, on real nodes in this JVM. */
 @Tag("cluster")
+@Tag("required")
 final class StoreFoundingTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -34,6 +34,7 @@ import org.springframework.context.SmartLifecycle;
 /** The start and the end of an application's node. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("client")
 final class NodeLifecycleTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
