@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cusinart.core.TestSeed;
-import io.cusinart.core.storage.PowerCutDisk;
 import io.cusinart.core.storage.SmallDisk;
+import io.cusinart.testkit.internal.LoopDisk;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.report.LongRuns;
@@ -90,7 +90,7 @@ final class DiskFaultsIT {
   @Test
   void storedValuesSurviveAPowerCut(@TempDir Path room) throws Exception {
     var random = new Random(TestSeed.get());
-    try (PowerCutDisk disk = PowerCutDisk.mount(room.resolve("disk"), folder)) {
+    try (LoopDisk disk = LoopDisk.mount(room.resolve("disk"), folder)) {
       Path data = Files.createDirectory(folder.resolve("data"));
       for (int i = 0; i < RUNS; i++) {
         JavaProcess process = startAndAwait(data, random);

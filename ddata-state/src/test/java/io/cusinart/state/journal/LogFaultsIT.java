@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.storage.NodeStorage;
-import io.cusinart.core.storage.PowerCutDisk;
+import io.cusinart.testkit.internal.LoopDisk;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.report.LongRuns;
@@ -86,7 +86,7 @@ final class LogFaultsIT {
   @Test
   void confirmedEntriesSurviveAPowerCut(@TempDir Path room) throws Exception {
     var random = new Random(TestSeed.get());
-    try (PowerCutDisk disk = PowerCutDisk.mount(room.resolve("disk"), folder)) {
+    try (LoopDisk disk = LoopDisk.mount(room.resolve("disk"), folder)) {
       Path data = Files.createDirectory(folder.resolve("data"));
       for (int i = 0; i < RUNS; i++) {
         JavaProcess process = startAndAwait(data, random);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
-import io.cusinart.core.storage.PowerCutDisk;
 import io.cusinart.core.storage.SmallDisk;
+import io.cusinart.testkit.internal.LoopDisk;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -101,7 +101,7 @@ final class OneWorkerIT {
   /** Turns red when a write is confirmed before it was flushed. */
   @Test
   void confirmedWritesSurviveAPowerCutOfTheWorker(@TempDir Path room) {
-    try (PowerCutDisk disk = PowerCutDisk.mount(room.resolve("disk"), folder);
+    try (LoopDisk disk = LoopDisk.mount(room.resolve("disk"), folder);
         ProcessGroup group = ProcessGroup.open()) {
       JavaProcess first = start(group, 0);
       await(first, DurableWorkerProcess.KEPT + 100);
