@@ -81,7 +81,6 @@ nav:
       - docs/deployment.md
       - docs/guide/slurm.md
       - docs/upgrading.md
-      - docs/development-builds.md
   - Reference:
       - docs/commands.md
       - docs/settings.md
