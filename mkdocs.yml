@@ -55,6 +55,7 @@ nav:
       - docs/guide/types.md
       - docs/guide/jobs.md
       - docs/guide/dataflow.md
+      - docs/guide/reading-files.md
       - docs/guide/tasks-and-state.md
       - docs/guide/cookbook.md
       - docs/guide/testing.md
