@@ -105,6 +105,9 @@
     <long.test.groups>long,scaled</long.test.groups>
     <!-- The output of a test class goes to a file beside its report. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Maven prints failures and the totals of each module, but no line for each test class. -->
+    <surefire.printSummary>false</surefire.printSummary>
+    <failsafe.printSummary>false</failsafe.printSummary>
     <!-- True if the tests with the tag slow run. -->
     <slow.tests>false</slow.tests>
     <!-- True in modules that have tests of this kind: a JVM that dies early must not pass for none. -->

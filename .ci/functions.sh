@@ -74,7 +74,7 @@ step() {
 # The long tests use the fixed seed too, unless TEST_SEED is set.
 maven() { # ARGUMENT...
   MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" mvn -B -ntp \
-    "-Dcusinart.test.seed=${TEST_SEED:-1}" "$@"
+    -Dsurefire.printSummary -Dfailsafe.printSummary "-Dcusinart.test.seed=${TEST_SEED:-1}" "$@"
 }
 
 # Compiles in Maven's own JVM, so that the compiler warms up once and not twice per module.
@@ -100,7 +100,7 @@ analyze() {
   JAVA_HOME=$jdk mvn -B -ntp -q -Ppeers spotless:check && build -Plong,peers
 }
 
-# Prints the value of -Dtest or -Dit.test that selects the given tests.
+# Prints the value of -Dit.test that selects the given tests.
 test_patterns() { # CLASS[#METHOD]...
   local selected patterns=()
   # The name of a class alone would not select the tests of its nested classes.
@@ -111,33 +111,42 @@ test_patterns() { # CLASS[#METHOD]...
   (IFS=, && echo "${patterns[*]}")
 }
 
-# Runs mvn verify with the slow tests but without the given unit tests, on compiled classes.
-verify_without() { # CLASS...
+# Runs Maven with the slow tests, on classes that are already compiled. A failed test does not stop
+# later modules.
+run_short_tests() { # ARGUMENT...
+  local status=0
   delete_reports '*-reports'
-  # The first pattern is Surefire's default, which the property replaces.
-  maven -Pslow,no-compile "-Dsurefire.excludes=**/*\$*$(printf ',**/%s.java' "$@")" verify &&
-    check_skipped_tests '*-reports'
+  maven -Pslow,no-compile -Dmaven.test.failure.ignore "$@" || status=1
+  check_failed_tests || status=1
+  check_skipped_tests '*-reports' || status=1
+  return $status
 }
 
-# Runs the given unit tests on classes that are already compiled. They have no timeouts, because
-# they may wait for a processor for minutes.
-run_unit_tests() { # CLASS...
-  delete_reports '*-reports'
-  maven -T2 -Pslow,no-compile "-Dtest=$(test_patterns "$@")" -Dsurefire.failIfNoSpecifiedTests=false \
-    -Dtest.forks=1 -Djunit.jupiter.execution.timeout.mode=disabled -pl '!dist' package &&
-    check_skipped_tests '*-reports'
+# Prints the short tests that have failed, and fails if there is one. Failsafe records a crashed JVM
+# only in its summary, while Surefire fails the build for it.
+check_failed_tests() {
+  local failed
+  failed=$(
+    find . -path '*/target/*-reports/*.txt' -not -name '*-output.txt' -exec grep -hE '<<< (FAILURE|ERROR)' {} +
+    find . -path '*/target/*-reports/failsafe-summary.xml' -exec grep -l 'result="255"' {} +
+  ) || true
+  [[ -n $failed ]] || return 0
+  printf '%s\n' "tests have failed:" "$failed" >&2
+  return 1
 }
 
-# Runs the given long tests, or all, on classes that are already compiled. Failsafe only records
-# failures and crashed JVMs until its verify goal runs, so a failure does not stop later modules.
-run_long_tests() { # [CLASS[#METHOD]]...
-  local options=(-Plong,long-only,no-compile) status=0 selected
+# Runs the long tests that match a tag expression, or only the given ones of them, on classes that
+# are already compiled. Failsafe only records failures and crashed JVMs until its verify goal runs,
+# so a failure does not stop later modules.
+run_long_tests() { # TAGS [CLASS[#METHOD]]...
+  local options=(-Plong,long-only,no-compile "-Dlong.test.groups=(long | scaled) & $1") status=0 selected
+  shift
   (($# == 0)) || options+=("-Dit.test=$(test_patterns "$@")")
   delete_reports long-tests
   maven "${options[@]}" integration-test || status=1
 
   step "results of the long tests"
-  search_long_reports '*.txt' '^Tests run:|<<< (FAILURE|ERROR)' || true
+  search_long_reports '*.txt' '^Tests run:|<<< (FAILURE|ERROR)' || status=1
   maven "${options[@]}" -q -pl '!bom' failsafe:verify || status=1
   check_skipped_tests long-tests || status=1
   for selected in "$@"; do
@@ -191,7 +200,7 @@ check_skipped_tests() { # FOLDER
 }
 
 search_long_reports() { # FILES REGEX
-  find . -path "*/target/long-tests/$1" -exec cat {} + | grep -E "$2"
+  find . -path "*/target/long-tests/$1" -not -name '*-output.txt' -exec cat {} + | grep -E "$2"
 }
 
 long_test_exists() { # CLASS[#METHOD]

@@ -14,7 +14,13 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 240 || 60 }}
+    timeout-minutes: ${{ github.event_name == 'schedule' && 90 || 60 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: >-
+          ${{ fromJSON(github.event_name == 'schedule'
+          && '["runtime", "faults", "stores", "commands", "archive", "benchmarks", "recipes"]' || '[""]') }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -40,6 +46,7 @@ jobs:
       - name: Run the checks
         env:
           SCRIPT: ${{ github.event_name == 'schedule' && '.ci/long' || '.ci/run' }}
+          PART: ${{ matrix.part }}
         run: |
           sudo env JAVA_HOME="$JAVA_HOME" CONDA="$CONDA" \
-            MAVEN_OPTS="-Dmaven.repo.local=$HOME/.m2/repository" "$SCRIPT"
+            MAVEN_OPTS="-Dmaven.repo.local=$HOME/.m2/repository" "$SCRIPT" $PART

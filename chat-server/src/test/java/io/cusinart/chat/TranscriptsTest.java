@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("cluster")
 @SuppressWarnings("NullAway.Init") // assigned before the tests
+@Tag("slow")
 final class TranscriptsTest {
 
   private static LocalCluster cluster;

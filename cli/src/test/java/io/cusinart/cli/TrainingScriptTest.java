@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("cluster")
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class TrainingScriptTest {
 
   private static final String JAVA =

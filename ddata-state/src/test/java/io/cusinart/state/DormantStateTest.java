@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the workers of the {@code cusinart} command, whose state starts on its first use. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("slow")
 final class DormantStateTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests embedded workers that are replaced as in a rolling deployment. */
 @Tag("cluster")
 @Timeout(600)
+@Tag("slow")
 final class ReplacedWorkersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final int COUNTERS = 2_000;

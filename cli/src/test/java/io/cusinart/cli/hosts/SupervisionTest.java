@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("cluster")
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class SupervisionTest {
 
   private static final Path PACKAGED_UNIT = Path.of("../dist/files/systemd/cusinart.service");

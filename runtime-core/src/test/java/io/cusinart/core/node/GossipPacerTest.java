@@ -26,11 +26,13 @@ import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Turns red when a version of Pekko no longer reacts to the ticks of the pacer. */
 @Timeout(120)
+@Tag("slow")
 final class GossipPacerTest {
 
   private static final Duration SOON = Duration.ofSeconds(30);

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Streams between nodes in this JVM: registration, negotiation, rejection and restart. */
 @ExtendWith(NoLeaks.class)
+@Tag("slow")
 final class StreamManagerTest extends EchoStreamFixture {
 
   @Test
