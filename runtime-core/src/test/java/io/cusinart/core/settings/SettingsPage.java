@@ -1,18 +1,21 @@
 package io.cusinart.core.settings;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import io.cusinart.core.node.LiveNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,8 +37,7 @@ final class SettingsPage {
       bytes or strings with a unit, such as `"64 MiB"`. *Live* gives the name under which `cusinart ctl` changes a
       setting [while the node runs](live-settings.md).
 
-      The `cusinart` command also has the sections `[log]`, with [`log.format` and `log.level`](metrics.md#logs-as-json),
-      and [`[drivers]`](guide/edit-and-run.md#running-main-in-the-cluster).
+      Only the `cusinart` command has the sections [`[log]`](#log) and [`[drivers]`](#drivers).
 
       This page is generated from `reference.conf` and from the range checks in the code. To update it, run:
 
@@ -50,7 +52,7 @@ final class SettingsPage {
           KeyType.NUMBER, "number",
           KeyType.TIME, "time",
           KeyType.SIZE, "bytes",
-          KeyType.SWITCH, "`true` or `false`",
+          KeyType.SWITCH, "Boolean",
           KeyType.LIST, "texts",
           KeyType.TEXT, "text");
 
@@ -67,6 +69,15 @@ final class SettingsPage {
 
   private static final Pattern LIMIT = Pattern.compile(" must (not )?be (.*) but (one )?is ");
 
+  /** A clause that states a range, such as "; above zero, at most a day" or ", 1 to 64". */
+  private static final Pattern RANGE =
+      Pattern.compile(
+          "[,;] ((above zero, )?at most (an?|[0-9]+)|(0 or )?[0-9]+( \\w+)? to [0-9]+)( \\w+)?(?=[.,;]( |$))"
+              .replace(" ", "\\s"));
+
+  private static final Pattern WITHOUT_UNIT = Pattern.compile("[1-9][0-9]*+(?! \\w*B)");
+  private static final List<String> BYTE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
+
   /** Modules with their own part of the page, in order. */
   private static final List<String> MODULES =
       List.of(
@@ -78,7 +89,8 @@ final class SettingsPage {
           "dashboard",
           "healing",
           "results",
-          "clients");
+          "clients",
+          "log");
 
   private static final SettingsSchema SCHEMA = SettingsSchema.ofReference();
   private static final Map<String, String> LIVE = LiveNames.byKey();
@@ -91,6 +103,22 @@ final class SettingsPage {
   }
 
   /**
+   * Returns the part of the command, which is not on the class path. Its comments have the ranges.
+   */
+  static String ofCommand() {
+    Path file = docs().resolveSibling("cli/src/main/resources/reference.conf");
+    Config defaults = ConfigFactory.parseFile(file.toFile()).getConfig(NodeSettings.ROOT);
+    return sections(
+        defaults,
+        defaults.entrySet().stream().map(Map.Entry::getKey).toList(),
+        key -> {
+          ConfigValue value = defaults.getValue(key);
+          return "\n### %s\n\nDefault: `%s`.\n\n%s\n"
+              .formatted(key, value.render(ConfigRenderOptions.concise()), commentOf(value));
+        });
+  }
+
+  /**
    * Returns the sections of one module.
    *
    * @param first the prefix of the module's keys
@@ -98,9 +126,16 @@ final class SettingsPage {
    */
   static String sections(String first, Consumer<ClusterToml> reading) {
     Config defaults = SCHEMA.defaults();
+    return sections(
+        defaults,
+        SCHEMA.types().keySet().stream().filter(key -> key.startsWith(first)).toList(),
+        key -> entry(key, defaults.getValue(key), reading));
+  }
+
+  private static String sections(
+      Config defaults, Collection<String> unsorted, Function<String, String> entry) {
     List<String> keys =
-        SCHEMA.types().keySet().stream()
-            .filter(key -> key.startsWith(first))
+        unsorted.stream()
             .sorted(Comparator.comparingInt(key -> defaults.getValue(key).origin().lineNumber()))
             .toList();
     var text = new StringBuilder();
@@ -110,7 +145,7 @@ final class SettingsPage {
         section = sectionOf(key);
         text.append("\n## [").append(section).append("]\n");
       }
-      text.append(entry(key, defaults.getValue(key), reading));
+      text.append(entry.apply(key));
     }
     return text.toString();
   }
@@ -160,8 +195,7 @@ final class SettingsPage {
     String limit = limit(key, reading);
     String live = LIVE.containsKey(key) ? " Live: `%s`.".formatted(LIVE.get(key)) : "";
     boolean isSwitch = SCHEMA.type(key) == KeyType.SWITCH;
-    String comment =
-        value.origin().comments().stream().map(String::strip).collect(Collectors.joining("\n"));
+    String comment = limit.isEmpty() ? commentOf(value) : withoutRange(commentOf(value));
     return "\n### %s\n\nDefault: `%s`. %s%s.%s\n\n%s\n"
         .formatted(
             key,
@@ -169,9 +203,30 @@ final class SettingsPage {
                 ? SCHEMA.defaults().getBoolean(key)
                 : value.render(ConfigRenderOptions.concise()),
             capital(Objects.requireNonNull(KINDS.get(SCHEMA.type(key)))),
-            limit.isEmpty() ? "" : ": " + limit,
+            limit.isEmpty()
+                ? ""
+                : ": " + (SCHEMA.type(key) == KeyType.SIZE ? withByteUnits(limit) : limit),
             live,
             isSwitch ? inBooleans(comment) : comment);
+  }
+
+  private static String commentOf(ConfigValue value) {
+    return value.origin().comments().stream().map(String::strip).collect(Collectors.joining("\n"));
+  }
+
+  /** Removes the range from a comment, which has it for the readers of the file and for IDEs. */
+  private static String withoutRange(String comment) {
+    return RANGE.matcher(comment).replaceFirst("").replace("1 to 100 %", "in percent");
+  }
+
+  private static String withByteUnits(String limit) {
+    return WITHOUT_UNIT
+        .matcher(limit)
+        .replaceAll(number -> {
+          long bytes = Long.parseLong(number.group());
+          int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, BYTE_UNITS.size() - 1);
+          return (bytes >> (10 * unit)) + " " + BYTE_UNITS.get(unit);
+        });
   }
 
   /** Returns a comment with the values of TOML, which has no bare {@code on} and {@code off}. */
@@ -197,6 +252,8 @@ final class SettingsPage {
           return (said.group(1) == null ? "" : "not ")
               + said.group(2)
                   .replaceAll(" PT[0-9]+S$", "")
+                  .replace("PT720H", "30 d")
+                  .replace("PT8760H", "365 d")
                   .replaceAll("PT([0-9]+)H", "$1 h")
                   .replace("PT1M", "1 minute")
                   .replaceAll("PT([0-9]+)M", "$1 minutes");

@@ -15,6 +15,16 @@ final class SettingsPageTest {
    * setting.
    */
   @Test
+  void sectionsOfTheCommandMatchItsReferenceConf() throws IOException {
+    String generated = SettingsPage.ofCommand();
+
+    assertThat(SettingsPage.part("log", generated))
+        .as("docs/settings.md; -Dsettings.write=true writes it again")
+        .contains("## [drivers]")
+        .isEqualTo(generated);
+  }
+
+  @Test
   void settingsPageMatchesReferenceConfAndRecords() throws IOException {
     String generated = SettingsPage.ofKernel();
 
