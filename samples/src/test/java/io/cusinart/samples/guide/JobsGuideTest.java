@@ -5,19 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.InputOutcome;
 import io.cusinart.api.JobOptions;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.Shared;
 import io.cusinart.api.TaskContext;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.program.PerWorker;
-import io.cusinart.samples.guide.GuideTest.CountLines;
-import io.cusinart.samples.guide.GuideTest.Page;
+import io.cusinart.samples.guide.ComputationsGuideTest.CountLines;
+import io.cusinart.samples.guide.ComputationsGuideTest.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,13 +34,56 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class JobsGuideTest {
 
-  private final LocalCluster cluster = Cusinart.local(3);
-  private final ExecutionEngine engine = cluster.engine();
+  private static LocalCluster cluster;
+  private static ExecutionEngine engine;
 
-  @AfterEach
-  void stopCluster() {
+  @BeforeAll
+  static void startCluster() {
+    cluster = Cusinart.local(3);
+    engine = cluster.engine();
+  }
+
+  @AfterAll
+  static void stopCluster() {
     cluster.close();
   }
+
+  // tag::subscriber
+  /** Sums the results. It requests one more after each, so at most eight tasks are in flight. */
+  static final class Total implements Flow.Subscriber<Outcome<Long>> {
+
+    final CompletableFuture<Long> sum = new CompletableFuture<>();
+    private Flow.@Nullable Subscription subscription;
+    private long soFar;
+
+    @Override
+    public void onSubscribe(Flow.Subscription given) {
+      subscription = given;
+      given.request(8);
+    }
+
+    @Override
+    public void onNext(Outcome<Long> outcome) {
+      if (outcome instanceof Outcome.Completed<Long>(Long count, _)) {
+        soFar += count;
+      }
+      if (subscription != null) {
+        subscription.request(1);
+      }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      sum.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      sum.complete(soFar);
+    }
+  }
+
+  // end::subscriber
 
   @Test
   void aStreamCountsTheKnownLinesOfAllPages() {
@@ -74,5 +123,17 @@ final class JobsGuideTest {
     // end::per-worker
 
     assertThat(known).containsExactly(true, false);
+  }
+
+  @Test
+  void mapKeepsAsManyTasksOutAsAreAskedFor() throws Exception {
+    List<Page> pages =
+        IntStream.range(0, 100).mapToObj(i -> new Page(i, List.of("error", "x", "error"))).toList();
+    // tag::map
+    Total total = new Total();
+    engine.map(new CountLines("error"), pages).subscribe(total);
+    // end::map
+
+    assertThat(total.sum.get()).isEqualTo(200);
   }
 }

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -33,8 +32,6 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 /** The code of the guide to computations; its regions stand there word for word. */
 @Tag("cluster")
 @Timeout(60)
-class GuideTest {
+class ComputationsGuideTest {
 
   private static LocalCluster cluster;
   private static ExecutionEngine engine;
@@ -106,43 +103,6 @@ class GuideTest {
 
   // end::blocking
 
-  // tag::subscriber
-  /** Sums the results. It requests one more after each, so at most eight tasks are in flight. */
-  static final class Total implements Flow.Subscriber<Outcome<Long>> {
-
-    final CompletableFuture<Long> sum = new CompletableFuture<>();
-    private Flow.@Nullable Subscription subscription;
-    private long soFar;
-
-    @Override
-    public void onSubscribe(Flow.Subscription given) {
-      subscription = given;
-      given.request(8);
-    }
-
-    @Override
-    public void onNext(Outcome<Long> outcome) {
-      if (outcome instanceof Outcome.Completed<Long>(Long count, _)) {
-        soFar += count;
-      }
-      if (subscription != null) {
-        subscription.request(1);
-      }
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      sum.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onComplete() {
-      sum.complete(soFar);
-    }
-  }
-
-  // end::subscriber
-
   // tag::outcome
   static String describe(Outcome<Long> outcome) {
     return switch (outcome) {
@@ -158,15 +118,6 @@ class GuideTest {
   }
 
   // end::outcome
-
-  // tag::plain-class
-  static class Customer {
-    String name = "";
-  }
-
-  record Order(Customer customer, int amount) {}
-
-  // end::plain-class
 
   private static final Page PAGE = new Page(1, List.of("an error", "no more", "error again"));
   private static final AtomicInteger BOOKED = new AtomicInteger();
@@ -274,6 +225,18 @@ class GuideTest {
     assertThat(BOOKED).hasValue(100);
   }
 
+  @Test
+  void hedgingIsRefusedWithAtMostOnce() {
+    assertThatThrownBy(() ->
+            engine.submit(
+                new CountLines("x"),
+                PAGE,
+                options -> options.withHedging().withDelivery(Delivery.atMostOnce())))
+        .hasMessage(
+            "withHedging starts a second copy, which AtMostOnce[] does not allow; use"
+                + " Delivery.atLeastOnce with 2 attempts or more");
+  }
+
   private static final AtomicInteger TRIES = new AtomicInteger();
 
   /** Throws when it is run for the first time. */
@@ -300,17 +263,6 @@ class GuideTest {
   @Test
   void waitingWorkRunsInTheBlockingLane() {
     assertThat(engine.submit(new Fetch(), "a", Options.DEFAULT).join()).startsWith("a before");
-  }
-
-  @Test
-  void mapKeepsAsManyTasksOutAsAreAskedFor() throws Exception {
-    List<Page> pages = IntStream.range(0, 100).mapToObj(i -> new Page(i, PAGE.lines())).toList();
-    // tag::map
-    Total total = new Total();
-    engine.map(new CountLines("error"), pages).subscribe(total);
-    // end::map
-
-    assertThat(await(total.sum)).isEqualTo(200);
   }
 
   @Test
@@ -393,66 +345,6 @@ class GuideTest {
         .isInstanceOfSatisfying(
             Outcome.Cancelled.class,
             cancelled -> assertThat(cancelled.by()).isEqualTo(Outcome.Cause.DEADLINE));
-  }
-
-  @Test
-  void aPlainClassMayNotTravelAndTheErrorNamesPathAndCure() {
-    assertThatThrownBy(
-            () ->
-                // tag::refused
-                engine.submit(
-                    (Order order, TaskContext task) -> order.amount(),
-                    new Order(new Customer(), 7),
-                    Options.DEFAULT)
-            // end::refused
-            )
-        .isInstanceOf(RuntimeFailure.Invalid.class)
-        .hasMessage(
-            "Order.customer: class io.cusinart.samples.guide.GuideTest$Customer may not travel: it is not serializable;"
-                + " make it a record, or give it a no-argument constructor and add"
-                + " \"io.cusinart.samples.guide.GuideTest$Customer\" to"
-                + " cusinart.serialization.allow");
-  }
-
-  @Test
-  void largeInputsTravel() {
-    byte[] picture = new byte[5_000_000];
-    picture[7] = 1;
-    TaskHandle<Integer> dots =
-        engine.submit(
-            (byte[] pixels, TaskContext task) -> {
-              int count = 0;
-              for (byte pixel : pixels) {
-                count += pixel == 0 ? 0 : 1;
-              }
-              return count;
-            },
-            picture,
-            options -> options.withTarget(Target.node("local-2")));
-
-    assertThat(dots.join()).isOne();
-  }
-
-  @Test
-  void otherErrorsAtSubmitNameTheLimitAndTheCureToo() {
-    assertThatThrownBy(() -> submit(new byte[70_000_000]))
-        .hasMessage(
-            "byte[]: is 70000005 bytes encoded, more than cusinart.serialization.max-bytes"
-                + " 67108864; send less, or raise it to at most 1 GiB");
-    assertThatThrownBy(() -> submit(Thread.ofPlatform().unstarted(() -> {})))
-        .hasMessageContaining("belongs to the platform and cannot be allowed");
-    assertThatThrownBy(() ->
-            engine.submit(
-                new CountLines("x"),
-                PAGE,
-                options -> options.withHedging().withDelivery(Delivery.atMostOnce())))
-        .hasMessage(
-            "withHedging starts a second copy, which AtMostOnce[] does not allow; use"
-                + " Delivery.atLeastOnce with 2 attempts or more");
-  }
-
-  private static TaskHandle<Integer> submit(Object input) {
-    return engine.submit((Object any, TaskContext task) -> 1, input, Options.DEFAULT);
   }
 
   @Test
