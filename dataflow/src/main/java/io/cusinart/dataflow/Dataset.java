@@ -25,6 +25,14 @@ import java.util.stream.Stream;
  * A collection that is divided into partitions, which the workers of a cluster compute and keep.
  * Immutable.
  *
+ * {@snippet id="DataflowGuideTest-words" :
+ * List<Map.Entry<String, Long>> counts =
+ *     Dataset.of(engine, List.of("to be or", "not to be"), 2)
+ *         .flatMap(line -> Stream.of(line.split(" ")))
+ *         .reduceByKey(word -> word, _ -> 1L, Long::sum)
+ *         .toList();
+ * }
+ *
  * <p><b>Evaluation.</b> Nothing runs until {@link #cache} or a terminal operation is called: {@link
  * #collectPartitions}, {@link #aggregate}, {@link #reduce}, {@link #count}, {@link #top}, {@link
  * #stream} or {@link #toList}. Each of them computes the dataset again, from its sources or the

@@ -6,6 +6,12 @@ import java.time.Duration;
  * The estimated cost of a computation, from which the scheduler starts until it has measured run
  * times. Immutable.
  *
+ * {@snippet id="JavadocExamplesTest-cost" :
+ * ComputationCost cost = ComputationCost.cpu(Duration.ofMillis(20)).withMemoryBytes(1 << 20);
+ * DistributedComputation<String, Long> countLines =
+ *     DistributedComputation.withCost(cost, (text, task) -> text.lines().count());
+ * }
+ *
  * @param cpuTime processor time on an average node; zero if unknown
  * @param memoryBytes heap needed at the peak, which a worker reserves while the task runs; zero if
  *     little or unknown

@@ -7,6 +7,12 @@ import java.util.Objects;
 /**
  * A function that can be sent to any node of the cluster and run there.
  *
+ * {@snippet id="JavadocExamplesTest-computation" :
+ * String greeting = "Hello, ";
+ * DistributedComputation<String, String> greet = (name, task) -> greeting + name;
+ * String result = engine.submit(greet, "Ada").join();
+ * }
+ *
  * <p>Write it as a lambda or a record. A lambda may capture values that can be encoded (records,
  * enums, JDK values), but neither {@code this} nor an open resource. The interface extends {@link
  * Serializable} only because the compiler then keeps the information from which a lambda can be

@@ -14,6 +14,12 @@ import java.util.stream.Stream;
  * Runs computations on the nodes of a cluster, each on the node that is expected to finish it
  * first. Thread-safe.
  *
+ * {@snippet id="JavadocExamplesTest-engine" :
+ * DistributedComputation<Integer, Integer> square = (n, task) -> n * n;
+ * CompletionStage<Integer> one = engine.execute(square, 7);
+ * List<Integer> many = engine.mapAll(square, List.of(1, 2, 3));
+ * }
+ *
  * <p><b>Delivery.</b> By default a task is delivered <b>at least once, with up to three
  * attempts</b>: if its node dies or stops responding, the task is started again on another node. A
  * body with side effects may therefore run more than once, even at the same time. Exactly one

@@ -8,6 +8,12 @@ import java.util.function.Function;
 /**
  * The options of a job, which is one computation over many inputs. Immutable; every {@code with…}
  * method returns a modified copy.
+ *
+ * {@snippet id="JavadocExamplesTest-job" :
+ * Options retried = Options.DEFAULT.withRetryOfFailures();
+ * JobOptions job = JobOptions.named("squares").withProgressBar().withTasks(retried);
+ * List<Integer> squares = engine.mapAll((n, task) -> n * n, List.of(1, 2, 3), job);
+ * }
  */
 public final class JobOptions {
   private static final int MAX_NAME_LENGTH = 100;

@@ -5,6 +5,12 @@ import java.time.Duration;
 /**
  * The options of a task. Immutable; every {@code with…} method returns a modified copy.
  *
+ * {@snippet id="JavadocExamplesTest-options" :
+ * Options once =
+ *     Options.DEFAULT.withDelivery(Delivery.atMostOnce()).withTimeout(Duration.ofMinutes(1));
+ * int length = engine.submit((text, task) -> text.length(), "hello", once).join();
+ * }
+ *
  * @param target the nodes that may run the task
  * @param delivery how often the task may run if nodes fail
  * @param timeout maximum time from submission to outcome, at most 30 days; 5 minutes by default.

@@ -3,7 +3,23 @@ package io.cusinart.api;
 import io.cusinart.api.state.StateManager;
 import java.time.Instant;
 
-/** The context of a running computation: its task, node, deadline and cancellation. Thread-safe. */
+/**
+ * The context of a running computation: its task, node, deadline and cancellation. Thread-safe.
+ *
+ * {@snippet id="ComputationsGuideTest-progress" :
+ * DistributedComputation<Integer, Long> sum =
+ *     (upTo, task) -> {
+ *       long soFar = 0;
+ *       for (int i = 1; i <= upTo && !task.cancelled(); i++) {
+ *         if (i % 1_000_000 == 0) {
+ *           task.progress((double) i / upTo, "at " + i);
+ *         }
+ *         soFar += i;
+ *       }
+ *       return soFar;
+ *     };
+ * }
+ */
 public interface TaskContext {
 
   /**

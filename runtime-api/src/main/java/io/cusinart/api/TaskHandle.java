@@ -6,6 +6,12 @@ import java.util.concurrent.Flow;
 /**
  * A handle to a submitted task. Thread-safe.
  *
+ * {@snippet id="JavadocExamplesTest-handle" :
+ * TaskHandle<Integer> handle = engine.submit((text, task) -> text.length(), "hello");
+ * int length = handle.join(); // waits, and throws unless the task has completed
+ * CompletionStage<Outcome<Integer>> outcome = handle.outcome(); // never fails
+ * }
+ *
  * @param <O> type of the computation's result
  */
 public interface TaskHandle<O> {

@@ -25,8 +25,14 @@ import java.util.stream.Stream;
 /**
  * A node of a cluster, running in this JVM. Thread-safe.
  *
- * <pre>{@code try (var node = Cusinart.start(NodeSettings.defaults().withName("a"))) {
- * node.engine().execute((String s, TaskContext c) -> s.length(), "hello"); } }</pre>
+ * {@snippet id="JavadocExamplesTest-connect" :
+ * try (Cusinart client = Cusinart.connect(address)) { // such as "127.0.0.1:7000"
+ *   return client.engine().submit((text, task) -> text.length(), "hello").join();
+ * }
+ * }
+ *
+ * <p>{@link #connect()} finds a running cluster without an address. {@link #start(NodeSettings)}
+ * starts a member, and {@link #local} a whole cluster in this JVM.
  */
 public final class Cusinart implements AutoCloseable {
 

@@ -92,6 +92,21 @@ final class DataflowGuideTest {
   }
 
   @Test
+  void theExampleOfTheJavadocCountsWords() {
+    // tag::words
+    List<Map.Entry<String, Long>> counts =
+        Dataset.of(engine, List.of("to be or", "not to be"), 2)
+            .flatMap(line -> Stream.of(line.split(" ")))
+            .reduceByKey(word -> word, _ -> 1L, Long::sum)
+            .toList();
+    // end::words
+
+    assertThat(counts)
+        .containsExactlyInAnyOrder(
+            Map.entry("to", 2L), Map.entry("be", 2L), Map.entry("or", 1L), Map.entry("not", 1L));
+  }
+
+  @Test
   void kMeansFindsBothCentres() {
     List<Long> seeds = List.of(1L, 2L, 3L, 4L);
     double[][] centres = {{1, 1}, {2, 1}};

@@ -13,11 +13,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Every Java block of the README and of the guides is a region of a source that is compiled and
  * run: {@code <!-- snippet: CLASS#NAME -->} above the block names it, {@code // tag::NAME} and
- * {@code // end::NAME} mark it. The two are equal but for indentation.
+ * {@code // end::NAME} mark it. The two are equal but for indentation. A snippet in the Javadoc
+ * names its region by the attribute {@code id="CLASS-NAME"}.
  */
 class GuideSnippetsTest {
 
@@ -39,6 +42,9 @@ class GuideSnippetsTest {
           "sharding/src/test/java/io/cusinart/sharding/guide");
 
   private static final Pattern MARKER = Pattern.compile("<!-- snippet: (\\S+)#(\\S+) -->");
+
+  private static final Pattern JAVADOC_SNIPPET =
+      Pattern.compile("\\{@snippet id=\"(\\w+)-(\\S+)\" :\n");
 
   /** A Java block, and the line above it that is not empty. */
   private record Block(String document, int line, String above, List<String> code) {
@@ -62,6 +68,31 @@ class GuideSnippetsTest {
             .isEqualTo(String.join("\n", flushLeft(sourceOf(block))));
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "api/overview.html",
+        "runtime-api/src/main/java/io/cusinart/api/ComputationCost.java",
+        "runtime-api/src/main/java/io/cusinart/api/DistributedComputation.java",
+        "runtime-api/src/main/java/io/cusinart/api/ExecutionEngine.java",
+        "runtime-api/src/main/java/io/cusinart/api/JobOptions.java",
+        "runtime-api/src/main/java/io/cusinart/api/Options.java",
+        "runtime-api/src/main/java/io/cusinart/api/TaskContext.java",
+        "runtime-api/src/main/java/io/cusinart/api/TaskHandle.java",
+        "runtime-api/src/main/java/io/cusinart/api/state/StateManager.java",
+        "runtime-core/src/main/java/io/cusinart/core/Cusinart.java",
+        "dataflow/src/main/java/io/cusinart/dataflow/Dataset.java"
+      })
+  void theExampleInTheJavadocIsARegionOfATestedSource(String file) throws IOException {
+    String text = Files.readString(root().resolve(file));
+    Matcher snippet = JAVADOC_SNIPPET.matcher(text);
+
+    assertThat(snippet.find()).as("%s has an example", file).isTrue();
+    List<String> code = flushLeft(region(source(snippet.group(1)), snippet.group(2)));
+    assertThat(text.substring(snippet.end()).replaceAll("(?m)^ \\* ?", ""))
+        .startsWith(String.join("\n", code) + "\n}\n");
   }
 
   /** Turns red when a figure is changed in one of the two places. */
