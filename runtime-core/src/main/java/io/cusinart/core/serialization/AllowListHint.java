@@ -1,5 +1,6 @@
 package io.cusinart.core.serialization;
 
+import java.io.Serializable;
 import java.text.Format;
 import java.time.format.DateTimeFormatter;
 import java.util.Collection;
@@ -40,6 +41,30 @@ final class AllowListHint {
       return "send a value it can be made from, or create it inside the function, because it is not thread-safe";
     }
     return type == Class.class ? "send its name" : "send a value it can be made from";
+  }
+
+  /** Returns the reason and the remedy for an ordinary class that no setting lists. */
+  static String ofUnlisted(Class<?> type, boolean hasApplicationClasses) {
+    if (FrameworkClasses.isBean(type)) {
+      return "it is a Spring bean; get it on the worker with task.service(Type.class)";
+    }
+    if (hasApplicationClasses && !BuildClasses.isRuntime(type)) {
+      return "it is not a class of the application; send its data in a record, or if it holds only data, add it to "
+          + ClassPolicy.APPLICATION_CLASSES;
+    }
+    return "%s; make it a record, or give it a no-argument constructor and add \"%s\" to cusinart.serialization.allow"
+        .formatted(
+            Serializable.class.isAssignableFrom(type)
+                ? "it implements Serializable but is not on the allow-list"
+                : "it is not serializable",
+            type.getName());
+  }
+
+  /** Returns the reason and the remedy for a dynamic proxy, whose own name is generated. */
+  static String ofProxy(Class<?> type) {
+    Class<?> declared = type.getInterfaces().length == 0 ? Object.class : type.getInterfaces()[0];
+    return "a proxy of %s is not serializable; get a bean on the worker with task.service(%s.class), and send data in a record"
+        .formatted(declared.getName(), declared.getSimpleName());
   }
 
   /** Returns the remedy for an exception that is used as a value. */

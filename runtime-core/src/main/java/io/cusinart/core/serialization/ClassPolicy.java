@@ -4,6 +4,7 @@ import io.cusinart.api.DistributedComputation;
 import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +25,9 @@ import java.util.function.Function;
  * application's, since their records carry only values.
  *
  * <p>The policy {@link #forShippedBuild} also allows the ordinary classes of the program and its
- * libraries, because a worker that loads a build runs any of its code anyway.
+ * libraries, because a worker that loads a build runs any of its code anyway. The policy {@link
+ * #forApplication} does so only for the classes in {@code
+ * cusinart.serialization.application-classes} and the values of {@link FrameworkClasses}.
  */
 final class ClassPolicy {
 
@@ -57,17 +60,32 @@ final class ClassPolicy {
    */
   private static final List<String> API_VALUES = List.of("io.cusinart.files.CsvFormat");
 
+  /** The setting that lists the classes that a graph may contain without code shipping. */
+  static final String APPLICATION_CLASSES = "cusinart.serialization.application-classes";
+
+  /** The values to which a policy applies. */
+  private enum Scope {
+    TREES,
+    GRAPHS_OF_APPLICATION,
+    GRAPHS_OF_BUILD
+  }
+
   private final List<String> allow;
-  private final boolean shippedBuild;
+  private final List<String> application;
+  private final Scope scope;
   private final List<String> deniedPrefixes;
   private final Function<Class<?>, Optional<String>> restriction;
 
   private ClassPolicy(
-      List<String> allow, boolean shippedBuild, Function<Class<?>, Optional<String>> restriction) {
+      List<String> allow,
+      List<String> application,
+      Scope scope,
+      Function<Class<?>, Optional<String>> restriction) {
     this.restriction = restriction;
     this.allow = allow;
-    this.shippedBuild = shippedBuild;
-    this.deniedPrefixes = shippedBuild ? BuildClasses.PLATFORM_PREFIXES : DENIED_PREFIXES;
+    this.application = application;
+    this.scope = scope;
+    this.deniedPrefixes = isForShippedBuild() ? BuildClasses.PLATFORM_PREFIXES : DENIED_PREFIXES;
   }
 
   /**
@@ -78,7 +96,7 @@ final class ClassPolicy {
    */
   static ClassPolicy of(List<String> allow) {
     checkEntries("cusinart.serialization.allow", allow);
-    return new ClassPolicy(List.copyOf(allow), false, _ -> Optional.empty());
+    return new ClassPolicy(List.copyOf(allow), List.of(), Scope.TREES, _ -> Optional.empty());
   }
 
   /** Checks the entries of a setting that lists classes. */
@@ -104,12 +122,38 @@ final class ClassPolicy {
 
   /** Returns the policy that also allows the classes of a build. */
   ClassPolicy forShippedBuild() {
-    return new ClassPolicy(allow, true, restriction);
+    return new ClassPolicy(allow, application, Scope.GRAPHS_OF_BUILD, restriction);
+  }
+
+  /** Returns the policy for graphs from peers that may not deploy code. */
+  ClassPolicy forApplication() {
+    return new ClassPolicy(allow, application, Scope.GRAPHS_OF_APPLICATION, restriction);
+  }
+
+  /** Returns the policy with these entries of {@link #APPLICATION_CLASSES}. */
+  ClassPolicy withApplicationClasses(List<String> entries) {
+    checkEntries(APPLICATION_CLASSES, entries);
+    return new ClassPolicy(allow, List.copyOf(entries), scope, restriction);
+  }
+
+  boolean hasApplicationClasses() {
+    return !application.isEmpty();
+  }
+
+  /** Tests if objects of a class may be created without a constructor, or by their own methods. */
+  boolean allowsObjectsOf(Class<?> type) {
+    return switch (scope) {
+      case TREES -> false;
+      case GRAPHS_OF_APPLICATION ->
+          FrameworkClasses.isValue(type)
+              || (isListed(application, type.getName()) && !FrameworkClasses.isBean(type));
+      case GRAPHS_OF_BUILD -> true;
+    };
   }
 
   /** Returns the policy that also denies each class for which a function returns a reason. */
   ClassPolicy withRestriction(Function<Class<?>, Optional<String>> reasons) {
-    return new ClassPolicy(allow, shippedBuild, reasons);
+    return new ClassPolicy(allow, application, scope, reasons);
   }
 
   /** Throws an {@link UnsupportedTypeException} if the restriction denies a class at present. */
@@ -121,7 +165,11 @@ final class ClassPolicy {
   }
 
   boolean isForShippedBuild() {
-    return shippedBuild;
+    return scope == Scope.GRAPHS_OF_BUILD;
+  }
+
+  boolean isForGraphs() {
+    return scope != Scope.TREES;
   }
 
   /** The encoding of an allowed class. */
@@ -156,7 +204,10 @@ final class ClassPolicy {
     if (allowsJdkData(name)) {
       return new Decision.Allowed(Kind.BUILD_OBJECT);
     }
-    if (shippedBuild ? BuildClasses.isPlatform(type) : startsWithAny(name, DENIED_PREFIXES)) {
+    if (Proxy.isProxyClass(type)) {
+      return new Decision.Denied(AllowListHint.ofProxy(type));
+    }
+    if (startsWithAny(name, deniedPrefixes) || (isForGraphs() && BuildClasses.isPlatform(type))) {
       return new Decision.Denied(platformMessage("class " + name, AllowListHint.ofPlatform(type)));
     }
     if (type.isHidden() || type.isInterface() || type.isArray() || isAbstractObject(type)) {
@@ -174,12 +225,28 @@ final class ClassPolicy {
           "class %s is an exception, whose trace and causes are not serializable; %s"
               .formatted(name, AllowListHint.ofException()));
     }
-    return shippedBuild ? checkBuildClass(type) : checkOrdinaryClass(type);
+    if (allowsObjectsOf(type)) {
+      return checkBuildClass(type);
+    }
+    return isForGraphs() ? checkLibraryClass(type) : checkOrdinaryClass(type);
+  }
+
+  /** Allows a class only if a graph runs no more of its code than a tree does. */
+  private Decision checkLibraryClass(Class<?> type) {
+    Decision ordinary = checkOrdinaryClass(type);
+    if (ordinary instanceof Decision.Denied) {
+      return ordinary;
+    }
+    return ObjectSerializer.isCreatedAsInTree(type)
+        ? checkBuildClass(type)
+        : new Decision.Denied(
+            "class %s has serialization methods or has no no-argument constructor; add it to %s"
+                .formatted(type.getName(), APPLICATION_CLASSES));
   }
 
   /** Tests if this is a JDK class without an id that may nevertheless be encoded. */
   boolean allowsJdkData(String name) {
-    return shippedBuild && BuildClasses.isJdkData(name);
+    return isForGraphs() && BuildClasses.isJdkData(name);
   }
 
   private Decision checkBuildClass(Class<?> type) {
@@ -214,9 +281,8 @@ final class ClassPolicy {
               .formatted(name, AllowListHint.ofPlatform(type)));
     }
     return new Decision.Denied(
-        ("class %s may not travel: it is not serializable; make it a record, or give it a no-argument constructor and"
-                + " add \"%s\" to cusinart.serialization.allow")
-            .formatted(name, name));
+        "class %s may not travel: %s"
+            .formatted(name, AllowListHint.ofUnlisted(type, hasApplicationClasses())));
   }
 
   /**
@@ -289,7 +355,7 @@ final class ClassPolicy {
               MAX_NAME_LENGTH));
     }
     // Kotlin generates class names with hyphens.
-    if (!isName(shippedBuild ? name.replace('-', '_') : name)) {
+    if (!isName(isForGraphs() ? name.replace('-', '_') : name)) {
       return Optional.of(
           "[%s] is not a class name".formatted(UnsupportedTypeException.oneLine(name)));
     }

@@ -7,6 +7,8 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,22 @@ final class ExceptionState {
       throw UnsupportedTypeException.withCause(
           "the message of class %s cannot be read; open its package".formatted(type.getName()), e);
     }
+  }
+
+  /** See {@link UserObjectCodec#createException}. */
+  static Throwable createBlank(Class<?> type, @Nullable String message, @Nullable Throwable cause) {
+    Throwable created = SerialReflection.constructException(type, message, cause);
+    Map<Class<?>, Object> empty =
+        Map.of(List.class, List.of(), Set.class, Set.of(), Map.class, Map.of());
+    for (Field field : ClassFingerprint.fields(type)) {
+      Object value = empty.get(field.getType());
+      if (value != null
+          && !BuildClasses.isPlatform(field.getDeclaringClass())
+          && field.trySetAccessible()) {
+        FieldsSerializer.set(field, created, value);
+      }
+    }
+    return created;
   }
 
   /** Creates an exception from a decoded state. */

@@ -3,6 +3,7 @@ package io.cusinart.core.serialization;
 import static java.util.Objects.requireNonNull;
 
 import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
@@ -11,10 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of values that contain the ordinary classes of a shipped build. Such objects have an
- * identity, may form cycles and may be linked to any depth, so the value is encoded as a flat table
- * of nodes. Each node is written by its usual serializer, whose calls for the node's parts are
- * intercepted. The format is described in {@code docs/protocols/values.md}. Not thread-safe.
+ * The encoding of values that contain the ordinary classes of a shipped build or an application.
+ * Such objects have an identity, may form cycles and may be linked to any depth, so the value is
+ * encoded as a flat table of nodes. Each node is written by its usual serializer, whose calls for
+ * the node's parts are intercepted. The format is described in {@code docs/protocols/values.md}.
+ * Not thread-safe.
  */
 final class GraphCodec {
 
@@ -35,6 +37,7 @@ final class GraphCodec {
    */
   private static final List<Integer> REPLACED_IDS = List.of(82, 100, 101, 102, 103, 104);
 
+  private final ClassPolicy policy;
   private final ObjectPath path;
   private final WireClasses classes;
   private final Kryo kryo;
@@ -53,13 +56,18 @@ final class GraphCodec {
       ObjectPath path,
       SchemaResolver schemas,
       Kryo context) {
+    this.policy = policy;
     this.path = path;
-    this.classes = new WireClasses(policy.forShippedBuild(), serializers, path, schemas);
+    this.classes = new WireClasses(policy, serializers, path, schemas);
     this.kryo = new InterceptingKryo(classes);
     KryoSession.configure(kryo, path);
     kryo.getContext().putAll(context.getContext());
     REPLACED_IDS.forEach(classes::unregister);
     kryo.register(Class.class, new ClassSerializer(), CLASS_ID);
+  }
+
+  boolean isForShippedBuild() {
+    return policy.isForShippedBuild();
   }
 
   WireClasses classes() {
@@ -160,15 +168,27 @@ final class GraphCodec {
     @Override
     public Class<?> read(Kryo kryo, Input input, Class<? extends Class<?>> ignored) {
       String name = String.valueOf(input.readString());
-      return requireOfBuild(classes.loadElementClass(name));
+      Class<?> primitive = Class.forPrimitiveName(name);
+      return requireOfBuild(primitive != null ? primitive : classes.loadElementClass(name));
     }
 
-    /** Also accepts the JDK's enums that have an id, which may be the keys of an EnumMap. */
+    /**
+     * Also accepts the JDK's enums that have an id, which may be the keys of an EnumMap. An
+     * application may name all classes with an id, as Hibernate's proxies do for their keys.
+     */
     private Class<?> requireOfBuild(Class<?> type) {
-      boolean knownEnum = type.isEnum() && classes.getRegistration(type) != null;
-      if (type.isArray() || type.isHidden() || (BuildClasses.isPlatform(type) && !knownEnum)) {
+      Registration registration = classes.getRegistration(type);
+      boolean known =
+          registration != null
+              && (type.isEnum() || (registration.getId() >= 0 && policy.hasApplicationClasses()));
+      if (type.isArray() || type.isHidden() || (BuildClasses.isPlatform(type) && !known)) {
         throw new UnsupportedTypeException(
             "is the class object of %s, which belongs to the platform and cannot be allowed; send its name"
+                .formatted(type.getTypeName()));
+      }
+      if (!known && !type.isEnum() && !policy.allowsObjectsOf(type)) {
+        throw new UnsupportedTypeException(
+            "is the class object of %s, which is not a class of the application; send its name"
                 .formatted(type.getTypeName()));
       }
       return type;

@@ -32,6 +32,9 @@ final class KeyedCollections {
    * @throws UnsupportedTypeException if it does not
    */
   static void checkLookups(Object collection) {
+    if (FrameworkClasses.isLazyCollection(collection.getClass())) {
+      return;
+    }
     try {
       if (!containsKeysOf(collection, collection)) {
         throw lostKeys();

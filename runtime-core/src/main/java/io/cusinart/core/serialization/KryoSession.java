@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>References are disabled: values are trees, as records naturally are, and a cycle ends at the
  * depth limit with an error that shows its path. An object that is referenced twice is encoded
- * twice. Where the classes of a shipped build are allowed, a value that is refused as a tree is
- * encoded by a {@link GraphCodec} instead.
+ * twice. Where the classes of a shipped build or an application are allowed, a value that is
+ * refused as a tree is encoded by a {@link GraphCodec} instead.
  */
 final class KryoSession {
 
@@ -28,7 +28,7 @@ final class KryoSession {
   private final int maxBytes;
   private final ClassPolicy policy;
   private final ValueSerializers serializers;
-  private final BooleanSupplier allowsGraphs;
+  private final BooleanSupplier allowsBuild;
   private @Nullable GraphCodec graphs;
   private boolean wroteGraph;
   private AsciiOutput output;
@@ -40,17 +40,17 @@ final class KryoSession {
   /**
    * Creates a session.
    *
-   * @param allowsGraphs tells if the classes of a shipped build are allowed; asked for each graph
+   * @param allowsBuild tells if the classes of a shipped build are allowed; asked for each graph
    */
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
   KryoSession(
       SerializationSettings settings,
       ClassPolicy policy,
       ValueSerializers serializers,
-      BooleanSupplier allowsGraphs) {
+      BooleanSupplier allowsBuild) {
     this.policy = policy;
     this.serializers = serializers;
-    this.allowsGraphs = allowsGraphs;
+    this.allowsBuild = allowsBuild;
     this.path = new ObjectPath(settings.maxDepth());
     this.classes = new WireClasses(policy, serializers, path, schemas);
     this.kryo = new Kryo(classes, null);
@@ -144,7 +144,7 @@ final class KryoSession {
   /** Returns why no value of this declared type can be encoded; empty if some may be. */
   Optional<String> checkDeclaredType(Class<?> type) {
     Optional<String> problem = classes.checkDeclaredType(type);
-    return problem.isPresent() && allowsGraphs.getAsBoolean()
+    return problem.isPresent() && allowsGraphs()
         ? graphs().classes().checkDeclaredType(type)
         : problem;
   }
@@ -185,7 +185,7 @@ final class KryoSession {
   }
 
   private @Nullable Object readGraph() {
-    if (allowsGraphs.getAsBoolean()) {
+    if (allowsGraphs()) {
       return graphs().read(input);
     }
     // Reading the table names the first class that this node lacks or does not allow.
@@ -200,7 +200,7 @@ final class KryoSession {
     try {
       writeTree(target, value);
     } catch (UnsupportedTypeException refused) {
-      if (value == null || !allowsGraphs.getAsBoolean()) {
+      if (value == null || !allowsGraphs()) {
         throw refused;
       }
       target.setPosition(start);
@@ -223,7 +223,17 @@ final class KryoSession {
 
   /** Returns whether a value that is refused as a tree may be encoded as a graph. */
   boolean allowsGraphs() {
-    return allowsGraphs.getAsBoolean();
+    return policy.hasApplicationClasses() || allowsBuild.getAsBoolean();
+  }
+
+  /** Applies a change of the allowed classes. Must not be called while a list is open. */
+  void refreshPolicy() {
+    if (graphs != null
+        && policy.hasApplicationClasses()
+        && graphs.isForShippedBuild() != allowsBuild.getAsBoolean()) {
+      graphs = null;
+      wroteGraph = false;
+    }
   }
 
   private void writeGraph(Output target, Object value) {
@@ -234,7 +244,14 @@ final class KryoSession {
 
   private GraphCodec graphs() {
     if (graphs == null) {
-      graphs = new GraphCodec(policy, serializers, path, schemas, kryo);
+      boolean ofBuild = !policy.hasApplicationClasses() || allowsBuild.getAsBoolean();
+      graphs =
+          new GraphCodec(
+              ofBuild ? policy.forShippedBuild() : policy.forApplication(),
+              serializers,
+              path,
+              schemas,
+              kryo);
     }
     return graphs;
   }

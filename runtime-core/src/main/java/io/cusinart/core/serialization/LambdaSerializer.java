@@ -191,7 +191,7 @@ final class LambdaSerializer extends Serializer<Object> {
    * that a cast can make Serializable. Its declaring class can create it only if that is the case.
    */
   private void checkInterface(String internalName) {
-    if (policy.isForShippedBuild()
+    if (policy.isForGraphs()
         || internalName.startsWith("java/util/function/")
         || JDK_INTERFACES.contains(internalName)) {
       return;

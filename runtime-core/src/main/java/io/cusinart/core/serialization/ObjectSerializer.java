@@ -75,6 +75,14 @@ final class ObjectSerializer extends Serializer<Object> {
     this.cachedHashCode = methods == null ? CachedHashCode.of(type, fields).orElse(null) : null;
   }
 
+  /** Tests if decoding a listed class calls its no-argument constructor, and nothing else. */
+  static boolean isCreatedAsInTree(Class<?> type) {
+    return SerialMethods.of(type).isEmpty()
+        && SerialReflection.method(type, "readResolve") == null
+        && Arrays.stream(type.getDeclaredConstructors())
+            .anyMatch(each -> each.getParameterCount() == 0);
+  }
+
   /** Returns the fields for which no method of the class is responsible. */
   private static List<Field> copiedFields(Class<?> type, boolean hasMethods) {
     if (SerialMethods.isExternalizable(type)) {

@@ -1,6 +1,7 @@
 package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.io.KryoBufferOverflowException;
+import com.typesafe.config.Config;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.internal.handles.Captures;
@@ -82,12 +83,26 @@ public final class UserObjectCodec {
    * function returns a reason.
    */
   public UserObjectCodec withRestriction(Function<Class<?>, Optional<String>> restriction) {
+    return withPolicy(policy.withRestriction(restriction));
+  }
+
+  /**
+   * Returns a codec like this one, without a store, that also allows the classes in {@code
+   * cusinart.serialization.application-classes}.
+   *
+   * @throws IllegalArgumentException if the setting has an invalid entry
+   */
+  public UserObjectCodec withApplicationClasses(Config config) {
+    String setting = ClassPolicy.APPLICATION_CLASSES;
+    return withPolicy(
+        policy.withApplicationClasses(
+            config.hasPath(setting) ? config.getStringList(setting) : List.of()));
+  }
+
+  private UserObjectCodec withPolicy(ClassPolicy other) {
     var codec =
         new UserObjectCodec(
-            settings,
-            policy.withRestriction(restriction),
-            serializers.loader(),
-            2 * Runtime.getRuntime().availableProcessors());
+            settings, other, serializers.loader(), 2 * Runtime.getRuntime().availableProcessors());
     codec.allowBuildClassesWhen(() -> allowsBuildClasses.getAsBoolean());
     return codec;
   }
@@ -291,6 +306,21 @@ public final class UserObjectCodec {
     }
   }
 
+  /**
+   * Creates an exception of which only the message is known, without calling its constructors. Its
+   * collections are empty, and its other fields null or zero.
+   *
+   * @throws RuntimeFailure.Invalid if the class cannot be instantiated
+   */
+  public static Throwable createException(
+      Class<? extends Throwable> type, @Nullable String message, @Nullable Throwable cause) {
+    try {
+      return ExceptionState.createBlank(type, message, cause);
+    } catch (UnsupportedTypeException refused) {
+      throw new RuntimeFailure.Invalid(String.valueOf(refused.getMessage()));
+    }
+  }
+
   /** Returns a decoder for the values of a {@link #writer}. It must be closed. */
   public BatchDecoder reader(Payload values) {
     return new BatchDecoder(this, acquireSession(), values, settings.maxBytes());
@@ -345,6 +375,7 @@ public final class UserObjectCodec {
           new KryoSession(settings, policy, serializers, () -> allowsBuildClasses.getAsBoolean());
       session.useStore(new StartedStore());
     }
+    session.refreshPolicy();
     return session;
   }
 

@@ -438,7 +438,7 @@ final class WireClasses implements ClassResolver {
       return new Named(type, new EnumSerializer(type), names.of(type), CUSTOM);
     }
     // The nodes of a graph are not read in the order in which they were written.
-    if (type == IndexedNames.EncodedOnce.class && !policy.isForShippedBuild()) {
+    if (type == IndexedNames.EncodedOnce.class && !policy.isForGraphs()) {
       return new Named(type, nameLists, names.of(type));
     }
     Class<?> canonical = policy.allowsJdkData(type.getName()) ? type : PublicClasses.of(type);
@@ -461,10 +461,10 @@ final class WireClasses implements ClassResolver {
 
   private Serializer<Object> serializer(Kind kind, Class<?> type) {
     return switch (kind) {
-      case RECORD -> new RecordSerializer(this, path, type, policy.isForShippedBuild());
+      case RECORD -> new RecordSerializer(this, path, type, policy.allowsObjectsOf(type));
       case ENUM -> new EnumSerializer(type);
       case OBJECT ->
-          policy.isForShippedBuild()
+          policy.isForGraphs()
               ? new ObjectSerializer(this, path, type, true)
               : new FieldsSerializer(this, path, type);
       case BUILD_OBJECT -> new ObjectSerializer(this, path, type, false);

@@ -1,5 +1,6 @@
 package io.cusinart.testkit.computation;
 
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
@@ -154,7 +155,8 @@ public final class TaskHarness<I, O> {
 
   private TaskRun<O> run(I input, HarnessServices ofRun) throws Exception {
     var codec =
-        UserObjectCodec.create(serialization, Thread.currentThread().getContextClassLoader());
+        UserObjectCodec.create(serialization, Thread.currentThread().getContextClassLoader())
+            .withApplicationClasses(ConfigFactory.load());
     codec.allowBuildClassesWhen(() -> CodeSettings.from(ReferenceConf.load("cusinart")).shipping());
     byte[] body = codec.encode(computation);
     byte[] encodedInput = codec.encode(input);
