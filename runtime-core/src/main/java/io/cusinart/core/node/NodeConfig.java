@@ -3,6 +3,7 @@ package io.cusinart.core.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.artery.ArteryTls;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.monitoring.NodeVersion;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Translates a node's settings into the configuration of its actor system. */
 final class NodeConfig {
@@ -30,6 +32,18 @@ final class NodeConfig {
 
   private static final int MESSAGE_OVERHEAD = 64 * 1_024;
 
+  private static final String PROVIDER = "pekko.actor.provider";
+
+  /** Replaces the section {@code pekko} for the node, if the application has its own actors. */
+  private static final String NODE_SECTION = "cusinart-node.pekko";
+
+  private static final Set<String> PROVIDERS_WITHOUT_CLUSTER =
+      Set.of(
+          "local",
+          "remote",
+          "org.apache.pekko.actor.LocalActorRefProvider",
+          "org.apache.pekko.remote.RemoteActorRefProvider");
+
   private NodeConfig() {}
 
   /**
@@ -39,6 +53,31 @@ final class NodeConfig {
    * @param port port that other nodes connect to
    */
   static Config of(NodeSettings settings, Optional<TlsIdentity> identity, int port) {
+    return of(settings, identity, port, ConfigFactory.defaultApplication());
+  }
+
+  /**
+   * Ignores the application's section {@code pekko} if it describes another actor system: if the
+   * node has its own section, or cannot run with the provider.
+   */
+  static Config of(
+      NodeSettings settings, Optional<TlsIdentity> identity, int port, Config application) {
+    Config shared = merge(settings, identity, port, application);
+    boolean hasSection = shared.hasPath(NODE_SECTION);
+    if (!hasSection && !PROVIDERS_WITHOUT_CLUSTER.contains(shared.getString(PROVIDER))) {
+      return shared;
+    }
+    Config section = hasSection ? shared.getConfig(NODE_SECTION) : ConfigFactory.empty();
+    return merge(
+            settings,
+            identity,
+            port,
+            section.atKey("pekko").withFallback(shared.withoutPath("pekko")))
+        .withValue(PROVIDER, ConfigValueFactory.fromAnyRef("cluster"));
+  }
+
+  private static Config merge(
+      NodeSettings settings, Optional<TlsIdentity> identity, int port, Config application) {
     return ConfigFactory.parseMap(
             Map.of(
                 "pekko.remote.artery.transport", ArteryTls.transport(identity),
@@ -48,7 +87,7 @@ final class NodeConfig {
         .withFallback(ConfigFactory.parseMap(actorPorts(settings.kernel().transport())))
         .withFallback(ConfigFactory.parseMap(actorBind(settings)))
         .withFallback(ConfigFactory.defaultOverrides())
-        .withFallback(ConfigFactory.defaultApplication())
+        .withFallback(application)
         .withFallback(
             ConfigFactory.parseMap(
                 Map.of(

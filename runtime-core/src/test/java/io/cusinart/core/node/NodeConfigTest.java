@@ -3,6 +3,7 @@ package io.cusinart.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.SubmissionSettings;
@@ -43,6 +44,27 @@ final class NodeConfigTest {
     assertThat(ports(settings, transport)).containsExactly(2551, -1);
     assertThat(ports(settings, transport.withAdvertisedActorPort(2552)))
         .containsExactly(2552, 2551);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', DEBUG",
+    "pekko.actor.provider = cluster, DEBUG",
+    "pekko.actor.provider = local, WARNING",
+    "pekko.actor.provider = remote, WARNING",
+    "cusinart-node.pekko {}, WARNING",
+    "cusinart-node.pekko.loglevel = INFO, INFO"
+  })
+  void pekkoSettingsApplyUnlessTheyBelongToAnotherActorSystem(String line, String level) {
+    Config application =
+        ConfigFactory.parseString(
+            "pekko { loglevel = DEBUG, own = 1 }, shop = ${pekko.own}\n" + line);
+
+    Config config = NodeConfig.of(NodeSettings.defaults(), Optional.empty(), 1, application);
+
+    assertThat(config.getString("pekko.actor.provider")).isEqualTo("cluster");
+    assertThat(config.getString("pekko.loglevel")).isEqualTo(level);
+    assertThat(config.getInt("shop")).isEqualTo(1);
   }
 
   private static List<Integer> ports(NodeSettings settings, TransportSettings transport) {
