@@ -98,7 +98,7 @@ final class ClassPathCheck {
    * internals that a node uses may have changed.
    *
    * @throws RuntimeFailure.Invalid if a module is older, has another major version, or has another
-   *     minor version than the other modules
+   *     minor version than the other modules, or if the JVM denies {@code sun.misc.Unsafe}
    */
   static void requirePekko(ClassLoader loader) {
     checkPekko(PekkoVersions.of(loader))
@@ -109,6 +109,22 @@ final class ClassPathCheck {
                     module,
                     TESTED_PEKKO,
                     PEKKO_ADVICE));
+    requireUnsafe(loader);
+  }
+
+  /** Initializes the class in which Pekko first calls {@code sun.misc.Unsafe}. */
+  private static void requireUnsafe(ClassLoader loader) {
+    try {
+      Class.forName("org.apache.pekko.util.Unsafe", true, loader);
+    } catch (ClassNotFoundException _) {
+      // A later Pekko may not need it.
+    } catch (ExceptionInInitializerError | NoClassDefFoundError failed) {
+      var refusal =
+          new RuntimeFailure.Invalid(
+              "Pekko needs sun.misc.Unsafe but this JVM denies it; start the JVM with --sun-misc-unsafe-memory-access=allow, and with the module jdk.unsupported");
+      refusal.initCause(failed);
+      throw refusal;
+    }
   }
 
   /** Returns the module to warn of. Pekko itself refuses a mix of patch versions. */

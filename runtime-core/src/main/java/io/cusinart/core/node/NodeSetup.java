@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.blocks.BlockSettings;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.code.CodeSettings;
+import io.cusinart.core.internal.libraries.LibraryConflicts;
 import io.cusinart.core.internal.seeds.ReplicaSettings;
 import io.cusinart.core.security.NodeIdentity;
 import io.cusinart.core.security.TlsIdentity;
@@ -80,6 +81,7 @@ record NodeSetup(
   /** Checks the settings and opens the node. The caller must close the returned state. */
   Opened open() {
     ClassPathCheck.requireNetty(RunningNode.class.getClassLoader());
+    LibraryConflicts.warn();
     Config config = extensions.plugins().config().orElseGet(() -> ReferenceConf.load("cusinart"));
     // Read now, so that an invalid value fails before the node has joined.
     var _ = CodeSettings.from(config);

@@ -7,6 +7,7 @@ import io.cusinart.api.Stages;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.ListEncoder;
 import io.cusinart.core.internal.handles.ResultRef;
+import io.cusinart.core.internal.libraries.LibraryConflicts;
 import io.cusinart.core.internal.schemas.EditedClassException;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
 import io.cusinart.core.internal.schemas.SchemaRegistry;
@@ -371,12 +372,21 @@ public final class UserObjectCodec {
   private KryoSession acquireSession() {
     KryoSession session = idleSessions.poll();
     if (session == null) {
-      session =
-          new KryoSession(settings, policy, serializers, () -> allowsBuildClasses.getAsBoolean());
+      session = createSession();
       session.useStore(new StartedStore());
     }
     session.refreshPolicy();
     return session;
+  }
+
+  private KryoSession createSession() {
+    try {
+      return new KryoSession(
+          settings, policy, serializers, () -> allowsBuildClasses.getAsBoolean());
+    } catch (LinkageError failed) {
+      throw new RuntimeFailure.Invalid(
+          LibraryConflicts.ofKryo(getClass().getClassLoader()).orElseThrow(() -> failed));
+    }
   }
 
   void releaseSession(KryoSession session) {
