@@ -41,7 +41,7 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
    * @param seeds the addresses of the workers that the driver asks to join
    * @param port the first of the driver's two ports; 0 for any free ones
    * @param optionsFile the file to create
-   * @param lease that of an attempt of a program with restarts
+   * @param failureFile the file of {@link ClusterFailures}, if the program has a restart left
    * @throws RuntimeFailure.Invalid if a text cannot be passed to a process on this machine
    */
   ProcessBuilder create(
@@ -50,10 +50,10 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
       List<String> seeds,
       int port,
       Path optionsFile,
-      Optional<DriverLease> lease)
+      Optional<Path> failureFile)
       throws IOException {
     var fixed = new TreeMap<>(fixedProperties(seeds, port));
-    lease.ifPresent(each -> fixed.put(DriverLease.PROPERTY, each.file().toString()));
+    failureFile.ifPresent(file -> fixed.put(ClusterFailures.PROPERTY, file.toString()));
     var own = new TreeMap<>(launch.properties());
     own.keySet().removeAll(fixed.keySet());
     var arguments = new ArrayList<>(List.of("submit", "--local"));
@@ -69,6 +69,7 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
     arguments.addAll(launch.arguments());
     List<String> words =
         CommandJvm.create()
+            .unwatched()
             .withClassPath(absoluteClassPath())
             .plusJvmArgs(JvmTuning.forDriver())
             .withAotCache()
@@ -80,7 +81,7 @@ record DriverCommandLine(NodeSettings worker, DriverSettings settings) {
             .withArgs(arguments)
             .commandLine();
     words.forEach(word -> requireEncodable(word, "an argument"));
-    var command = new ProcessBuilder(words).redirectInput(new File("/dev/null"));
+    var command = new ProcessBuilder(words);
     command.environment().keySet().removeAll(JVM_VARIABLES);
     launch
         .variables()

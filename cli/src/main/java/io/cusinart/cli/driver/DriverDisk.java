@@ -8,7 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -74,6 +76,21 @@ final class DriverDisk {
     return Files.createDirectories(
         directory,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+  }
+
+  /**
+   * Checks that a disk is neither broken nor read-only, and blocks while it hangs. Only the time of
+   * a directory is written, so a disk that is merely full or busy passes.
+   */
+  static void requireWritable(Path directory) throws IOException {
+    try {
+      Files.setLastModifiedTime(createDirectories(directory), FileTime.from(Instant.now()));
+    } catch (IOException failed) {
+      DiskFailure.Kind kind = DiskFailure.of(failed, directory).kind();
+      if (kind == DiskFailure.Kind.BROKEN || kind == DiskFailure.Kind.READ_ONLY) {
+        throw failed;
+      }
+    }
   }
 
   /** Returns the entries of a directory; none if it is missing or cannot be read. */

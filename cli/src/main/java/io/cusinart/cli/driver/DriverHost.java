@@ -32,6 +32,7 @@ final class DriverHost {
   /** The time between SIGTERM and SIGKILL for a program that is cancelled or moved. */
   static final Duration CANCEL_GRACE = Duration.ofSeconds(10);
 
+  /** The folder in which earlier releases have kept the leases of attempts. */
   private static final String LEASES = "leases";
 
   /** Shorter than the time that a service has to close. */
@@ -142,7 +143,7 @@ final class DriverHost {
       return new Started(Map.of());
     }
     return start(
-        ProgramStatus.started(name, owner, clock.getAsLong()), launch, seeds, Optional.empty());
+        ProgramStatus.started(name, owner, clock.getAsLong()), launch, seeds, new DriverLease());
   }
 
   /**
@@ -153,18 +154,8 @@ final class DriverHost {
   synchronized void startAttempt(
       ProgramStatus status, ProgramLaunch launch, List<String> seeds, DriverLease lease) {
     delete(ProgramName.parse(status.name()));
-    if (!start(status, launch, seeds, Optional.of(lease)).missing().isEmpty()) {
+    if (!start(status, launch, seeds, lease).missing().isEmpty()) {
       throw new RuntimeFailure.Invalid("worker %s has lost uploaded files".formatted(worker()));
-    }
-  }
-
-  /** Creates the lease of an attempt, which its first renewal shortens. Blocks. */
-  DriverLease createLease(ProgramStatus attempt) {
-    try {
-      Path folder = DriverDisk.createDirectories(directory.resolve(LEASES));
-      return DriverLease.create(folder, attempt.name());
-    } catch (IOException failed) {
-      throw failure("start the program", failed);
     }
   }
 
@@ -179,6 +170,7 @@ final class DriverHost {
     }
     removeRecoveredInputs();
     try {
+      DriverDisk.requireWritable(directory);
       return new Started(launches.add(name, launch));
     } catch (IOException | UncheckedIOException failed) {
       throw failure("store the program", failed);
@@ -188,12 +180,13 @@ final class DriverHost {
   /**
    * Checks that this worker could start a program now. Blocks.
    *
-   * @throws RuntimeFailure.Invalid if it has no room
+   * @throws RuntimeFailure.Invalid if it has no room, or its disk fails
    */
   void requireRoom(ProgramLaunch launch) {
     requireNoRefusal();
     removeRecoveredInputs();
     try {
+      DriverDisk.requireWritable(directory);
       var _ = uploads.findMissing(launch.contents());
       quota.requireRoom(launch);
     } catch (IOException failed) {
@@ -209,7 +202,7 @@ final class DriverHost {
   }
 
   private Started start(
-      ProgramStatus status, ProgramLaunch launch, List<String> seeds, Optional<DriverLease> lease) {
+      ProgramStatus status, ProgramLaunch launch, List<String> seeds, DriverLease lease) {
     requireNoRefusal();
     removeRecoveredInputs();
     ProgramName name = ProgramName.parse(status.name());
@@ -245,7 +238,7 @@ final class DriverHost {
   }
 
   private Started installAndStart(
-      HostedProgram program, ProgramLaunch launch, List<String> seeds, Optional<DriverLease> lease)
+      HostedProgram program, ProgramLaunch launch, List<String> seeds, DriverLease lease)
       throws IOException {
     List<Path> jars;
     // The lock keeps other uploads from displacing the files before they are installed.
@@ -259,7 +252,9 @@ final class DriverHost {
     }
     int port = choosePort();
     program.start(
-        commandLine.create(launch, jars, seeds, port, program.optionsFile(), lease), port, lease);
+        commandLine.create(launch, jars, seeds, port, program.optionsFile(), program.failureFile()),
+        port,
+        lease);
     return new Started(Map.of());
   }
 

@@ -1,89 +1,97 @@
 package io.cusinart.cli.driver;
 
-import io.cusinart.testkit.process.ParentWatch;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.io.OutputStream;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
- * The file whose modification time is the time until which an attempt may run. The driver checks it
- * by itself, so it stops even if its worker is paused. The worker or the driver ends the lease by
- * deleting the file. Stateless and thread-safe.
+ * The time until which a driver may run, which its worker sends to it through a pipe. The {@link
+ * DriverWatch} halts the driver by itself, even if its worker is paused. A lease has no end until
+ * its first renewal: a first attempt has no rival before that, and a program without restarts never
+ * has one. Thread-safe.
  */
-public record DriverLease(Path file) {
+final class DriverLease {
 
-  /** The system property that gives a driver the path of its lease. */
-  static final String PROPERTY = "cusinart-command.lease-file";
+  /** The time without a renewal that counts as an outage, and for which its effects may last. */
+  static final long OUTAGE_MILLIS = 5_000;
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  /** A smaller change of the end comes from the conversion between clocks, not from a renewal. */
+  private static final long PRECISION_MILLIS = 250;
 
-  /** A first attempt has no rival until its record exists, however long its start takes. */
-  private static final Duration INITIAL_LENGTH = Duration.ofDays(1);
+  private static final long NEVER = Long.MAX_VALUE;
 
-  /** Creates a lease in a directory, which lasts until its first renewal sets its real end. */
-  static DriverLease create(Path directory, String program) throws IOException {
-    Path file = Files.createTempFile(directory, program + "-", "");
-    long endMillis = System.currentTimeMillis() + INITIAL_LENGTH.toMillis();
-    return new DriverLease(Files.setLastModifiedTime(file, FileTime.fromMillis(endMillis)));
+  private final LongSupplier clock;
+  private long endMillis = NEVER;
+  private long sentEndMillis;
+  private long sentMillis = NEVER;
+  private long recoveredMillis = Long.MIN_VALUE;
+  private boolean revoked;
+
+  /** Uses the machine's clock, the only one that shows how long the machine was suspended. */
+  DriverLease() {
+    this(System::currentTimeMillis);
   }
 
-  /** Halts this driver as soon as its lease has ended, if it has one. Does not block. */
-  public static void enforce() {
-    String path = System.clearProperty(PROPERTY);
-    if (path != null) {
-      var lease = new DriverLease(Path.of(path));
-      lease.haltIfOver();
-      Thread.ofPlatform().daemon().name("cusinart-lease-watch").start(lease::watch);
-    }
+  DriverLease(LongSupplier clock) {
+    this.clock = clock;
   }
 
-  private void watch() {
-    while (true) {
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      // A program may interrupt all threads of its group, which would end every wait at once.
-      boolean _ = Thread.interrupted();
-      haltIfOver();
-    }
-  }
-
-  /** Shutdown hooks do not run, because the next attempt may have started already. */
-  private void haltIfOver() {
+  /** Lets the lease last until this time, unless it is over. Does not block. */
+  synchronized void renew(long newEndMillis) {
     if (isOver()) {
-      try {
-        revoke();
-        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-      } finally {
-        Runtime.getRuntime().halt(ParentWatch.EXIT_STATUS);
-      }
+      revoke();
+    } else if (Math.abs(newEndMillis - endMillis) > PRECISION_MILLIS) {
+      endMillis = newEndMillis;
+      notifyAll();
     }
   }
 
-  private boolean isOver() {
-    // The time of a missing file is 0.
-    return file.toFile().lastModified() <= System.currentTimeMillis();
+  /** Ends the lease, which closes the pipe. Does not block. */
+  synchronized void revoke() {
+    revoked = true;
+    notifyAll();
+  }
+
+  synchronized boolean isOver() {
+    return revoked || endMillis <= clock.getAsLong();
+  }
+
+  /** Tests if the driver gets no renewals, or has only just got one after a gap. */
+  synchronized boolean hasRecentOutage() {
+    return isOverdue() || clock.getAsLong() < recoveredMillis;
+  }
+
+  private boolean isOverdue() {
+    return sentMillis < clock.getAsLong() - OUTAGE_MILLIS;
   }
 
   /**
-   * Lets the lease last until this time of the machine's clock, unless it is over. After a machine
-   * was suspended, only that clock shows how much time has passed.
+   * Writes each new end to a driver until the lease is revoked. Needs a thread of its own, because
+   * the pipe of a paused driver fills up.
    */
-  void renew(long endMillis) {
-    if (isOver()) {
-      revoke();
-    } else {
-      // If this fails, the driver stops at the previous time.
-      boolean _ = file.toFile().setLastModified(endMillis);
+  void sendTo(OutputStream pipe) {
+    try (var out = new DataOutputStream(pipe)) {
+      for (OptionalLong end = takeEnd(); end.isPresent(); end = takeEnd()) {
+        out.writeLong(end.getAsLong());
+        out.flush();
+      }
+    } catch (IOException | InterruptedException _) {
+      // The driver has exited, or halts now that the pipe is closed.
     }
   }
 
-  void revoke() {
-    boolean _ = file.toFile().delete();
-  }
-
-  boolean isRevoked() {
-    return !file.toFile().exists();
+  /** Waits for an end that the driver lacks; empty if the lease is revoked. */
+  synchronized OptionalLong takeEnd() throws InterruptedException {
+    while (!revoked && endMillis == sentEndMillis) {
+      wait();
+    }
+    if (isOverdue()) {
+      recoveredMillis = clock.getAsLong() + OUTAGE_MILLIS;
+    }
+    sentEndMillis = endMillis;
+    sentMillis = endMillis == NEVER ? NEVER : clock.getAsLong();
+    return revoked ? OptionalLong.empty() : OptionalLong.of(endMillis);
   }
 }

@@ -15,23 +15,31 @@ final class DriverProcess {
   /** Processes that the program has started may keep its pipes open after its exit. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
+  private static final Duration DESCENDANTS_INTERVAL = Duration.ofSeconds(1);
+
   private final Process process;
 
+  /** The descendants when they were last listed, which is impossible after the exit. */
+  private volatile List<ProcessHandle> descendants = List.of();
+
+  private volatile long graceEndNanos = System.nanoTime();
+
   /**
-   * Starts the process, and copies its output.
+   * Starts the process, sends it its lease, and copies its output.
    *
    * @param onExit receives the exit status once the output is complete
    */
-  DriverProcess(ProcessBuilder command, DriverOutput output, IntConsumer onExit)
+  DriverProcess(ProcessBuilder command, DriverLease lease, DriverOutput output, IntConsumer onExit)
       throws IOException {
     Process started = command.start();
     this.process = started;
     Thread.Builder threads = Thread.ofPlatform().daemon().name("cusinart-driver-" + started.pid());
+    threads.start(() -> lease.sendTo(started.getOutputStream()));
     List<Thread> readers =
         List.of(
             threads.start(() -> copy(started.getInputStream(), false, output)),
             threads.start(() -> copy(started.getErrorStream(), true, output)));
-    threads.start(() -> onExit.accept(awaitExit(started, readers, output)));
+    threads.start(() -> onExit.accept(awaitExit(readers, output)));
   }
 
   private static void copy(InputStream pipe, boolean stderr, DriverOutput output) {
@@ -45,15 +53,20 @@ final class DriverProcess {
     }
   }
 
-  private static int awaitExit(Process process, List<Thread> readers, DriverOutput output) {
+  private int awaitExit(List<Thread> readers, DriverOutput output) {
     while (true) {
       try {
-        int status = process.waitFor();
+        while (!process.waitFor(DESCENDANTS_INTERVAL)) {
+          List<ProcessHandle> found = process.descendants().toList();
+          if (process.isAlive()) {
+            descendants = found;
+          }
+        }
         output.onExit();
         for (Thread reader : readers) {
           var _ = reader.join(DRAIN_TIMEOUT);
         }
-        return status;
+        return process.exitValue();
       } catch (InterruptedException _) {
         // This thread has no other purpose, and ends with the process.
       }
@@ -65,12 +78,31 @@ final class DriverProcess {
    * grace period. Does not block.
    */
   void stop(Duration grace) {
+    graceEndNanos = System.nanoTime() + grace.toNanos();
     List<ProcessHandle> family = family().toList();
     family.forEach(ProcessHandle::destroy);
     CompletableFuture.delayedExecutor(
             grace.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
         .execute(
             () -> Stream.concat(family.stream(), family()).forEach(ProcessHandle::destroyForcibly));
+  }
+
+  /** Returns the known descendants that have outlived the process, with their own. */
+  List<ProcessHandle> orphans() {
+    return descendants.stream()
+        .filter(ProcessHandle::isAlive)
+        .flatMap(each -> Stream.concat(Stream.of(each), each.descendants()))
+        .toList();
+  }
+
+  /** Kills the orphans, after the rest of the grace period of a {@link #stop}. Blocks. */
+  void killOrphans() {
+    List<ProcessHandle> orphans = orphans();
+    CompletableFuture.allOf(
+            orphans.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, graceEndNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+        .join();
+    orphans.forEach(ProcessHandle::destroyForcibly);
   }
 
   /** Handles are used because {@link Process#destroy} would close the pipes. */

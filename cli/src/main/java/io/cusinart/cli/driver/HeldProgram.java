@@ -64,7 +64,7 @@ final class HeldProgram {
         lease = null;
       }
     }
-    host.findProgram(name).ifPresent(HostedProgram::killIfRevoked);
+    host.findProgram(name).ifPresent(HostedProgram::killIfLeaseIsOver);
   }
 
   /** Passes a cancellation to the process, and its exit to the state machine. */

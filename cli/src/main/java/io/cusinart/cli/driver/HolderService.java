@@ -57,6 +57,7 @@ final class HolderService {
           Thread.ofPlatform().daemon().name("cusinart-restarts").factory());
 
   // Guarded by this object.
+  private final HolderDisk disk;
   private final Map<ProgramName, HeldProgram> programs = new HashMap<>();
   private Consumer<HeldProgram> listener = _ -> {};
   private boolean ticking;
@@ -68,6 +69,7 @@ final class HolderService {
     this.kernel = kernel;
     this.host = host;
     this.files = new HolderFiles<>(directory, Stored.class);
+    this.disk = new HolderDisk(directory, CALL_TIMEOUT);
     files.recover().forEach((name, state) -> programs.put(name, create(name, state)));
     this.recovering = !programs.isEmpty();
     this.startNanos = kernel.scheduler().nanoTime();
@@ -105,14 +107,14 @@ final class HolderService {
             state,
             () -> TimeUnit.NANOSECONDS.toMillis(kernel.scheduler().nanoTime()),
             () -> Instant.ofEpochMilli(kernel.scheduler().currentTimeMillis()),
-            changed -> files.write(name, changed));
+            changed -> disk.write(() -> files.write(name, changed)));
     return new HeldProgram(name, machine, host);
   }
 
   /** Stores the record of a program that this worker has not held before. */
   synchronized HeldProgram add(ProgramName name, HolderRecord record) {
     var state = new Stored(record, record.term());
-    files.write(name, state);
+    disk.write(() -> files.write(name, state));
     HeldProgram program = create(name, state);
     programs.put(name, program);
     startTicking();
@@ -120,8 +122,12 @@ final class HolderService {
   }
 
   synchronized void remove(ProgramName name) {
-    programs.remove(name);
-    files.delete(name);
+    try {
+      disk.write(() -> files.delete(name));
+      programs.remove(name);
+    } catch (UncheckedIOException failed) {
+      warn(name, failed);
+    }
   }
 
   /** Applies a function to a program, which must not be used outside of it. */
@@ -152,7 +158,7 @@ final class HolderService {
   }
 
   private boolean isUsable(ProgramName name) {
-    return !host.isLeaving() && host.launches().find(name).isPresent();
+    return !host.isLeaving() && disk.isWritable() && host.launches().find(name).isPresent();
   }
 
   private synchronized Reply onCall(Call call) {
@@ -173,7 +179,10 @@ final class HolderService {
       return reply;
     } catch (UncheckedIOException failed) {
       warn(name, failed);
-      throw DriverClient.unavailable(String.valueOf(failed.getMessage()));
+      if (program == null) {
+        throw DriverClient.unavailable(String.valueOf(failed.getMessage()));
+      }
+      return program.machine().refusal();
     }
   }
 
@@ -203,9 +212,17 @@ final class HolderService {
   private synchronized CompletableFuture<Void> tick() {
     var replies = new ArrayList<CompletableFuture<?>>();
     boolean ready = !awaitsCluster();
+    if (programs.values().stream().anyMatch(each -> !each.machine().record().settled())
+        || !disk.isWritable()) {
+      disk.probe();
+    }
     for (HeldProgram program : programs.values()) {
       guard(program, program::enforceLease);
       guard(program, () -> listener.accept(program));
+      if (!disk.isWritable()) {
+        // Without calls, this holder neither renews its lease nor stands for election.
+        continue;
+      }
       boolean canRun = ready && isUsable(program.name()) && host.findRefusal().isEmpty();
       guard(
           program,

@@ -1,5 +1,6 @@
 package io.cusinart.cli.driver;
 
+import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -64,7 +65,8 @@ final class HolderStateMachine {
    * The reply to a call.
    *
    * @param granted true if the lease was renewed or the vote was given
-   * @param usable false if the sender is leaving the cluster or lacks the program's files
+   * @param usable false if the sender is leaving the cluster, lacks the program's files, or cannot
+   *     store
    */
   record Reply(Stored state, boolean granted, boolean usable) {}
 
@@ -81,8 +83,8 @@ final class HolderStateMachine {
   private final Map<String, Renewal> renewals = new HashMap<>();
   private final Set<String> votes = new HashSet<>();
 
-  /** The record of each holder in its latest reply. */
-  private final Map<String, HolderRecord> known = new HashMap<>();
+  /** The latest reply of each holder. */
+  private final Map<String, Reply> known = new HashMap<>();
 
   private HolderRecord record;
   private long promised;
@@ -92,6 +94,7 @@ final class HolderStateMachine {
   private long votedMillis;
   private boolean leading;
   private boolean started;
+  private boolean storeFailed;
   private long electedMillis;
   private long leaseEndMillis;
 
@@ -100,7 +103,7 @@ final class HolderStateMachine {
    * it waits for a whole lease.
    *
    * @param clock monotonic, in milliseconds
-   * @param disk stores the state durably; if it throws, the state does not change
+   * @param disk stores the state durably; if it throws, the stored state does not change
    */
   HolderStateMachine(
       String self,
@@ -185,7 +188,15 @@ final class HolderStateMachine {
   private void store(HolderRecord newRecord, long newPromised) {
     long term = Math.max(Math.max(promised, newPromised), newRecord.term());
     if (!newRecord.equals(record) || term != promised) {
-      disk.accept(new Stored(newRecord, term));
+      try {
+        disk.accept(new Stored(newRecord, term));
+      } catch (UncheckedIOException failed) {
+        storeFailed = true;
+        // Renewals for an attempt that has exited would keep the others from taking over.
+        leading &= newRecord.status().runs();
+        throw failed;
+      }
+      storeFailed = false;
       record = newRecord;
       promised = term;
     }
@@ -230,12 +241,21 @@ final class HolderStateMachine {
     }
     var call = new Call(record, leading, asked);
     return others().stream()
-        .filter(holder -> isHolder() && !(record.settled() && record.equals(known.get(holder))))
+        .filter(holder -> isHolder() && !(record.settled() && hasSameRecord(holder)))
         .map(holder -> new Outgoing(holder, call, nowMillis))
         .toList();
   }
 
+  private boolean hasSameRecord(String holder) {
+    Reply reply = known.get(holder);
+    return reply != null && reply.state().record().equals(record);
+  }
+
   private int rank() {
+    if (storeFailed) {
+      // Each election that this holder wins in vain postpones the candidacies of the others.
+      return 2 * LAST_RANK;
+    }
     return record.attempt().worker().equals(self) ? LAST_RANK : record.holders().indexOf(self);
   }
 
@@ -268,6 +288,11 @@ final class HolderStateMachine {
     return new Reply(new Stored(record, promised), granted, usable);
   }
 
+  /** Returns the reply to a call that this holder could not store. */
+  Reply refusal() {
+    return new Reply(new Stored(record, promised), false, false);
+  }
+
   /** Handles the reply to a call that this object has returned. */
   void onReply(Outgoing sent, Reply reply) {
     adopt(reply.state().record());
@@ -276,7 +301,7 @@ final class HolderStateMachine {
     if (!record.holders().contains(sent.to())) {
       return;
     }
-    known.put(sent.to(), reply.state().record());
+    known.put(sent.to(), reply);
     if (reply.state().promised() > record.term()) {
       // That holder has voted in a later term, and would never renew this lease again.
       leading = false;
@@ -346,6 +371,15 @@ final class HolderStateMachine {
   /** Returns the other holders that reply and can run the program, if this one is the leader. */
   List<String> usableOthers() {
     return others().stream().filter(each -> replies(each) && isUsable(each)).toList();
+  }
+
+  /** Tests if these workers suffice, apart from the holders that have replied as not usable. */
+  boolean canContinueOn(List<String> workers) {
+    return workers.stream()
+            .map(each -> record.holders().contains(each) ? known.get(each) : null)
+            .filter(reply -> reply == null || reply.usable())
+            .count()
+        >= record.majority();
   }
 
   private boolean isUsable(String holder) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -29,6 +30,7 @@ final class HostedProgram {
 
   private static final Logger LOG = LoggerFactory.getLogger(HostedProgram.class);
   private static final String OPTIONS = "jvm-options";
+  private static final String CLUSTER_FAILURE = "cluster-failure";
   private static final String JARS = "jars";
   private static final String WORK = "work";
 
@@ -38,6 +40,9 @@ final class HostedProgram {
   private final UploadStore uploads;
   private final LongSupplier clock;
   private final CompletableFuture<ProgramStatus> ended = new CompletableFuture<>();
+
+  /** Orders the writes of the record. Readers of the status must not wait for a disk. */
+  private final Object recordLock = new Object();
 
   /** The size of the working directory when it was last measured. */
   private volatile long workBytes;
@@ -51,7 +56,7 @@ final class HostedProgram {
   private @Nullable IntFunction<ProgramStatus> stopped;
   private @Nullable Supplier<String> shortage;
   private int port;
-  private Optional<DriverLease> lease = Optional.empty();
+  private DriverLease lease = new DriverLease();
 
   /** Creates a program that has no process yet. */
   HostedProgram(
@@ -127,24 +132,34 @@ final class HostedProgram {
   }
 
   /** Starts the process, after recording the program so that it is never started twice. */
-  synchronized void start(ProcessBuilder command, int firstPort, Optional<DriverLease> ownLease)
+  synchronized void start(ProcessBuilder command, int firstPort, DriverLease ownLease)
       throws IOException {
     new ProgramRecord(status, inputs).write(directory);
     installedBytes = workBytes;
     port = firstPort;
     lease = ownLease;
-    process = new DriverProcess(command.directory(work.directory().toFile()), output, this::onExit);
+    process =
+        new DriverProcess(
+            command.directory(work.directory().toFile()), lease, output, this::onExit);
   }
 
   private void onExit(int exitStatus) {
+    boolean clusterFailure = failureFile().filter(Files::exists).isPresent();
+    DriverProcess exited;
     ProgramStatus last;
     Optional<Supplier<String>> cut;
     synchronized (this) {
-      last = stopped == null ? outcomeOf(exitStatus) : stopped.apply(exitStatus);
+      exited = Objects.requireNonNull(process);
+      last = stopped == null ? outcomeOf(exitStatus, clusterFailure) : stopped.apply(exitStatus);
+      lease.revoke();
       // A program that has succeeded before the signal reached it keeps all its files.
       cut = Optional.ofNullable(shortage).filter(_ -> exitStatus != 0);
     }
     last = cut.map(Supplier::get).map(last::plusDetail).orElse(last);
+    if (!last.hasEnded()) {
+      // They must not run beside the next attempt.
+      exited.killOrphans();
+    }
     deleteLaunchFiles();
     // The end is recorded first, because the worker may stop while the inputs are hashed.
     save(last);
@@ -155,19 +170,23 @@ final class HostedProgram {
     ended.complete(last);
   }
 
-  private synchronized ProgramStatus outcomeOf(int exitStatus) {
-    return exitStatus != 0 && isRevoked()
-        ? status.interrupted(ProgramStatus.CUT_OFF, clock.getAsLong())
-        : status.exited(exitStatus, clock.getAsLong());
-  }
-
-  private synchronized boolean isRevoked() {
-    return lease.filter(DriverLease::isRevoked).isPresent();
+  private synchronized ProgramStatus outcomeOf(int exitStatus, boolean clusterFailure) {
+    long nowMillis = clock.getAsLong();
+    if (exitStatus != 0 && lease.isOver()) {
+      return status.interrupted(ProgramStatus.CUT_OFF, nowMillis);
+    }
+    boolean restarts = exitStatus != 0 && shortage == null && status.hasRestartLeft();
+    if (restarts && clusterFailure) {
+      return status.interrupted("main has failed because the cluster was unavailable", nowMillis);
+    }
+    return restarts && lease.hasRecentOutage()
+        ? status.interrupted("main has failed while its lease was not being renewed", nowMillis)
+        : status.exited(exitStatus, nowMillis);
   }
 
   /** Kills an attempt whose lease has ended, in case that it is unable to halt itself. */
-  synchronized void killIfRevoked() {
-    if (process != null && status.runs() && isRevoked()) {
+  synchronized void killIfLeaseIsOver() {
+    if (process != null && status.runs() && lease.isOver()) {
       process.stop(Duration.ZERO);
     }
   }
@@ -184,6 +203,7 @@ final class HostedProgram {
   /** Deletes the files that only the process needs. */
   void deleteLaunchFiles() {
     TemporaryDirectory.delete(optionsFile());
+    TemporaryDirectory.delete(directory.resolve(CLUSTER_FAILURE));
     TemporaryDirectory.delete(directory.resolve(JARS));
     List<CodeFile> released;
     synchronized (this) {
@@ -204,22 +224,30 @@ final class HostedProgram {
           each -> work.removeUnchanged(each, uploads), () -> work.removeCopiesOfUploads(uploads));
       synchronized (this) {
         inputs = Optional.of(List.of());
-        if (!status.runs()) {
-          save(status);
-        }
+      }
+      if (!status().runs()) {
+        save(status());
       }
     }
     measure();
   }
 
-  private synchronized void record(ProgramStatus last) {
-    status = last;
+  private void record(ProgramStatus last) {
     save(last);
+    synchronized (this) {
+      status = last;
+    }
   }
 
-  private synchronized void save(ProgramStatus last) {
+  private synchronized ProgramRecord recordOf(ProgramStatus last) {
+    return new ProgramRecord(last, inputs);
+  }
+
+  private void save(ProgramStatus last) {
     try {
-      new ProgramRecord(last, inputs).write(directory);
+      synchronized (recordLock) {
+        recordOf(last).write(directory);
+      }
     } catch (UncheckedIOException failed) {
       LOG.warn("The end of program [{}] is not recorded: {}", last.name(), failed.getMessage());
     }
@@ -275,7 +303,7 @@ final class HostedProgram {
       stop(_ -> before.lost("its worker was stopped", clock.getAsLong()), grace);
     } else {
       // An attempt that has succeeded before the signal reached it must not be repeated.
-      stop(exit -> exit == 0 ? outcomeOf(exit) : before.moved(clock.getAsLong()), grace);
+      stop(exit -> exit == 0 ? outcomeOf(exit, false) : before.moved(clock.getAsLong()), grace);
     }
   }
 
@@ -306,6 +334,11 @@ final class HostedProgram {
   /** Returns the path of the file with the JVM options that must not be on the command line. */
   Path optionsFile() {
     return directory.resolve(OPTIONS);
+  }
+
+  /** Returns the path of the file of {@link ClusterFailures}, if a restart is left. */
+  Optional<Path> failureFile() {
+    return Optional.of(directory.resolve(CLUSTER_FAILURE)).filter(_ -> status().hasRestartLeft());
   }
 
   Path directory() {

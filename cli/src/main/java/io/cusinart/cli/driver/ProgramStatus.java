@@ -45,7 +45,8 @@ public record ProgramStatus(
   public static final String LOST = "lost";
 
   /** The reason why an attempt has lost its lease. */
-  static final String CUT_OFF = "its worker has died or has lost contact with its other holders";
+  static final String CUT_OFF =
+      "its worker has died or has lost contact with its other holders or its disk";
 
   private static final String RUNNING = "running";
   private static final String RESTARTING = "restarting";
@@ -90,6 +91,10 @@ public record ProgramStatus(
 
   int attemptNumber() {
     return attempt == null ? 1 : attempt.number();
+  }
+
+  boolean hasRestartLeft() {
+    return attempt != null && attempt.restartsLeft() > 0;
   }
 
   boolean isSameAttempt(ProgramStatus other) {

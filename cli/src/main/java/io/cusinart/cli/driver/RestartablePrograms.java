@@ -106,7 +106,7 @@ final class RestartablePrograms {
     }
     List<String> all = Stream.concat(Stream.of(host.worker().value()), others.stream()).toList();
     List<String> seeds = workers.seeds();
-    DriverLease lease = host.createLease(status);
+    var lease = new DriverLease();
     try {
       host.startAttempt(status, launch, seeds, lease);
       // The lock keeps the record from being sent before the lease has its real length.
@@ -147,7 +147,7 @@ final class RestartablePrograms {
           host.launches()
               .find(name)
               .orElseThrow(() -> new RuntimeFailure.Invalid("its files have been deleted"));
-      DriverLease lease = host.createLease(status);
+      var lease = new DriverLease();
       update(name, program -> program.onStart(status, lease));
       host.startAttempt(status, launch, workers.seeds(), lease);
     } catch (RuntimeFailure failed) {
@@ -234,10 +234,14 @@ final class RestartablePrograms {
   /** Returns the programs for which too few workers would remain without this one. */
   List<String> findEndangered() {
     List<String> up = workers.up().map(node -> node.id().value()).toList();
-    long others = up.stream().filter(each -> !each.equals(host.worker().value())).count();
+    String self = host.worker().value();
+    // A worker that has handed its programs over loses sight of the others as it leaves.
+    if (host.isLeaving() && !up.contains(self)) {
+      return List.of();
+    }
+    List<String> others = up.stream().filter(each -> !each.equals(self)).toList();
     return holders.select(
-        each -> each.needsFiles() && others < each.record().majority(),
-        each -> each.name().toString());
+        each -> each.needsFiles() && !each.canContinueOn(others), each -> each.name().toString());
   }
 
   /** Deletes the records, launches and earlier attempts that are no longer needed. Blocks. */

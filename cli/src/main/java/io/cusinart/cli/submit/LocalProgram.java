@@ -1,6 +1,7 @@
 package io.cusinart.cli.submit;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.driver.ClusterFailures;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.terminal.ExitStatus;
@@ -130,6 +131,7 @@ record LocalProgram(MainMethod main, List<Path> classPath, ClassLoader loader) {
   }
 
   private int invoke(List<String> arguments, PrintWriter err) {
+    var clusterFailures = new ClusterFailures();
     try {
       main.invoke(arguments);
       return ExitStatus.DONE;
@@ -138,6 +140,7 @@ record LocalProgram(MainMethod main, List<Path> classPath, ClassLoader loader) {
       if (thrown instanceof CancellationException && isShuttingDown()) {
         return ExitStatus.FAILED;
       }
+      clusterFailures.onUncaught(thrown);
       Thread thread = Thread.currentThread();
       // Without a handler of the program, that of a thread is its group.
       if (thread.getUncaughtExceptionHandler() instanceof ThreadGroup

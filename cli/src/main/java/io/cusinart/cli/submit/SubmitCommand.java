@@ -2,8 +2,8 @@ package io.cusinart.cli.submit;
 
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import io.cusinart.cli.driver.DriverLease;
 import io.cusinart.cli.driver.DriverProtocol;
+import io.cusinart.cli.driver.DriverWatch;
 import io.cusinart.cli.driver.ProgramLaunch;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.TlsOption;
@@ -16,7 +16,6 @@ import io.cusinart.core.internal.code.CodeSettings;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.TlsSettings;
-import io.cusinart.testkit.process.ParentWatch;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -117,8 +116,7 @@ public final class SubmitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (isDriver()) {
-      ParentWatch.exitWithParent();
-      DriverLease.enforce();
+      DriverWatch.start();
       Optional.ofNullable(System.clearProperty(DriverProtocol.OPTIONS_FILE))
           .map(Path::of)
           .ifPresent(TemporaryDirectory::delete);

@@ -37,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The life of programs in real child processes, on a worker without a cluster. */
 @Timeout(120)
@@ -71,7 +73,16 @@ final class DriverHostTest {
           }
           IO.println("stored");
         }
-        if (List.of("wait", "flood", "properties").contains(args[0])) new CountDownLatch(1).await();
+        if (List.of("parent", "unavailable").contains(args[0])) {
+          int cat = new ProcessBuilder("cat").inheritIO().start().waitFor();
+          IO.println("input " + System.in.read() + new FileInputStream("/dev/stdin").read() + cat);
+          IO.println("child " + new ProcessBuilder("sleep", "120").start().pid() + ".");
+        }
+        if (args[0].equals("unavailable")) {
+          throw (Exception) Class.forName("io.cusinart.api.RuntimeFailure$NoAvailableNodes")
+              .getConstructor(String.class).newInstance("none");
+        }
+        if (List.of("wait", "flood", "properties", "parent").contains(args[0])) new CountDownLatch(1).await();
         System.exit(7);
       }
       """;
@@ -181,16 +192,15 @@ final class DriverHostTest {
   }
 
   /** Holds a program with restarts, and starts its first attempt. */
-  private static DriverLease startAttempt(DriverHost host, String argument) throws IOException {
+  private static void startAttempt(
+      DriverHost host, String argument, int restarts, DriverLease lease) throws IOException {
     ProgramLaunch launch = launchOf(Map.of("p", "secret"), argument);
     for (Path file : List.of(jar, data, large)) {
       host.upload(describe("", file), 0, ByteBuffer.wrap(Files.readAllBytes(file)));
     }
     assertThat(host.hold(NAME, launch).missing()).isEmpty();
-    ProgramStatus status = ProgramStatus.started(NAME, "me", 0).withRestarts(1);
-    DriverLease lease = host.createLease(status);
+    ProgramStatus status = ProgramStatus.started(NAME, "me", 0).withRestarts(restarts);
     host.startAttempt(status, launch, SEEDS, lease);
-    return lease;
   }
 
   private DriverHost openLarge() {
@@ -200,7 +210,8 @@ final class DriverHostTest {
   @Test
   void anAttemptHaltsByItselfWhenItsLeaseEndsAndUsesARestart() throws Exception {
     DriverHost host = openLarge();
-    DriverLease lease = startAttempt(host, "wait");
+    var lease = new DriverLease();
+    startAttempt(host, "wait", 1, lease);
     assertThat(outputOf(host)).contains("vsecret");
     lease.renew(System.currentTimeMillis() - 1);
 
@@ -210,19 +221,56 @@ final class DriverHostTest {
     assertThat(openLarge().find(NAME).findOutcome()).contains(last);
   }
 
+  private static void awaitEndOfChild(DriverHost host) throws Exception {
+    long pid = Long.parseLong(outputOf(host).replaceAll("(?s).*child (\\d+).*", "$1"));
+    // A process that nobody has reaped yet has no command.
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> ProcessHandle.of(pid).flatMap(each -> each.info().command()).isEmpty());
+  }
+
   @Test
-  void aLeaseThatHasEndedIsNotRenewed() {
-    DriverLease lease = openLarge().createLease(ProgramStatus.started(NAME, "me", 0));
-    lease.renew(1_000);
-    assertThat(lease.isRevoked()).isFalse();
-    lease.renew(System.currentTimeMillis() + RETENTION.toMillis());
-    assertThat(lease.isRevoked()).isTrue();
+  void aDriverHasAnEmptyInputAndHaltsWithItsChildrenWhenItsPipeCloses() throws Exception {
+    DriverHost host = openLarge();
+    var lease = new DriverLease();
+    startAttempt(host, "parent", 0, lease);
+    await().forever().until(() -> outputOf(host).endsWith(".\n"));
+    lease.revoke();
+
+    assertThat(host.find(NAME).whenEnded().get().state()).isEqualTo("lost");
+    assertThat(outputOf(host)).contains("input -1-10\n");
+    awaitEndOfChild(host);
+  }
+
+  @Test
+  void aFailureOfTheClusterUsesARestartAndEndsTheChildren() throws Exception {
+    DriverHost host = openLarge();
+    startAttempt(host, "unavailable", 1, new DriverLease());
+
+    ProgramStatus last = host.find(NAME).whenEnded().get();
+    assertThat(last.state()).isEqualTo("restarting");
+    assertThat(last.hasRestartLeft()).isFalse();
+    awaitEndOfChild(host);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, restarting, -1", "0, failed, 7"})
+  void aFailureDuringAnOutageUsesARestartIfOneIsLeft(int restarts, String state, int exitStatus)
+      throws Exception {
+    DriverHost host = openLarge();
+    var lease = new DriverLease(() -> nowMillis.addAndGet(2 * DriverLease.OUTAGE_MILLIS));
+    lease.renew(Long.MAX_VALUE / 2);
+    startAttempt(host, "fail", restarts, lease);
+
+    assertThat(host.find(NAME).whenEnded().get())
+        .extracting(ProgramStatus::state, ProgramStatus::exitStatus)
+        .containsExactly(state, exitStatus);
   }
 
   @Test
   void aHeldLaunchIsPrivateAndKeepsItsUploadsUntilItIsNotNeeded() throws Exception {
     DriverHost first = openLarge();
-    var _ = startAttempt(first, "fail");
+    startAttempt(first, "fail", 1, new DriverLease());
     assertThat(first.find(NAME).whenEnded().get().state()).isEqualTo("failed");
     Path launch = directory.resolve("launches/App-1@ada.json");
     assertThat(Files.getPosixFilePermissions(launch))

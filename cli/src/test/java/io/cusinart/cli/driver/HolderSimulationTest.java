@@ -125,6 +125,30 @@ final class HolderSimulationTest {
   }
 
   @Test
+  void aLeaderThatCannotStoreAnExitGivesUpTheLeadAndIsNotCountedOn() {
+    var cluster = new SimulatedHolders(random, 3, 1);
+    cluster.host().diskFull = true;
+    cluster.host().exit(0);
+    cluster.run(RECOVERY_MILLIS);
+    assertThat(cluster.running()).singleElement().matches(each -> each.status.attemptNumber() == 2);
+    HolderStateMachine holder = cluster.worker("w2").machine().orElseThrow();
+    assertThat(holder.canContinueOn(List.of("w0", "w1"))).isFalse();
+    assertThat(holder.canContinueOn(List.of("w1", "spare"))).isTrue();
+  }
+
+  @Test
+  void aCandidateThatCannotStoreLetsTheOthersWin() {
+    for (int run = 0; run < RUNS; run++) {
+      var cluster = new SimulatedHolders(random, 3, 1);
+      cluster.worker("w1").diskFull = true;
+      cluster.host().kill();
+      cluster.host().boot();
+      cluster.run(RECOVERY_MILLIS);
+      assertThat(cluster.running()).hasSize(1);
+    }
+  }
+
+  @Test
   void lostHoldersAreReplacedSoEachRestartCanBeUsed() {
     var cluster = new SimulatedHolders(random, 6, 2);
     for (int attempt = 1; attempt <= 3; attempt++) {

@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Workers that hold one program, in simulated time. A process runs until its lease file expires,
- * even if its worker is dead or paused. Each start is checked against the guarantees.
+ * Workers that hold one program, in simulated time. A process runs until its lease expires, even if
+ * its worker is dead or paused. Each start is checked against the guarantees.
  */
 final class SimulatedHolders {
 
@@ -30,7 +30,7 @@ final class SimulatedHolders {
 
   private record Event(long millis, long order, Runnable action) {}
 
-  /** A process, and the time until which its lease file lets it run. */
+  /** A process, and the time until which its lease lets it run. */
   static final class Attempt {
     final ProgramStatus status;
     long deadlineMillis;
@@ -270,6 +270,14 @@ final class SimulatedHolders {
       enforceLease();
     }
 
+    private Reply answer(HolderStateMachine own, Outgoing sent) {
+      try {
+        return own.onCall(sent.call(), !leaving);
+      } catch (UncheckedIOException _) {
+        return own.refusal();
+      }
+    }
+
     private void send(Outgoing sent) {
       int caller = incarnation;
       Worker to = worker(sent.to());
@@ -282,7 +290,7 @@ final class SimulatedHolders {
               to.boot();
             }
             if (to.machine != null) {
-              Reply reply = to.machine.onCall(sent.call(), !to.leaving);
+              Reply reply = to.answer(to.machine, sent);
               transmit(
                   to,
                   this,
