@@ -5,6 +5,8 @@ import io.cusinart.core.datadir.DiskSpace;
 import io.cusinart.core.internal.code.ServiceReserve;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -71,11 +73,26 @@ final class DriverDisk {
         : DiskFailure.of(failed, directory).text();
   }
 
-  /** Creates a directory with its parents, which only the worker's user can read. */
+  /** Durably creates a directory with its parents, which only the worker's user can read. */
   static Path createDirectories(Path directory) throws IOException {
-    return Files.createDirectories(
-        directory,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Path parent = directory.toAbsolutePath().getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDirectories(parent);
+      Files.createDirectories(
+          directory,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      force(parent);
+    }
+    return directory;
+  }
+
+  /** Makes the content of a file, or the names in a directory, durable. */
+  static void force(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
+    } catch (AccessDeniedException | NoSuchFileException _) {
+      // A program may delete its files or make them unreadable, and then they cannot be fetched.
+    }
   }
 
   /**

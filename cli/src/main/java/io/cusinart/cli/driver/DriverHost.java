@@ -356,11 +356,17 @@ final class DriverHost {
   /** Ends all programs, and waits briefly for them. */
   synchronized void close() {
     leaving = true;
-    List<HostedProgram> running = running();
-    running.forEach(program -> program.abandon(CLOSE_GRACE));
+    running().forEach(program -> program.abandon(CLOSE_GRACE));
+    awaitEnds(CLOSE_GRACE.plusSeconds(1));
+  }
+
+  /** Waits for at most this time until the ends of all programs are recorded. */
+  void awaitEnds(Duration timeout) {
     Stages.join(
         CompletableFuture.allOf(
-                running.stream().map(HostedProgram::whenEnded).toArray(CompletableFuture<?>[]::new))
-            .completeOnTimeout(null, CLOSE_GRACE.toSeconds() + 1, TimeUnit.SECONDS));
+                running().stream()
+                    .map(HostedProgram::whenEnded)
+                    .toArray(CompletableFuture<?>[]::new))
+            .completeOnTimeout(null, timeout.toSeconds(), TimeUnit.SECONDS));
   }
 }

@@ -149,6 +149,14 @@ final class DriverOutput {
     notifyAll();
   }
 
+  /** Makes the output durable. */
+  synchronized void force() throws IOException {
+    for (long start : segments) {
+      DriverDisk.force(fileOf(start));
+    }
+    DriverDisk.force(directory);
+  }
+
   /** Marks the end of the output. */
   synchronized void close() {
     closed = true;

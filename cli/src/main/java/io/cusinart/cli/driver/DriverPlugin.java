@@ -23,6 +23,9 @@ public final class DriverPlugin implements NodePlugin {
 
   private static final Duration TICK = Duration.ofSeconds(2);
 
+  /** The time that a stopping worker gives the results of its programs to reach the disk. */
+  private static final Duration FORCE_TIMEOUT = Duration.ofSeconds(20);
+
   private final NodeSettings worker;
   private final DriverSettings settings;
   private final ProgramRegistry registry = new ProgramRegistry();
@@ -92,8 +95,13 @@ public final class DriverPlugin implements NodePlugin {
         });
     // A supervisor may signal the worker and its drivers at once, and they must not count as
     // failed.
-    Runtime.getRuntime().addShutdownHook(new Thread(host::close, "cusinart-stop-drivers"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(host), "cusinart-stop-drivers"));
     tickLater(node, programs, reporter);
+  }
+
+  private static void stop(DriverHost host) {
+    host.close();
+    host.awaitEnds(FORCE_TIMEOUT);
   }
 
   private RestartablePrograms startRestartable(

@@ -54,6 +54,7 @@ final class HeldLaunches {
         if (!missing.isEmpty()) {
           return missing;
         }
+        uploads.force();
         files.write(name, launch);
         uploads.pin(launch.contents());
         launches.put(name, launch);

@@ -5,6 +5,7 @@ import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.internal.code.CodeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.SoftReference;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -46,6 +47,11 @@ final class HostedProgram {
 
   /** The size of the working directory when it was last measured. */
   private volatile long workBytes;
+
+  private volatile boolean hasFiles;
+
+  /** Read again when needed, because it may list very many files. */
+  private volatile SoftReference<ResultManifest> manifest = new SoftReference<>(null);
 
   // Guarded by this object.
   private ProgramStatus status;
@@ -156,6 +162,9 @@ final class HostedProgram {
       cut = Optional.ofNullable(shortage).filter(_ -> exitStatus != 0);
     }
     last = cut.map(Supplier::get).map(last::plusDetail).orElse(last);
+    if (last.hasEnded()) {
+      last = forceResults(last);
+    }
     if (!last.hasEnded()) {
       // They must not run beside the next attempt.
       exited.killOrphans();
@@ -164,10 +173,46 @@ final class HostedProgram {
     // The end is recorded first, because the worker may stop while the inputs are hashed.
     save(last);
     removeInputs();
+    // Processes that outlive the program may still change its files.
+    if (last.hasEnded() && exited.orphans().isEmpty()) {
+      saveManifest();
+    }
     record(last);
     // After the status, so that a reader at the end of the output sees the final one.
     output.close();
     ended.complete(last);
+  }
+
+  /** Makes the files and the output durable, and returns the end that may then be recorded. */
+  private ProgramStatus forceResults(ProgramStatus end) {
+    try {
+      work.force();
+      output.force();
+      return end;
+    } catch (IOException failed) {
+      return end.notDurable(DriverDisk.describe(failed, directory));
+    }
+  }
+
+  private void saveManifest() {
+    try {
+      ResultManifest.of(work).write(directory);
+    } catch (IOException | UncheckedIOException failed) {
+      LOG.warn(
+          "The checksums of program [{}] are not recorded, so its files are fetched unchecked: {}",
+          status().name(),
+          DriverDisk.describe(failed, directory));
+    }
+  }
+
+  /** Returns the files that the program has had at its end; none while it runs. Blocks. */
+  ResultManifest manifest() {
+    ResultManifest known = status().runs() ? ResultManifest.NONE : manifest.get();
+    if (known == null) {
+      known = ResultManifest.read(directory);
+      manifest = new SoftReference<>(known);
+    }
+    return known;
   }
 
   private synchronized ProgramStatus outcomeOf(int exitStatus, boolean clusterFailure) {
@@ -258,9 +303,16 @@ final class HostedProgram {
     // Without the lock, a slow measurement could replace a later one.
     synchronized (work) {
       long before = workBytes;
-      workBytes = work.measure();
+      List<WorkFiles.Entry> entries = work.list();
+      workBytes = entries.stream().mapToLong(WorkFiles.Entry::countedBytes).sum();
+      hasFiles = entries.stream().anyMatch(WorkFiles.Entry::regular);
       return workBytes - before;
     }
+  }
+
+  /** Tests if the working directory had a file when it was last measured. Does not block. */
+  boolean hasFiles() {
+    return hasFiles;
   }
 
   /** Returns the size of the output and the working directory. Does not block. */

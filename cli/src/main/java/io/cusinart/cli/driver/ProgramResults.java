@@ -14,13 +14,15 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lists and reads the files in a program's working directory, which after its end are those that it
- * has written or changed. Follows no symbolic link. Stateless; methods block.
+ * has written or changed. Checks them against the manifest, and follows no symbolic link.
+ * Stateless; methods block.
  */
-record ProgramResults(WorkFiles work, ProgramStatus status) {
+record ProgramResults(WorkFiles work, ProgramStatus status, ResultManifest manifest) {
 
   /** The number of files that the end of a program's output names. */
   private static final int PREVIEW_FILES = 10;
@@ -31,7 +33,7 @@ record ProgramResults(WorkFiles work, ProgramStatus status) {
   private static final int PAGE_CHARS = 1 << 20;
 
   static ProgramResults of(HostedProgram program) {
-    return new ProgramResults(program.work(), program.status());
+    return new ProgramResults(program.work(), program.status(), program.manifest());
   }
 
   /** Returns the first few files. */
@@ -46,18 +48,18 @@ record ProgramResults(WorkFiles work, ProgramStatus status) {
 
   private ResultFile.Listing list(long offset, int maxFiles) {
     List<WorkFiles.Entry> entries = work.list();
-    List<WorkFiles.Entry> regular =
-        entries.stream()
-            .filter(WorkFiles.Entry::regular)
-            .sorted(Comparator.comparing(WorkFiles.Entry::path))
-            .toList();
+    List<ResultFile> regular =
+        manifest.complete(
+            entries.stream()
+                .filter(WorkFiles.Entry::regular)
+                .sorted(Comparator.comparing(WorkFiles.Entry::path))
+                .map(this::describe)
+                .toList());
     var page = new ArrayList<ResultFile>();
     int chars = 0;
     for (long i = offset; i < regular.size() && page.size() < maxFiles && chars < PAGE_CHARS; i++) {
-      WorkFiles.Entry each = regular.get((int) i);
-      String path = ResultFile.encode(work.directory(), each.path());
-      page.add(new ResultFile(path, each.size(), each.modified().toMillis()));
-      chars += path.length();
+      page.add(regular.get((int) i));
+      chars += page.getLast().path().length();
     }
     long skipped =
         entries.stream()
@@ -67,11 +69,16 @@ record ProgramResults(WorkFiles work, ProgramStatus status) {
     return new ResultFile.Listing(page, regular.size(), (int) skipped, status.runs());
   }
 
+  private ResultFile describe(WorkFiles.Entry file) {
+    String path = ResultFile.encode(work.directory(), file.path());
+    return new ResultFile(path, file.size(), file.modified().toMillis());
+  }
+
   /**
    * Returns the part of a file that begins at an offset.
    *
    * @param path as in a {@link ResultFile}; null if a worker that does not know it has dropped it
-   * @throws RuntimeFailure.Invalid if there is no such regular file, or it cannot be read
+   * @throws RuntimeFailure.Invalid if there is no such regular file, or it is unreadable or damaged
    */
   ResultFile.Part read(@Nullable String path, long offset) {
     if (path == null) {
@@ -83,10 +90,19 @@ record ProgramResults(WorkFiles work, ProgramStatus status) {
       try (InputStream in = Channels.newInputStream(Files.newByteChannel(file).position(offset))) {
         var bytes = ByteBuffer.wrap(in.readNBytes(CodeFile.CHUNK_BYTES));
         BasicFileAttributes after = Files.readAttributes(file, BasicFileAttributes.class);
-        return new ResultFile.Part(
-            new ResultFile(path, after.size(), after.lastModifiedTime().toMillis()), bytes);
+        var part =
+            new ResultFile.Part(
+                new ResultFile(path, after.size(), after.lastModifiedTime().toMillis()), bytes);
+        Optional<String> damage = manifest.findDamage(part, offset);
+        if (damage.isPresent()) {
+          throw damaged(path, damage.get());
+        }
+        return part;
       }
     } catch (NoSuchFileException _) {
+      if (manifest.files().containsKey(path)) {
+        throw damaged(path, "it is missing");
+      }
       throw new RuntimeFailure.Invalid(
           "%1$s has no regular file [%2$s]; `cusinart fetch --list %1$s` lists its files"
               .formatted(status.name(), path));
@@ -95,6 +111,12 @@ record ProgramResults(WorkFiles work, ProgramStatus status) {
           "the worker cannot read [%s] of %s: %s"
               .formatted(path, status.name(), DriverDisk.describe(failed, work.directory())));
     }
+  }
+
+  private RuntimeFailure damaged(String path, String difference) {
+    return new RuntimeFailure.Invalid(
+        "[%s] has changed since %s ended: %s; check %s on worker %s, or submit the program again"
+            .formatted(path, status.name(), difference, work.directory(), status.worker()));
   }
 
   private Path find(String path) throws IOException {

@@ -165,6 +165,20 @@ public record ProgramStatus(
     return running(used).with(RESTARTING, -1, reason, nowMillis);
   }
 
+  /** Returns the end to report instead of this one if the program's results are not durable. */
+  ProgramStatus notDurable(String reason) {
+    if (exitStatus < 0 || state.equals(CANCELLED)) {
+      return this;
+    }
+    String text =
+        "main has exited with status %s, but its files and output cannot be stored on worker %s: %s"
+            .formatted(exitStatus, worker(), reason);
+    if (hasRestartLeft()) {
+      return interrupted(text, endedMillis());
+    }
+    return exitStatus == 0 ? lost(text, endedMillis()) : this;
+  }
+
   /** Returns the status after a worker has stopped an attempt in order to leave. */
   ProgramStatus moved(long nowMillis) {
     return with(RESTARTING, -1, "worker %s has stopped it to leave".formatted(worker()), nowMillis);

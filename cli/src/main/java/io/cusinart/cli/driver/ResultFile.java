@@ -19,7 +19,7 @@ import java.util.List;
 public record ResultFile(String path, long size, long modifiedMillis) {
 
   /**
-   * Some of the files of a program, ordered by path.
+   * Some of the files of a program, ordered by path, with the damaged ones last.
    *
    * @param total the number of all its regular files
    * @param skipped the number of symbolic links and special files, which cannot be fetched

@@ -130,6 +130,11 @@ final class UploadStore extends HashedFiles {
         kept);
   }
 
+  /** Makes the names of the complete files durable, whose contents already are. */
+  void force() throws IOException {
+    DriverDisk.force(directory);
+  }
+
   /** Returns the size of the files that {@link #makeRoom} can delete. */
   synchronized long unpinnedBytes() {
     return Math.max(0, totalBytes() - pinnedBytesWith(List.of()));

@@ -17,8 +17,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +34,9 @@ record WorkFiles(Path directory) {
 
   /** The least that a file or folder counts, which also limits their number. */
   private static final long BLOCK_BYTES = 4_096;
+
+  /** A file system commits the files that are forced at the same time together. */
+  private static final int FORCING_THREADS = 32;
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkFiles.class);
 
@@ -74,9 +81,33 @@ record WorkFiles(Path directory) {
     return entries;
   }
 
-  /** Returns the space that the contents take. */
-  long measure() {
-    return list().stream().mapToLong(Entry::countedBytes).sum();
+  /** Makes the regular files and the folders durable. */
+  void force() throws IOException {
+    List<Path> paths =
+        Stream.concat(list().stream().map(Entry::path), Stream.of(directory))
+            .filter(path ->
+                Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+                    || Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))
+            .toList();
+    var failure = new AtomicReference<@Nullable IOException>();
+    try (var threads =
+        Executors.newFixedThreadPool(
+            FORCING_THREADS,
+            Thread.ofPlatform().daemon().name("cusinart-driver-force").factory())) {
+      for (Path path : paths) {
+        threads.execute(() -> {
+          try {
+            DriverDisk.force(path);
+          } catch (IOException failed) {
+            failure.set(failed);
+          }
+        });
+      }
+    }
+    IOException failed = failure.get();
+    if (failed != null) {
+      throw failed;
+    }
   }
 
   /** Hands the files that still have the name and the content of an input back to the store. */

@@ -142,16 +142,28 @@ public final class FetchCommand implements Callable<Integer> {
           "skipping %s fetched before"
               .formatted(ResultNotice.count(files.size() - missing.size(), "file")));
     }
+    var failures = new ArrayList<RuntimeFailure>();
     for (ResultFile file : missing) {
-      ResultFile saved =
-          folder.save(
-              file,
-              offset ->
-                  session.call(
-                      DriverProtocol.READ,
-                      Request.of(program, file.path(), offset),
-                      ResultFile.Part.class));
-      out().println("fetched " + ResultNotice.describe(saved));
+      try {
+        ResultFile saved =
+            folder.save(
+                file,
+                offset ->
+                    session.call(
+                        DriverProtocol.READ,
+                        Request.of(program, file.path(), offset),
+                        ResultFile.Part.class));
+        out().println("fetched " + ResultNotice.describe(saved));
+      } catch (RuntimeFailure.Invalid failed) {
+        // A damaged file does not keep the others from being fetched.
+        failures.add(failed);
+      }
+    }
+    if (failures.size() > 1) {
+      notice("%s files were not fetched; the first reason follows".formatted(failures.size()));
+    }
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
     }
   }
 }

@@ -351,6 +351,7 @@ final class DriverHostTest {
         .hasMessageContainingAll("max-store-bytes 1048576", "cancel --delete App-1@ada");
     assertThat(workingDirectory().resolve("in/data")).hasContent("TEXT");
     assertThat(workingDirectory().resolve("result")).hasSize(500 << 10);
+    assertThat(smaller.find(NAME).manifest().files()).containsOnlyKeys("in/data", "result");
     smaller.delete(NAME);
     assertThat(directory.resolve("programs")).isEmptyDirectory();
     assertThat(smaller.start(second, "me", launch, SEEDS).missing()).isEmpty();

@@ -10,6 +10,8 @@ import io.cusinart.core.internal.debug.CommandJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -37,7 +39,7 @@ final class ProgramResultsTest {
     Path outside = Files.writeString(directory.resolve("status.json"), "outside");
     Files.createSymbolicLink(work.resolve("link"), outside);
     Files.createSymbolicLink(work.resolve("up"), directory);
-    results = new ProgramResults(new WorkFiles(work), ENDED);
+    results = new ProgramResults(new WorkFiles(work), ENDED, ResultManifest.NONE);
   }
 
   @Test
@@ -52,6 +54,54 @@ final class ProgramResultsTest {
     ResultFile.Part part = CommandJson.read(json, ResultFile.Part.class);
     assertThat(part.file()).isEqualTo(listing.files().getFirst());
     assertThat(part.bytes()).isEqualTo(UTF_8.encode("ext"));
+  }
+
+  private ProgramResults withStoredManifest() {
+    return new ProgramResults(results.work(), ENDED, ResultManifest.read(directory));
+  }
+
+  @Test
+  void filesThatWereDamagedAfterTheEndAreListedButNotDelivered() throws IOException {
+    byte[] bytes = new byte[CodeFile.CHUNK_BYTES + 1];
+    for (String name : List.of("cut", "deleted", "flipped", "grown")) {
+      Files.write(work.resolve(name), bytes);
+    }
+    ResultManifest.of(results.work()).write(directory);
+    Files.write(work.resolve("cut"), new byte[0]);
+    Files.delete(work.resolve("deleted"));
+    bytes[CodeFile.CHUNK_BYTES] = 1;
+    Files.write(work.resolve("flipped"), bytes);
+    Files.write(work.resolve("grown"), new byte[bytes.length + 1]);
+    ProgramResults checked = withStoredManifest();
+
+    assertThat(checked.list(0).files())
+        .allMatch(each -> each.size() >= bytes.length)
+        .extracting(ResultFile::path)
+        .containsExactly("flipped", "grown", "cut", "deleted");
+    assertThatThrownBy(() -> checked.read("cut", 0)).hasMessageContaining("0 of its 1048577 bytes");
+    assertThatThrownBy(() -> checked.read("deleted", 0)).hasMessageContaining("it is missing");
+    assertThat(checked.read("flipped", 0).bytes().remaining()).isEqualTo(CodeFile.CHUNK_BYTES);
+    assertThatThrownBy(() -> checked.read("flipped", CodeFile.CHUNK_BYTES))
+        .hasMessageContaining("does not match its checksum");
+    assertThat(checked.read("grown", CodeFile.CHUNK_BYTES).bytes().remaining()).isEqualTo(2);
+  }
+
+  @Test
+  void aManifestKeepsItsFormatAndADamagedOneHidesNoFile() throws IOException {
+    String json =
+        """
+        {"version":1,"files":{"a":{"size":9,"modifiedMillis":5000,"checksums":[3808858755]}}}\
+        """;
+    Path file = Files.writeString(work.resolve("a"), "123456789");
+    Files.setLastModifiedTime(file, FileTime.fromMillis(5_000));
+    ResultManifest.of(results.work()).write(directory);
+    Path manifest = directory.resolve("results.json");
+    assertThat(manifest).hasContent(json);
+
+    for (String text : List.of(json, "", "{}", json.replace("3808858755", ""), "{\"version\":2}")) {
+      Files.writeString(manifest, text);
+      assertThat(withStoredManifest().read("a", 0).bytes()).isEqualTo(UTF_8.encode("123456789"));
+    }
   }
 
   @Test
