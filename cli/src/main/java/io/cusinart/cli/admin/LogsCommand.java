@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.driver.ProgramName;
 import io.cusinart.cli.hosts.HostedLog;
 import io.cusinart.cli.logging.NodeLogService.Query;
 import io.cusinart.cli.logging.RotatedLog;
@@ -46,6 +47,11 @@ public final class LogsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (name.contains("@")) {
+      throw new IllegalArgumentException(
+          "NODE must be the name of a worker, but %1$s names a program; `cusinart attach %1$s` prints its output"
+              .formatted(ProgramName.parse(name)));
+    }
     var node = new NodeId(name);
     var first = Query.ofLast(lines);
     if (endpoint.choice() instanceof ClusterFinder.Up up) {

@@ -22,7 +22,7 @@ record ProgramHandover(DriverHost host, RestartablePrograms restartable) impleme
             fixed)
         .or(() ->
             describe(
-                "programs with restarts (%s) need two workers besides it; add a worker, wait for them, or end them with `cusinart cancel NAME`",
+                "programs with restarts (%s) need two workers besides it that can store them; add a worker, wait for them, or end them with `cusinart cancel NAME`",
                 restartable.findEndangered()));
   }
 
@@ -31,6 +31,17 @@ record ProgramHandover(DriverHost host, RestartablePrograms restartable) impleme
     return describe(
         "programs that start again on another worker: %s",
         attempts().stream().map(each -> each.status().name()).toList());
+  }
+
+  @Override
+  public Optional<String> previewLoss() {
+    return describe(
+        "it has the only copy of the files of ended programs (%s); `cusinart fetch NAME` works only before it leaves, or after it is started again with its data directory",
+        host.list().stream()
+            .filter(ProgramStatus::hasEnded)
+            .map(each -> ProgramName.parse(each.name()))
+            .filter(name -> host.findProgram(name).filter(HostedProgram::hasFiles).isPresent())
+            .toList());
   }
 
   private List<HostedProgram> attempts() {

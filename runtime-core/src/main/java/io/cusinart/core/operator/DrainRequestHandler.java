@@ -7,6 +7,7 @@ import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.settings.KernelSettings;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,10 +74,12 @@ public final class DrainRequestHandler implements OperatorService.RequestHandler
     if (objection.isPresent() && !request.force()) {
       return OperatorService.refused("%s cannot be drained: %s".formatted(node, objection.get()));
     }
-    List<String> notes =
-        objection
-            .map(each -> List.of("the node stops without a handover: " + each))
-            .orElseGet(handover::preview);
+    var notes =
+        new ArrayList<>(
+            objection
+                .map(each -> List.of("the node stops without a handover: " + each))
+                .orElseGet(handover::preview));
+    notes.addAll(handover.previewLoss());
     if (!request.dryRun()) {
       LOG.info("Draining node [{}], as requested by [{}]", node, request.by());
       drainAfterHandover(request.force());

@@ -80,6 +80,10 @@ public final class NodeHandover {
     return askAll(Handover::preview);
   }
 
+  List<String> previewLoss() {
+    return askAll(Handover::previewLoss);
+  }
+
   private List<String> askAll(Function<Handover, Optional<String>> question) {
     var answers = new ArrayList<String>();
     for (Handover each : services) {

@@ -15,6 +15,14 @@ public interface Handover {
   Optional<String> preview();
 
   /**
+   * Describes the data that leaves the cluster with this node, with or without a handover. Empty by
+   * default.
+   */
+  default Optional<String> previewLoss() {
+    return Optional.empty();
+  }
+
+  /**
    * Starts or continues the handover. Called repeatedly.
    *
    * @return the remaining work, a text that changes with progress; empty once the node may stop
