@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;
@@ -49,7 +50,7 @@ public final class HealCommand implements Callable<Integer> {
   }
 
   private static String askStatus(OperatorClient client) {
-    if (!client.services().contains('"' + SelfHealingCluster.SERVICE + '"')) {
+    if (!ServiceDirectory.lists(client.services(), SelfHealingCluster.SERVICE)) {
       throw new RuntimeFailure.Invalid(
           "this node runs no reconciler, because it has no provisioner; start it by `cusinart up`, or set healing.kubernetes.stateful-set");
     }

@@ -2,6 +2,7 @@ package io.cusinart.cli.admin;
 
 import io.cusinart.cli.driver.DriverProtocol;
 import io.cusinart.cli.driver.ProgramStatus;
+import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.internal.debug.CommandJson;
@@ -68,8 +69,7 @@ public final class JobsCommand implements Callable<Integer> {
 
   private static void printProgramsIfAny(OperatorClient client, PrintWriter out) {
     // Clients, embedded nodes and older releases lack the service.
-    if (List.of(CommandJson.read(client.services(), String[].class))
-        .contains(DriverProtocol.SERVICE)) {
+    if (ServiceDirectory.lists(client.services(), DriverProtocol.SERVICE)) {
       List<ProgramStatus> programs = parsePrograms(list(client, DriverProtocol.SERVICE));
       if (!programs.isEmpty()) {
         out.println();

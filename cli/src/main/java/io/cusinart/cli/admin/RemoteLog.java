@@ -6,8 +6,8 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.logging.NodeLogService;
 import io.cusinart.cli.logging.RotatedLog;
+import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
-import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply;
 import java.time.Duration;
@@ -67,8 +67,7 @@ final class RemoteLog implements AutoCloseable {
   }
 
   private void requireService(OperatorClient worker) {
-    if (!List.of(CommandJson.read(worker.services(), String[].class))
-        .contains(NodeLogService.SERVICE)) {
+    if (!ServiceDirectory.lists(worker.services(), NodeLogService.SERVICE)) {
       throw unavailable(
           "%s does not send its log, because it has an earlier release, is still starting, or is embedded in an application; read the log on its host"
               .formatted(node));

@@ -2,6 +2,7 @@ package io.cusinart.cli.driver;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply;
@@ -24,9 +25,6 @@ public final class DriverClient implements AutoCloseable {
 
   private static final Duration REPLY_MARGIN = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
-  /** The beginning of the reply of a node that lacks the service, in all releases. */
-  private static final String NO_SERVICE = "this node has no service [";
 
   /** The beginning of the reply of a worker that lacks a verb, in all releases. */
   private static final String NO_VERB = "the verb must be ";
@@ -72,7 +70,8 @@ public final class DriverClient implements AutoCloseable {
             data.hasRemaining() ? new OperatorRequest.BinaryCommand(command, data) : command);
     return switch (reply) {
       case OperatorReply.Refused(String why) -> throw new RuntimeFailure.Invalid(why);
-      case OperatorReply.ServiceReply(_, String text) when text.startsWith(NO_SERVICE) ->
+      case OperatorReply.ServiceReply(var result, _)
+          when result == OperatorReply.ServiceReply.Result.UNAVAILABLE && lacksService(address) ->
           throw unavailable(
               "the node at %s cannot run programs, because it has an older release, is not a worker or is still starting; upgrade it, or name another worker with --at"
                   .formatted(address));
@@ -87,6 +86,12 @@ public final class DriverClient implements AutoCloseable {
       default ->
           throw unavailable("the node at %s has sent an unexpected reply".formatted(address));
     };
+  }
+
+  private boolean lacksService(String address) {
+    return ask(address, ServiceDirectory.request(TIMEOUT))
+            instanceof OperatorReply.ServiceReply list
+        && !ServiceDirectory.lists(list.json(), DriverProtocol.SERVICE);
   }
 
   private OperatorReply ask(String address, OperatorRequest request) {

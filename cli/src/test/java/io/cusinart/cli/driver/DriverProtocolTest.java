@@ -44,6 +44,16 @@ final class DriverProtocolTest {
   }
 
   @Test
+  void aProgramThatMayStillRunHasTheDetailThatEarlierReleasesRecognize() {
+    ProgramStatus running = ProgramStatus.started(ProgramName.parse("A@a"), "me", 0);
+    assertThat(running.unconfirmed(0).detail())
+        .startsWith("its worker has died, or is cut off from the cluster");
+    assertThat(running.unconfirmed(0).mayStillRun()).isTrue();
+    assertThat(running.withRestarts(0).interrupted(ProgramStatus.CUT_OFF, 0).mayStillRun())
+        .isFalse();
+  }
+
+  @Test
   void theOffsetOfAnEarlierAttemptLeadsToTheBeginningOfTheNextOne() {
     ProgramStatus first = ProgramStatus.started(ProgramName.parse("A@a"), "me", 0).withRestarts(1);
     var second = new AttemptOutput(first.restartedOn("b", 0));
