@@ -114,7 +114,7 @@ final class Containers {
     // Jackson knows the default implementation of each interface. Only enum containers need their
     // type argument.
     boolean ofEnums = type.hasRawClass(EnumSet.class) || type.hasRawClass(EnumMap.class);
-    return LeafValues.CBOR.convertValue(
+    return CborMapper.INSTANCE.convertValue(
         empty, ofEnums ? type : LeafValues.TYPES.constructType(type.getRawClass()));
   }
 }

@@ -155,9 +155,9 @@ final class Conversions {
     } else if (stored instanceof List<?> before && written instanceof List<?> after) {
       // A set may have another order. Unlike maps and lists, nodes compare arrays by content.
       Set<JsonNode> unchanged = new HashSet<>();
-      after.forEach(each -> unchanged.add(LeafValues.CBOR.valueToTree(each)));
+      after.forEach(each -> unchanged.add(CborMapper.INSTANCE.valueToTree(each)));
       for (int i = 0; i < Math.min(before.size(), after.size()); i++) {
-        if (!unchanged.contains(LeafValues.CBOR.<JsonNode>valueToTree(before.get(i)))) {
+        if (!unchanged.contains(CborMapper.INSTANCE.<JsonNode>valueToTree(before.get(i)))) {
           requireSameForms(before.get(i), after.get(i), path.index(i));
         }
       }

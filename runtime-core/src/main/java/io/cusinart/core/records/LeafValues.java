@@ -1,14 +1,9 @@
 package io.cusinart.core.records;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.ClassUtil;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8TypeModifier;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -30,15 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeafValues {
 
-  static final ObjectMapper CBOR =
-      CBORMapper.builder()
-          .addModules(new JavaTimeModule(), new Jdk8Module())
-          .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-          .build();
-
-  static final TypeFactory TYPES = CBOR.getTypeFactory();
+  static final TypeFactory TYPES =
+      TypeFactory.defaultInstance().withModifier(new Jdk8TypeModifier());
 
   private LeafValues() {}
 
@@ -60,6 +48,16 @@ final class LeafValues {
     if (target.isInstance(node)) {
       return node;
     }
+    if (target == Long.class && node instanceof Integer small) {
+      return small.longValue();
+    }
+    if (isPlainEnum(target)) {
+      for (Object constant : target.getEnumConstants()) {
+        if (nameOf(constant).equals(node)) {
+          return constant;
+        }
+      }
+    }
     try {
       Object value =
           switch (node) {
@@ -68,7 +66,8 @@ final class LeafValues {
             case byte[] bytes when target == BitSet.class -> BitSet.valueOf(bytes);
             case Object _ when target == Pattern.class -> Patterns.read(node);
             default ->
-                CBOR.convertValue(node, type.isPrimitive() ? TYPES.constructType(target) : type);
+                CborMapper.INSTANCE.convertValue(
+                    node, type.isPrimitive() ? TYPES.constructType(target) : type);
           };
       if (value != null && Conversions.isLossless(node, value, type)) {
         return value;
@@ -77,6 +76,11 @@ final class LeafValues {
       throw new RecordMappingException(path, mismatch(node, type), failed);
     }
     throw new RecordMappingException(path, mismatch(node, type));
+  }
+
+  /** Tests if a class is an enum whose constants are stored by their names. */
+  static boolean isPlainEnum(Class<?> type) {
+    return type.isEnum() && !ObjectShape.isCustomized(type);
   }
 
   static String mismatch(@Nullable Object node, JavaType type) {
@@ -92,7 +96,7 @@ final class LeafValues {
 
   /** Returns the tree that a reader gets for a value. */
   static @Nullable Object toTree(@Nullable Object value) throws IOException {
-    return CBOR.readValue(CBOR.writeValueAsBytes(value), Object.class);
+    return CborTrees.parse(CborMapper.INSTANCE.writeValueAsBytes(value));
   }
 
   /**
@@ -107,7 +111,7 @@ final class LeafValues {
     var map = new LinkedHashMap<Object, Boolean>();
     names.forEach(name -> map.put(name, true));
     Map<?, ?> parsed =
-        CBOR.convertValue(
+        CborMapper.INSTANCE.convertValue(
             map, TYPES.constructMapType(LinkedHashMap.class, keyType, TypeFactory.unknownType()));
     return new ArrayList<>(parsed.keySet());
   }
@@ -130,7 +134,7 @@ final class LeafValues {
         && (!TypeNames.isJdk(key.getClass())
             || key instanceof ZonedDateTime
             || key instanceof OffsetDateTime
-            || CBOR.valueToTree(Map.of(key, true)).has(nameOf(name)));
+            || CborMapper.INSTANCE.valueToTree(Map.of(key, true)).has(nameOf(name)));
   }
 
   static Class<?> boxed(Class<?> type) {

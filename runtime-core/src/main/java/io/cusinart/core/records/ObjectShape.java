@@ -153,7 +153,7 @@ record ObjectShape(Constructor<?> constructor, List<Component> components) {
         && !type.isHidden()
         && ClassUtil.findSuperClasses(type, Object.class, false).stream()
             .noneMatch(TypeNames::isJdk)
-        && LeafValues.CBOR
+        && CborMapper.INSTANCE
             .getDeserializationConfig()
             .introspect(LeafValues.TYPES.constructType(type))
             .findProperties()

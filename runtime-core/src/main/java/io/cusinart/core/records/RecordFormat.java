@@ -1,6 +1,5 @@
 package io.cusinart.core.records;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import io.cusinart.core.internal.records.PlainMessage;
@@ -100,8 +99,8 @@ public final class RecordFormat<T> {
 
   private byte[] serialize(@Nullable Object tree) {
     try {
-      return LeafValues.CBOR.writeValueAsBytes(tree);
-    } catch (JsonProcessingException failed) {
+      return CborTrees.serialize(tree);
+    } catch (IOException failed) {
       ValuePath path = root;
       if (failed instanceof JsonMappingException located) {
         for (JsonMappingException.Reference each : located.getPath()) {
@@ -125,7 +124,7 @@ public final class RecordFormat<T> {
   /** Parses CBOR into mutable maps and lists, and scalars. */
   public @Nullable Object parse(byte[] bytes) {
     try {
-      return LeafValues.CBOR.readValue(bytes, Object.class);
+      return CborTrees.parse(bytes);
     } catch (IOException malformed) {
       throw new RecordMappingException(root, "is not valid CBOR", malformed);
     }

@@ -136,8 +136,11 @@ final class TreeReader {
   }
 
   private static @Nullable Object defaultOf(JavaType type) {
+    if (type.hasRawClass(Optional.class)) {
+      return Optional.empty();
+    }
     if (TypeNames.isOptional(type)) {
-      return LeafValues.CBOR.convertValue(null, type.getRawClass());
+      return CborMapper.INSTANCE.convertValue(null, type.getRawClass());
     }
     return type.isPrimitive() ? ClassUtil.defaultValue(type.getRawClass()) : null;
   }

@@ -109,7 +109,7 @@ public record ClusterProfile(Path directory, List<Node> nodes, boolean stopped) 
       return Optional.empty();
     }
     try {
-      Content content = FORMAT.read(file, Content.class);
+      Content content = FORMAT.readPlain(file, Content.class);
       List<Node> nodes = content.nodes();
       if (nodes == null || nodes.isEmpty() || nodes.stream().anyMatch(node -> node == null)) {
         throw new IOException("it lists no nodes");

@@ -111,7 +111,7 @@ public record UpClusters(Path registry) implements ClusterFinder.Ups {
 
   private static Optional<Cluster> read(Path directory) {
     try {
-      return Optional.of(FORMAT.read(directory.resolve(CLUSTER_FILE), Cluster.class));
+      return Optional.of(FORMAT.readPlain(directory.resolve(CLUSTER_FILE), Cluster.class));
     } catch (IOException _) {
       return Optional.empty();
     }

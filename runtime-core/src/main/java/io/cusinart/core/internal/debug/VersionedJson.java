@@ -1,10 +1,18 @@
 package io.cusinart.core.internal.debug;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.records.TreeParser;
+import io.cusinart.core.records.RecordFormat;
+import io.cusinart.core.records.RecordMappingException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * The format of a JSON file with the field {@code version} beside the components of a record. A
@@ -44,6 +52,23 @@ public record VersionedJson(int version) {
               .formatted(file, found, version));
     }
     return parse(json, type);
+  }
+
+  /**
+   * Like {@link #read}, for a record of strings, numbers, booleans, collections and further such
+   * records, without annotations of Jackson. It spares a short process the start of Jackson's
+   * mapper.
+   */
+  public <T> T readPlain(Path file, Class<T> type) throws IOException {
+    try (JsonParser parser = new JsonFactory().createParser(Files.readString(file))) {
+      if (TreeParser.read(parser) instanceof Map<?, ?> tree
+          && Objects.equals(tree.get("version"), version)) {
+        return new RecordFormat<>(type).read(tree, null);
+      }
+    } catch (JsonProcessingException | RecordMappingException _) {
+      // The mapper accepts more, and explains what is wrong.
+    }
+    return read(file, type);
   }
 
   private static <T> T parse(String json, Class<T> type) throws IOException {
