@@ -30,6 +30,7 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.core.settings.TransportSettings;
 import io.cusinart.core.transport.StreamManager;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,9 +211,12 @@ final class RejoinState {
 
   private StreamManager startStreams(int port) {
     try {
+      TransportSettings transport = settings.kernel().transport();
+      Optional<TlsIdentity> identity = dependencies.identity();
       StreamManager started =
-          StreamManager.start(
-              settings.kernel().transport(), settings.bindHost(), port, dependencies.identity());
+          settings.worker()
+              ? StreamManager.start(transport, settings.bindHost(), port, identity)
+              : StreamManager.startForClient(transport, settings.bindHost(), port, identity);
       if (!settings.bind().isEmpty()) {
         started.advertise(settings.host());
       }

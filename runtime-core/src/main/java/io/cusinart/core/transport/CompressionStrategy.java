@@ -7,7 +7,6 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.List;
 import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
 
 /**
  * An algorithm that compresses the bodies of frames. Thread-safe.
@@ -39,13 +38,13 @@ public enum CompressionStrategy {
   LZ4(1) {
     @Override
     int maxCompressedBytes(int bytes) {
-      return LZ4Factory.fastestInstance().fastCompressor().maxCompressedLength(bytes);
+      return Lz4Library.factory().fastCompressor().maxCompressedLength(bytes);
     }
 
     @Override
     int compress(ByteBuffer body, ByteBuffer target) {
       int before = target.position();
-      LZ4Factory.fastestInstance().fastCompressor().compress(body, target);
+      Lz4Library.factory().fastCompressor().compress(body, target);
       return target.position() - before;
     }
 
@@ -53,7 +52,7 @@ public enum CompressionStrategy {
     int decompress(ByteBuffer body, ByteBuffer target) {
       try {
         int before = target.position();
-        LZ4Factory.fastestInstance().safeDecompressor().decompress(body, target);
+        Lz4Library.factory().safeDecompressor().decompress(body, target);
         return target.position() - before;
       } catch (LZ4Exception broken) {
         throw new ProtocolFailure("a frame that is not lz4: " + broken.getMessage());

@@ -66,14 +66,21 @@ public final class StreamManager implements AutoCloseable {
   private volatile Optional<String> advertisedHost = Optional.empty();
 
   private StreamManager(
-      TransportSettings settings, Optional<String> host, int port, Optional<TlsIdentity> identity) {
+      TransportSettings settings,
+      Optional<String> host,
+      int port,
+      Optional<TlsIdentity> identity,
+      boolean ofWorker) {
     this.settings = settings;
+    if (ofWorker) {
+      Lz4Library.preferNative();
+    }
     // If this node is configured to send zstd, the library is loaded now, so that a missing one is
     // logged at startup and not at the first large result.
     boolean readsZstd =
         settings.channel().compression().equals("zstd")
             ? ZstdLibrary.isLoaded()
-            : ZstdLibrary.canBeLoaded();
+            : (ofWorker || ZstdLibrary.hasNativeAccess()) && ZstdLibrary.canBeLoaded();
     this.pipelines =
         new Pipelines(
             new ChannelBootstraps(identity.orElse(null)),
@@ -114,7 +121,13 @@ public final class StreamManager implements AutoCloseable {
    */
   public static StreamManager start(
       TransportSettings settings, String host, int port, Optional<TlsIdentity> identity) {
-    return new StreamManager(settings, Optional.of(host), port, identity);
+    return new StreamManager(settings, Optional.of(host), port, identity, true);
+  }
+
+  /** Starts the manager of a client, which avoids native libraries if the JVM warns of them. */
+  public static StreamManager startForClient(
+      TransportSettings settings, String host, int port, Optional<TlsIdentity> identity) {
+    return new StreamManager(settings, Optional.of(host), port, identity, false);
   }
 
   /** Starts a manager that listens at a free port, without TLS. */
@@ -130,7 +143,7 @@ public final class StreamManager implements AutoCloseable {
   /** Creates a manager that opens streams but does not listen, for command-line tools. */
   public static StreamManager clientOnly(
       TransportSettings settings, Optional<TlsIdentity> identity) {
-    return new StreamManager(settings, Optional.empty(), 0, identity);
+    return new StreamManager(settings, Optional.empty(), 0, identity, false);
   }
 
   /**

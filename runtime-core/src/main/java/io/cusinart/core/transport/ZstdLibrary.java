@@ -57,6 +57,11 @@ final class ZstdLibrary {
     return System.getProperty(INSTALLED_PROPERTY) != null || canExecuteIn(directory());
   }
 
+  /** Tests if the JVM would load the library without printing a warning. */
+  static boolean hasNativeAccess() {
+    return Zstd.class.getModule().isNativeAccessEnabled();
+  }
+
   private static Path directory() {
     return Path.of(
         System.getProperty(DIRECTORY_PROPERTY, System.getProperty("java.io.tmpdir", "/tmp")));
