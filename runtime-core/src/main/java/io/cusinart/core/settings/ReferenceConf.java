@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.net.URL;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads the files {@code reference.conf} that have settings under one root. Reading those of all
@@ -19,12 +20,33 @@ import java.util.List;
  */
 public final class ReferenceConf {
 
+  /** The defaults of the runtime, which each start needs several times. */
+  private static final class Defaults {
+
+    static final Optional<Config> PARSED = tryToParse();
+
+    private static Optional<Config> tryToParse() {
+      try {
+        return Optional.of(parse(NodeSettings.ROOT));
+      } catch (ConfigException | UncheckedIOException | RuntimeFailure _) {
+        // Each caller parses the files again, and so gets the exception itself instead of an Error.
+        return Optional.empty();
+      }
+    }
+  }
+
   private ReferenceConf() {}
 
   /**
    * Returns the settings without resolving them, since resolving would add the system properties.
    */
   public static Config read(String root) {
+    return root.equals(NodeSettings.ROOT) && Defaults.PARSED.isPresent()
+        ? Defaults.PARSED.get()
+        : parse(root);
+  }
+
+  private static Config parse(String root) {
     try {
       Config all = ConfigFactory.empty();
       ClassLoader loader = ReferenceConf.class.getClassLoader();
