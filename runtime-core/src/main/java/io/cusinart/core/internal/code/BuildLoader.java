@@ -55,14 +55,15 @@ public final class BuildLoader {
 
   private volatile Runnable unloadListener = () -> {};
 
-  /** Creates a loader without builds. */
-  public BuildLoader(Worker worker, CodeSettings settings) {
+  /** Creates a loader without builds, for a worker with this class path. */
+  public BuildLoader(Worker worker, CodeSettings settings, ClassPath classPath) {
     this.worker = worker;
     this.store =
         new CodeStore(
             worker.directory(),
             settings.maxStoreBytes(),
-            ServiceReserve.from(worker.kernel().config(), worker.directory().map(Path::getParent)));
+            ServiceReserve.from(worker.kernel().config(), worker.directory().map(Path::getParent)),
+            new OwnJars(classPath.entries()));
   }
 
   /** Tests if the worker's own class path has a file of this name. */

@@ -39,34 +39,62 @@ record BuildNegotiation(
       "restart the workers with this build, or turn on " + CodeSettings.SHIPPING + " there";
 
   BuildChoice run(LocalBuild own) {
-    boolean shipping = worker.settings().shipping();
-    CodeMessage.Digest digest;
+    return worker.settings().shipping() ? shipIfNeeded(own) : compare(own);
+  }
+
+  private BuildChoice compare(LocalBuild own) {
+    BuildDigest theirs;
     try {
-      digest = call(new CodeMessage.GetDigest(stamp), CodeMessage.Digest.class);
+      theirs = askDigest();
     } catch (RuntimeFailure.Invalid unreadable) {
-      String obstacle = String.valueOf(unreadable.getMessage());
-      if (shipping) {
-        throw new TaskRefusedException(recordNotShipped(obstacle));
-      }
-      tellNotShipped(obstacle, "", "");
+      tellNotShipped(String.valueOf(unreadable.getMessage()), "", "");
       return BuildChoice.OWN;
     }
-    var theirs = new BuildDigest(digest.sums());
-    if (!shipping) {
-      digestOf(own)
-          .flatMap(theirs::findDifferentPackage)
-          .ifPresent(key -> tellNotShipped(SHIPPING_OFF, key, own.describe(key)));
-      return BuildChoice.OWN;
-    }
-    // Looking for one file first usually saves reading the worker's whole class path.
-    boolean mayHaveBuild = digest.sample().isEmpty() || worker.loader().hasOwnFile(digest.sample());
-    if (mayHaveBuild && theirs.isContainedIn(digestOf(own).orElse(BuildDigest.EMPTY))) {
+    digestOf(own)
+        .flatMap(theirs::findDifferentPackage)
+        .ifPresent(key -> tellNotShipped(SHIPPING_OFF, key, own.describe(key)));
+    return BuildChoice.OWN;
+  }
+
+  private BuildChoice shipIfNeeded(LocalBuild own) {
+    if (refuseIfUnreadable(() -> hasBuild(own))) {
       return BuildChoice.OWN;
     }
     try {
       return new BuildChoice(fetch(), "it is not in the jars and class folders of the program");
     } catch (RuntimeFailure.Invalid obstacle) {
-      return withoutShipping(String.valueOf(obstacle.getMessage()), theirs, digestOf(own));
+      return withoutShipping(
+          String.valueOf(obstacle.getMessage()),
+          refuseIfUnreadable(this::askDigest),
+          digestOf(own));
+    }
+  }
+
+  /** Looking for a few files first usually spares both sides reading their whole class paths. */
+  private boolean hasBuild(LocalBuild own) {
+    CodeMessage reply = call(new CodeMessage.GetDigest(stamp, true), CodeMessage.class);
+    if (reply instanceof CodeMessage.Samples(List<String> classes)) {
+      return classes.stream().allMatch(worker.loader()::hasOwnFile) && contains(own, askDigest());
+    }
+    // A client of an earlier release sends its digest at once.
+    var digest = (CodeMessage.Digest) reply;
+    return (digest.sample().isEmpty() || worker.loader().hasOwnFile(digest.sample()))
+        && contains(own, new BuildDigest(digest.sums()));
+  }
+
+  private static boolean contains(LocalBuild own, BuildDigest theirs) {
+    return theirs.isContainedIn(digestOf(own).orElse(BuildDigest.EMPTY));
+  }
+
+  private BuildDigest askDigest() {
+    return new BuildDigest(call(new CodeMessage.GetDigest(stamp), CodeMessage.Digest.class).sums());
+  }
+
+  private <T> T refuseIfUnreadable(Supplier<T> question) {
+    try {
+      return question.get();
+    } catch (RuntimeFailure.Invalid unreadable) {
+      throw new TaskRefusedException(recordNotShipped(String.valueOf(unreadable.getMessage())));
     }
   }
 

@@ -2,11 +2,11 @@ package io.cusinart.core.internal.code;
 
 import io.cusinart.core.serialization.Payload;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,6 +27,7 @@ import java.util.zip.ZipInputStream;
  * The result of reading a class path. Immutable.
  *
  * @param sample the name of one file of the digest, or an empty one
+ * @param classes the name of one class file of the digest from each entry that has one
  * @param sources the entry in which each key of the digest was found first
  * @param entries the entries to ship, which are all but those of the runtime; folders with their
  *     packed contents
@@ -35,6 +36,7 @@ import java.util.zip.ZipInputStream;
 record BuildScan(
     BuildDigest digest,
     String sample,
+    List<String> classes,
     Map<String, Path> sources,
     Map<Path, Optional<Payload>> entries,
     List<Path> secrets) {
@@ -50,13 +52,42 @@ record BuildScan(
 
   /** Reads jars and folders, and those that the manifests of the jars name. Blocks. */
   static BuildScan read(List<Path> classPath, Options options) throws IOException {
-    var reader = new EntryReader(options);
+    return read(classPath, new EntryReader(options, true));
+  }
+
+  /**
+   * Like {@link #read}, but reads each jar only up to its first class, so that the digest and its
+   * sources are incomplete. That is enough to ship the build.
+   */
+  static BuildScan outline(List<Path> classPath, Options options) throws IOException {
+    return read(classPath, new EntryReader(options, false));
+  }
+
+  /** Reads the entries of an outline completely, and its folders from their packed copies. */
+  BuildScan complete(Options options) throws IOException {
+    var reader = new EntryReader(options, true);
+    for (Map.Entry<Path, Optional<Payload>> each : entries.entrySet()) {
+      Path entry = each.getKey();
+      Optional<NestedEntry> nested = NestedEntry.at(entry);
+      if (each.getValue().isPresent()) {
+        var _ =
+            reader.readJarStream(entry, new ByteArrayInputStream(each.getValue().get().bytes()));
+      } else if (nested.isPresent()) {
+        reader.readNested(entry, nested.get());
+      } else {
+        reader.readJar(entry);
+      }
+    }
+    return new BuildScan(reader.digest.build(), sample, classes, reader.sources, entries, secrets);
+  }
+
+  private static BuildScan read(List<Path> classPath, EntryReader reader) throws IOException {
     Set<Path> executable =
         classPath.stream()
             .flatMap(entry -> NestedEntry.at(entry).stream())
             .map(NestedEntry::archive)
             .collect(Collectors.toSet());
-    long maxBytes = options.maxFolderBytes();
+    long maxBytes = reader.options.maxFolderBytes();
     for (Path entry : ClassPath.withManifestEntries(classPath)) {
       Optional<NestedEntry> nested = NestedEntry.at(entry);
       if (Files.isDirectory(entry)) {
@@ -72,6 +103,7 @@ record BuildScan(
     return new BuildScan(
         reader.digest.build(),
         reader.digest.sample(),
+        List.copyOf(reader.classes.values()),
         reader.sources,
         reader.entries,
         List.copyOf(reader.secrets));
@@ -79,13 +111,28 @@ record BuildScan(
 
   private static final class EntryReader {
     private final Options options;
+    private final boolean wholeJars;
+    private final Map<Path, String> classes = new LinkedHashMap<>();
     private final BuildDigest.Builder digest = new BuildDigest.Builder();
     private final Map<String, Path> sources = new HashMap<>();
     private final Map<Path, Optional<Payload>> entries = new LinkedHashMap<>();
     private final Set<Path> secrets = new TreeSet<>();
 
-    EntryReader(Options options) {
+    EntryReader(Options options, boolean wholeJars) {
       this.options = options;
+      this.wholeJars = wholeJars;
+    }
+
+    private Optional<String> add(Path entry, String name, long crc) {
+      Optional<String> key = digest.add(name, crc);
+      if (key.isPresent() && name.endsWith(".class")) {
+        classes.putIfAbsent(entry, name);
+      }
+      return key;
+    }
+
+    private boolean needsMoreOf(Path jar) {
+      return wholeJars || !classes.containsKey(jar);
     }
 
     void addFolder(Path folder, SortedMap<String, byte[]> files) throws IOException {
@@ -107,7 +154,7 @@ record BuildScan(
         Optional<String> key =
             name.equals(BuildDigest.APPLICATION_CONF)
                 ? digest.addSettings(bytes)
-                : digest.add(name, crcOf(bytes) ^ (unknown ? 1 : 0));
+                : add(folder, name, crcOf(bytes) ^ (unknown ? 1 : 0));
         key.ifPresent(keys::add);
       });
       boolean ofRuntime = contents.isEmpty() || Files.isDirectory(folder.resolve("io/cusinart"));
@@ -131,14 +178,15 @@ record BuildScan(
       boolean ofRuntime;
       try (var jar = new ZipFile(file.toFile())) {
         ofRuntime = jar.size() == 0;
-        for (ZipEntry entry : Collections.list(jar.entries())) {
+        for (var all = jar.entries(); all.hasMoreElements() && needsMoreOf(file); ) {
+          ZipEntry entry = all.nextElement();
           String name = entry.getName();
           if (name.equals(BuildDigest.APPLICATION_CONF)) {
             try (InputStream in = jar.getInputStream(entry)) {
               digest.addSettings(in.readAllBytes()).ifPresent(keys::add);
             }
           } else if (!entry.isDirectory()) {
-            digest.add(name, entry.getCrc()).ifPresent(keys::add);
+            add(file, name, entry.getCrc()).ifPresent(keys::add);
             ofRuntime |= keys.isEmpty() && BuildClassLoader.isApi(name.replace('/', '.'));
           }
         }
@@ -161,14 +209,16 @@ record BuildScan(
       var keys = new HashSet<String>();
       boolean ofRuntime = false;
       try (var jar = new ZipInputStream(new BufferedInputStream(bytes))) {
-        for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
+        for (ZipEntry entry = jar.getNextEntry();
+            entry != null && needsMoreOf(path);
+            entry = jar.getNextEntry()) {
           String name = entry.getName();
           if (name.equals(BuildDigest.APPLICATION_CONF)) {
             digest.addSettings(jar.readAllBytes()).ifPresent(keys::add);
           } else if (!entry.isDirectory()) {
             // The checksum may follow the contents.
             jar.closeEntry();
-            digest.add(name, entry.getCrc()).ifPresent(keys::add);
+            add(path, name, entry.getCrc()).ifPresent(keys::add);
             ofRuntime |= BuildClassLoader.isApi(name.replace('/', '.'));
           }
         }

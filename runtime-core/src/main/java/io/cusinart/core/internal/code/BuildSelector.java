@@ -88,7 +88,7 @@ public final class BuildSelector {
     if (request instanceof CodeMessage.Read read) {
       return relay.answer(read);
     }
-    if (request instanceof CodeMessage.GetDigest(long stamp)) {
+    if (request instanceof CodeMessage.GetDigest(long stamp, _)) {
       return CompletableFuture.supplyAsync(
           () -> PeerBuilds.answer(own, stamp), parts.kernel().scheduler()::execute);
     }

@@ -60,7 +60,9 @@ public final class BuildServer {
 
   private CodeMessage answer(PeerId from, CodeMessage request) {
     return switch (request) {
-      case CodeMessage.GetDigest(long stamp) ->
+      case CodeMessage.GetDigest asked when asked.samplesSuffice() ->
+          new CodeMessage.Samples(buildOf(asked.build()).sampleClasses());
+      case CodeMessage.GetDigest(long stamp, _) ->
           new CodeMessage.Digest(buildOf(stamp).digest().sums(), buildOf(stamp).sample());
       case CodeMessage.ListFiles(long stamp) ->
           new CodeMessage.FileList(buildOf(stamp).files(), relayFor(from));

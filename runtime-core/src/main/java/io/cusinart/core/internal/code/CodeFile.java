@@ -47,8 +47,13 @@ public record CodeFile(String name, String hash, long size) {
   }
 
   static String hashOf(InputStream content) throws IOException {
+    return copyAndHash(content, OutputStream.nullOutputStream());
+  }
+
+  /** Writes a content to a stream, and returns its hash. */
+  static String copyAndHash(InputStream content, OutputStream target) throws IOException {
     MessageDigest digest = newDigest();
-    content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    content.transferTo(new DigestOutputStream(target, digest));
     return HexFormat.of().formatHex(digest.digest());
   }
 

@@ -21,8 +21,18 @@ sealed interface CodeMessage {
   /**
    * Asks a client for the {@link Digest} of its build. A worker that is asked replies with the
    * digest of its own classes, or with {@link Done} if {@code build} is their stamp.
+   *
+   * @param samplesSuffice true if a client may reply with {@link Samples} instead
    */
-  record GetDigest(long build) implements CodeMessage {}
+  record GetDigest(long build, boolean samplesSuffice) implements CodeMessage {
+
+    GetDigest(long build) {
+      this(build, false);
+    }
+  }
+
+  /** The names of some class files of a build. A worker that lacks one needs no digest. */
+  record Samples(List<String> classes) implements CodeMessage {}
 
   /** The checksums of a build, and the name of one of its files, or an empty one. */
   record Digest(Map<String, Long> sums, String sample) implements CodeMessage {}

@@ -46,16 +46,18 @@ final class CodeStore {
   private final Optional<Path> configured;
   private final long maxBytes;
   private final ServiceReserve reserve;
+  private final OwnJars ownJars;
 
   // Guarded by this object.
   private @Nullable Path directory;
   private @Nullable HashedFiles stored;
 
   /** Creates a store in a directory, or else in a temporary one. Creates no file yet. */
-  CodeStore(Optional<Path> directory, long maxBytes, ServiceReserve reserve) {
+  CodeStore(Optional<Path> directory, long maxBytes, ServiceReserve reserve, OwnJars ownJars) {
     this.configured = directory;
     this.maxBytes = maxBytes;
     this.reserve = reserve;
+    this.ownJars = ownJars;
   }
 
   /**
@@ -148,6 +150,10 @@ final class CodeStore {
   private void fetch(HashedFiles store, CodeFile file, Source source) throws IOException {
     long offset = 0;
     try {
+      requireSpace(file, file.size());
+      if (ownJars.copyTo(store, file)) {
+        return;
+      }
       do {
         // Other transfers use the disk at the same time.
         requireSpace(file, file.size() - offset);

@@ -4,6 +4,8 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.TemporaryDirectory;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -127,6 +129,24 @@ public class HashedFiles {
       verified.add(file.hash());
     }
     return end;
+  }
+
+  /** Stores a whole file if this content has its hash. Returns true if so. */
+  final boolean copy(CodeFile file, InputStream content) throws IOException {
+    Path part = directory.resolve(Thread.currentThread().threadId() + PART);
+    try {
+      try (OutputStream out = Files.newOutputStream(part)) {
+        if (!CodeFile.copyAndHash(content, out).equals(file.hash())) {
+          return false;
+        }
+      }
+      Files.move(part, pathOf(file), StandardCopyOption.ATOMIC_MOVE);
+      verified.add(file.hash());
+      recordUse(file);
+      return true;
+    } finally {
+      Files.deleteIfExists(part);
+    }
   }
 
   /** Returns the failure for a content that does not have its hash. */

@@ -28,6 +28,7 @@ final class LocalBuild {
   private final long maxFolderBytes;
   private final boolean mayBeShipped;
   private final Map<String, Path> entriesByHash = new HashMap<>();
+  private @Nullable BuildScan outline;
   private @Nullable BuildScan scan;
   private Set<Path> recompiled = Set.of();
   private @Nullable List<CodeFile> files;
@@ -61,6 +62,11 @@ final class LocalBuild {
     return scan().sample();
   }
 
+  /** Returns the names of some class files, which takes much less time than the digest. */
+  List<String> sampleClasses() {
+    return outline().classes();
+  }
+
   /** Names the build of a package by its jar or folder and its checksum. */
   String describe(String key) {
     BuildScan known = scan();
@@ -79,21 +85,38 @@ final class LocalBuild {
     }
   }
 
+  private BuildScan.Options options() {
+    return new BuildScan.Options(maxFolderBytes, mayBeShipped, recompiled);
+  }
+
+  private synchronized BuildScan outline() {
+    if (outline == null) {
+      if (classPath.hasChanged() || !classPath.findRecompiledFolders().isEmpty()) {
+        throw changed();
+      }
+      try {
+        outline = BuildScan.outline(classPath.entries(), options());
+      } catch (IOException failed) {
+        throw unreadable(failed);
+      }
+    }
+    return outline;
+  }
+
   private synchronized BuildScan scan() {
     if (scan == null) {
       // A client serves the entries that it can read; UnshippedClasses covers its other classes.
       if (!mayBeShipped && !classPath.problem().isEmpty()) {
         throw new RuntimeFailure.Invalid(classPath.problem());
       }
-      if (classPath.hasChanged()
-          || (mayBeShipped && !classPath.findRecompiledFolders().isEmpty())) {
+      if (classPath.hasChanged()) {
         throw changed();
       }
       try {
         scan =
-            BuildScan.read(
-                classPath.entries(),
-                new BuildScan.Options(maxFolderBytes, mayBeShipped, recompiled));
+            mayBeShipped
+                ? outline().complete(options())
+                : BuildScan.read(classPath.entries(), options());
       } catch (IOException failed) {
         throw unreadable(failed);
       }
@@ -114,7 +137,7 @@ final class LocalBuild {
   synchronized List<CodeFile> files() {
     if (files == null) {
       var hashed = new ArrayList<CodeFile>();
-      scan()
+      outline()
           .entries()
           .forEach((entry, packed) -> {
             CodeFile file = hash(entry, packed);
@@ -126,10 +149,10 @@ final class LocalBuild {
         throw changed();
       }
       files = List.copyOf(hashed);
-      if (!scan().secrets().isEmpty()) {
+      if (!outline().secrets().isEmpty()) {
         LOG.warn(
             "Private keys on the class path are not shipped, so tasks cannot read them, nor invitations, authorities and profiles: {}",
-            scan().secrets());
+            outline().secrets());
       }
     }
     return files;
@@ -155,7 +178,7 @@ final class LocalBuild {
   /** Returns the next chunk of one of the {@link #files}, which is empty at its end. */
   byte[] readChunk(String hash, long offset) {
     Path entry = entryOf(hash);
-    Optional<Payload> packed = scan().entries().getOrDefault(entry, Optional.empty());
+    Optional<Payload> packed = outline().entries().getOrDefault(entry, Optional.empty());
     if (packed.isPresent()) {
       byte[] jar = packed.get().bytes();
       int start = Math.clamp(offset, 0, jar.length);

@@ -26,7 +26,7 @@ public record PackedBuild(List<Path> jars, List<Path> secrets) {
    */
   public static PackedBuild of(List<Path> classPath, long maxFolderBytes, Path target)
       throws IOException {
-    var scan = BuildScan.read(classPath, new BuildScan.Options(maxFolderBytes, true, Set.of()));
+    var scan = BuildScan.outline(classPath, new BuildScan.Options(maxFolderBytes, true, Set.of()));
     var jars = new ArrayList<Path>();
     for (Map.Entry<Path, Optional<Payload>> entry : scan.entries().entrySet()) {
       Optional<Payload> packed = entry.getValue();

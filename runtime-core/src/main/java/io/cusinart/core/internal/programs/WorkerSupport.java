@@ -74,7 +74,7 @@ public final class WorkerSupport implements TaskScopes {
     CodeSettings settings = CodeSettings.from(kernel.config());
     this.worker = worker;
     this.failures = kernel.service(FailureReporter.class);
-    this.builds = new BuildLoader(worker, settings);
+    this.builds = new BuildLoader(worker, settings, classPath);
     this.selector =
         new BuildSelector(
             new BuildSelector.Parts(

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,8 +25,9 @@ final class CodeStoreTest {
   private final Map<String, byte[]> contents = new HashMap<>();
   private final List<String> fetched = new ArrayList<>();
 
-  private static CodeStore open(Path directory, long maxBytes) {
-    return new CodeStore(Optional.of(directory), maxBytes, ServiceReserve.DEFAULT);
+  private static CodeStore open(Path directory, long maxBytes, Path... ownJars) {
+    return new CodeStore(
+        Optional.of(directory), maxBytes, ServiceReserve.DEFAULT, new OwnJars(List.of(ownJars)));
   }
 
   private CodeFile file(String name, int size) {
@@ -111,7 +113,7 @@ final class CodeStoreTest {
   void theReserveOfServicesIsNotUsedAndUnusedFilesGiveWayToIt(@TempDir Path directory) {
     Path unused = open(directory, 1_000).acquire(List.of(file("a", 100)), this::read).getFirst();
     var nearlyAll = new ServiceReserve(ServiceReserve.spaceAt(directory).total() - 1);
-    var store = new CodeStore(Optional.of(directory), 1_000, nearlyAll);
+    var store = new CodeStore(Optional.of(directory), 1_000, nearlyAll, new OwnJars(List.of()));
 
     assertThatThrownBy(() -> store.acquire(List.of(file("b", 100)), this::read))
         .hasMessageContaining("for services");
@@ -151,6 +153,29 @@ final class CodeStoreTest {
 
     assertThat(paths.getFirst()).hasBinaryContent(contents.get("a"));
     assertThat(directory.toFile().list()).hasSize(1);
+  }
+
+  private CodeFile jar(Path path, String entry) throws IOException {
+    byte[] bytes = ClassFolder.pack(new TreeMap<>(Map.of(entry, new byte[0])));
+    contents.put(entry, bytes);
+    return new CodeFile(entry, CodeFile.hashOf(Files.write(path, bytes)), bytes.length);
+  }
+
+  @Test
+  void aJarOfTheWorkerIsCopiedOnlyIfItHasTheSameContent(@TempDir Path lib, @TempDir Path directory)
+      throws IOException {
+    CodeFile same = jar(lib.resolve("renamed.jar"), "a");
+    CodeFile replaced = jar(lib.resolve("b"), "b");
+    assertThat(jar(lib.resolve("b"), "c").size()).isEqualTo(replaced.size());
+
+    List<Path> paths =
+        open(directory, 1_000, lib.resolve("b"), lib.resolve("renamed.jar"), lib)
+            .acquire(List.of(same, replaced), this::read);
+
+    assertThat(fetched).containsExactly("b");
+    assertThat(paths.getFirst()).hasBinaryContent(contents.get("a"));
+    assertThat(paths.getLast()).hasBinaryContent(contents.get("b"));
+    assertThat(directory.toFile().list()).hasSize(2);
   }
 
   @Test

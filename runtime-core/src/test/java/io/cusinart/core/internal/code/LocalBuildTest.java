@@ -58,6 +58,22 @@ final class LocalBuildTest {
   }
 
   @Test
+  void aLaterDigestDescribesWholeJarsAndTheFoldersThatWereShipped(@TempDir Path directory)
+      throws IOException {
+    Path classes = folder(directory, "app/A.class=1", "app/B.class=2", "application.conf=a:1");
+    Path library = jar(directory, "a.txt=3", "lib/C.class=4", "more/D.class=5");
+    BuildDigest whole =
+        BuildScan.read(List.of(classes, library), new BuildScan.Options(1_000, false, Set.of()))
+            .digest();
+    LocalBuild build = buildOf(classes, library);
+
+    assertThat(build.sampleClasses()).containsExactly("app/A.class", "lib/C.class");
+    Files.writeString(classes.resolve("app/B.class"), "compiled again");
+
+    assertThat(build.digest()).isEqualTo(whole);
+  }
+
+  @Test
   void changedClassesAndResourcesAreNoticed(@TempDir Path directory) throws IOException {
     BuildDigest worker = buildOf(folder(directory, "app/A.class=1", "app/a.txt=1")).digest();
     BuildDigest otherClass = buildOf(folder(directory, "app/A.class=2", "app/a.txt=1")).digest();
