@@ -47,7 +47,9 @@ final class ProgramServices {
       boolean tls) {
     Config config = options.config().orElseGet(() -> ReferenceConf.load("cusinart"));
     this.loader = loader;
-    this.codec = UserObjectCodec.create(settings.kernel().serialization(), loader);
+    this.codec =
+        UserObjectCodec.create(settings.kernel().serialization(), loader)
+            .withApplicationClasses(config);
     this.submitters = new Submitters(codec, propagators, ListedExceptions.from(config));
     this.classPath = ClassPath.of(ProgramClassLoader.of(loader), settings.host());
     this.shipping = settings.worker() && CodeSettings.from(config).shipping();
