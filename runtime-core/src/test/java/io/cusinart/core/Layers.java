@@ -28,7 +28,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("shared", "jobs", "internal.plugins", "internal.results"),
           Set.of("submission", "execution"),
           Set.of("protocol", "task", "scheduling"),
-          Set.of("internal.faults"),
+          Set.of("internal.faults", "internal.resumption"),
           Set.of("balancing", "internal.leases", "internal.placement"),
           Set.of("events", "peers", "probes"),
           Set.of("health"),

@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -25,6 +26,8 @@ public final class Relay implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition resumed = lock.newCondition();
   private boolean frozen;
+  private volatile boolean dropping;
+  private final AtomicLong dropped = new AtomicLong();
   private volatile Listener listener;
 
   private record Listener(ServerSocket socket, Thread acceptor) {}
@@ -50,6 +53,17 @@ public final class Relay implements AutoCloseable {
   public void cut() {
     sockets.forEach(Relay::reset);
     sockets.clear();
+    dropping = false;
+  }
+
+  /** Discards all bytes until the next {@link #cut}. */
+  public void drop() {
+    dropping = true;
+  }
+
+  /** Returns the number of discarded bytes. */
+  public long droppedBytes() {
+    return dropped.get();
   }
 
   /**
@@ -129,7 +143,11 @@ public final class Relay implements AutoCloseable {
     try {
       for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
         awaitResumption();
-        to.getOutputStream().write(buffer, 0, count);
+        if (dropping) {
+          dropped.addAndGet(count);
+        } else {
+          to.getOutputStream().write(buffer, 0, count);
+        }
       }
       awaitResumption();
       to.shutdownOutput();

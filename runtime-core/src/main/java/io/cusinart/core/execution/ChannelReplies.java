@@ -1,11 +1,11 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.protocol.OversizedReply;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.transport.CommunicationChannel;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -14,7 +14,7 @@ import java.util.Locale;
  * above the limit of the submitter is replaced by an error, because sending it would close the
  * channel for all tasks.
  */
-record ChannelReplies(CommunicationChannel<Reply, Request> channel, ReplySender fallback)
+record ChannelReplies(ChannelLink<Reply, Request> link, ReplySender fallback)
     implements ReplySender {
 
   /**
@@ -26,7 +26,7 @@ record ChannelReplies(CommunicationChannel<Reply, Request> channel, ReplySender 
   @Override
   public void tell(Reply reply) {
     Reply limited = limitSize(reply);
-    if (!channel.send(limited)) {
+    if (!link.session().send(limited)) {
       fallback.tell(limited);
     }
   }
@@ -36,12 +36,12 @@ record ChannelReplies(CommunicationChannel<Reply, Request> channel, ReplySender 
    * is full.
    */
   boolean offer(Reply reply) {
-    return channel.send(limitSize(reply));
+    return link.session().send(limitSize(reply));
   }
 
   private Reply limitSize(Reply reply) {
     int bytes = ReplyCodec.INSTANCE.weigh(reply);
-    return bytes <= channel.mostSent() ? reply : OversizedReply.without(reply, tooLarge(bytes));
+    return bytes <= link.mostSent() ? reply : OversizedReply.without(reply, tooLarge(bytes));
   }
 
   @Override
@@ -52,7 +52,7 @@ record ChannelReplies(CommunicationChannel<Reply, Request> channel, ReplySender 
 
   /** Waits briefly until the replies that the channel has accepted have left this process. */
   void awaitSent() {
-    channel.awaitSent(MAX_FLUSH_TIME);
+    link.channel().awaitSent(MAX_FLUSH_TIME);
   }
 
   private String tooLarge(int bytes) {
@@ -61,6 +61,6 @@ record ChannelReplies(CommunicationChannel<Reply, Request> channel, ReplySender 
         "the result is %d bytes, and its submitter reads at most %d; raise"
             + " cusinart.serialization.max-bytes there",
         bytes,
-        channel.mostSent());
+        link.mostSent());
   }
 }

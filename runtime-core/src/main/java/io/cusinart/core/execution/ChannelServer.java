@@ -1,5 +1,11 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.api.NodeInfo;
+import io.cusinart.core.internal.resumption.ChannelLink;
+import io.cusinart.core.internal.resumption.ChannelSession;
+import io.cusinart.core.internal.resumption.KeptBytes;
+import io.cusinart.core.internal.resumption.SessionId;
+import io.cusinart.core.internal.resumption.SessionRegistry;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
@@ -31,6 +37,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +87,8 @@ public final class ChannelServer implements StreamHandler {
   private final Set<ChannelRequests> openChannels = ConcurrentHashMap.newKeySet();
   private final DeferredReplies deferredReplies;
   private final ThinSubmitters thinSubmitters;
+  private final SessionRegistry<Reply, Request> sessions;
+  private final LongPredicate hasLease;
   private final AtomicReference<StreamManager.Registration> registration =
       new AtomicReference<>(() -> {});
 
@@ -86,6 +96,7 @@ public final class ChannelServer implements StreamHandler {
   private volatile @Nullable Function<String, Grant> directGrants;
 
   private volatile BooleanSupplier ready = () -> true;
+  private volatile Set<Long> knownNodes = Set.of();
 
   private ChannelServer(
       StreamManager streams, long incarnation, long maxMessageBytes, LongPredicate hasLease) {
@@ -94,6 +105,11 @@ public final class ChannelServer implements StreamHandler {
     this.maxMessageBytes = maxMessageBytes;
     this.deferredReplies = new DeferredReplies(maxMessageBytes);
     this.thinSubmitters = new ThinSubmitters(maxMessageBytes, hasLease);
+    this.hasLease = hasLease;
+    var limit = KeptBytes.forMessagesOf(maxMessageBytes);
+    this.sessions =
+        new SessionRegistry<>(() ->
+            ChannelSession.resumable(ReplyCodec.INSTANCE::weigh, limit, UnaryOperator.identity()));
   }
 
   /**
@@ -161,6 +177,16 @@ public final class ChannelServer implements StreamHandler {
     return new ActorReplies(submitter, Optional.of(deferredReplies));
   }
 
+  /** Tests if all replies to thin clients have been sent, and the kept ones acknowledged. */
+  boolean hasDeliveredReplies() {
+    return thinSubmitters.isIdle() && sessions.areAcknowledged(hasLease);
+  }
+
+  /** Sets the nodes for which replies are kept while they have no channel. */
+  void setNodes(List<NodeInfo> nodes) {
+    knownNodes = nodes.stream().map(NodeInfo::incarnation).collect(Collectors.toSet());
+  }
+
   /** Tests if no reply waits for a channel. */
   boolean isIdle() {
     return deferredReplies.isEmpty() && thinSubmitters.isIdle();
@@ -174,6 +200,7 @@ public final class ChannelServer implements StreamHandler {
     openChannels.forEach(ChannelRequests::sendDeferred);
     deferredReplies.sendExpired(nowNanos);
     thinSubmitters.sweep();
+    sessions.sweep(hasLease.or(knownNodes::contains));
   }
 
   /** Closes all channels and revokes all tokens. */
@@ -211,9 +238,17 @@ public final class ChannelServer implements StreamHandler {
 
   /** Returns the greeting of a submitter without a token, whose replies go to this actor path. */
   public static byte[] directGreeting(long incarnation, long maxReplyBytes, String repliesPath) {
+    return directGreeting(incarnation, maxReplyBytes, Optional.empty(), repliesPath);
+  }
+
+  /** Returns such a greeting that may also begin or continue a session. */
+  public static byte[] directGreeting(
+      long incarnation, long maxReplyBytes, Optional<SessionId> session, String repliesPath) {
+    byte[] id = session.map(SessionId::toBytes).orElse(new byte[0]);
     byte[] path = repliesPath.getBytes(StandardCharsets.UTF_8);
-    return ByteBuffer.allocate(GREETING_BYTES + path.length)
+    return ByteBuffer.allocate(GREETING_BYTES + id.length + path.length)
         .put(greeting(NO_TOKEN, incarnation, maxReplyBytes))
+        .put(id)
         .put(path)
         .array();
   }
@@ -241,6 +276,7 @@ public final class ChannelServer implements StreamHandler {
     if (maxSentBytes < 1) {
       throw new StreamRejectedException("the reply limit of a channel must be positive");
     }
+    Optional<SessionId> id = SessionId.read(opening);
     Grant grant =
         direct ? directGrant(opening.toString(StandardCharsets.UTF_8)) : grants.get(token);
     if (grant == null) {
@@ -254,13 +290,26 @@ public final class ChannelServer implements StreamHandler {
       openChannels.remove(requests);
       throw new StreamRejectedException(RESTARTED);
     }
+    ChannelLink<Reply, Request> link = openLink(id, requests, maxSentBytes);
+    requests.useChannel(new ChannelReplies(link, grant.submitter()));
+    return link.channel();
+  }
+
+  private ChannelLink<Reply, Request> openLink(
+      Optional<SessionId> id, ChannelRequests requests, long maxSentBytes) {
     ChannelSettings settings = streams.settings().channel();
     var format =
         new CommunicationChannel.Format<>(
             ReplyCodec.INSTANCE, RequestCodec.INSTANCE, maxSentBytes, maxMessageBytes);
-    var channel = new CommunicationChannel<>(stream, format, settings, requests);
-    requests.useChannel(new ChannelReplies(channel, grant.submitter()));
-    return channel;
+    Function<ChannelSession<Reply, Request>, ChannelLink<Reply, Request>> linker =
+        session -> ChannelLink.create(session, requests.stream, format, settings, requests);
+    if (id.isPresent()) {
+      return sessions.open(id.get(), linker);
+    }
+    ChannelLink<Reply, Request> link =
+        linker.apply(ChannelSession.unnumbered(ReplyCodec.INSTANCE::weigh));
+    link.session().use(link);
+    return link;
   }
 
   private @Nullable Grant directGrant(String repliesPath) {
@@ -284,9 +333,9 @@ public final class ChannelServer implements StreamHandler {
     }
 
     void useChannel(ChannelReplies opened) {
-      flush = opened.channel()::flush;
+      flush = opened.link().channel()::flush;
       if (grant.submitter() instanceof HeldReplies held) {
-        held.useChannel(opened.channel());
+        held.useChannel(opened.link());
       } else {
         replies = opened;
         channel = opened::offer;

@@ -1,11 +1,11 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.core.internal.mailbox.HoldingQueue;
+import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.transport.CommunicationChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,13 +34,13 @@ final class HeldReplies implements ReplySender {
   }
 
   /** Uses a new channel. Closes the previous one, whose end this node may not have noticed. */
-  synchronized void useChannel(CommunicationChannel<Reply, Request> channel) {
+  synchronized void useChannel(ChannelLink<Reply, Request> link) {
     ChannelReplies previous = current;
-    var next = new ChannelReplies(channel, this);
+    var next = new ChannelReplies(link, this);
     current = next;
     queue.useChannel(next::offer);
     if (previous != null) {
-      previous.channel().close();
+      previous.link().close();
     }
   }
 
@@ -80,7 +80,7 @@ final class HeldReplies implements ReplySender {
     queue.close();
     ChannelReplies last = current;
     if (last != null) {
-      last.channel().close();
+      last.link().close();
     }
   }
 }

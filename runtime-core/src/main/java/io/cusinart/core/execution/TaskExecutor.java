@@ -173,6 +173,7 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
     this.incarnation = incarnationOf(context.getSelf()).orElse(0L);
     ActorRefResolver resolver = ActorRefResolver.get(context.getSystem());
     server.ifPresent(channels -> channels.grantAll(pools, resolver::resolveActorRef));
+    server.ifPresent(channels -> pools.drainUntil(channels::hasDeliveredReplies));
   }
 
   /** Returns the name of the executor of this incarnation. */
@@ -231,6 +232,7 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
 
   private Behavior<Command> onNodesChanged(List<NodeInfo> nodes) {
     pools.nodesChanged(nodes);
+    server.ifPresent(channels -> channels.setNodes(nodes));
     return this;
   }
 

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -92,6 +93,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final long createdNanos = System.nanoTime();
   private final ExecutorMetrics executorMetrics;
   private volatile boolean draining;
+  private volatile BooleanSupplier repliesDelivered = () -> true;
   private final ExecutionStatistics statistics = new ExecutionStatistics();
 
   /** Creates the worker pools of a node. */
@@ -425,6 +427,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     return statistics.load(cpu.counts(), blocking.counts());
   }
 
+  /** Makes a drain also wait for the delivery of the replies, which would end with this node. */
+  void drainUntil(BooleanSupplier delivered) {
+    repliesDelivered = delivered;
+  }
+
   /**
    * Rejects new tasks, returns waiting ones to their submitters, and waits for running ones, but
    * not longer than the timeout. Blocks. An interrupt ends the wait, and the interrupt status is
@@ -435,7 +442,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     returnUnstarted(cpu.drain());
     returnUnstarted(blocking.drain());
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    while (!attempts.isEmpty()
+    while (!(attempts.isEmpty() && repliesDelivered.getAsBoolean())
         && System.nanoTime() - deadlineNanos < 0
         && !Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -26,6 +26,9 @@ public final class MemberRoles {
   /** Role of workers that grant leases to thin clients, unlike earlier releases. */
   public static final String LEASES = "cusinart-leases";
 
+  /** Role of workers whose channels for tasks outlast a connection, unlike earlier releases. */
+  public static final String RESUMPTION = "cusinart-resumption";
+
   /** Role of members that support the second version of replicated state. */
   public static final String STATE_2 = "cusinart-state-2";
 

@@ -6,11 +6,12 @@ import io.cusinart.core.internal.fallback.ExecutorFallback;
 import io.cusinart.core.internal.fallback.ExecutorRef;
 import io.cusinart.core.internal.mailbox.Dispatcher;
 import io.cusinart.core.internal.mailbox.Mailbox;
+import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.transport.CloseReason;
-import io.cusinart.core.transport.CommunicationChannel;
 import io.cusinart.core.transport.NegotiationFailure;
 import io.cusinart.core.transport.StreamManager;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,13 +68,12 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
   /** An offer, from an executor or from its profile. */
   record Offered(ChannelOffer offer) implements Command {}
 
-  private record Opened(ChannelOffer offer, CommunicationChannel<Request, Reply> channel)
+  private record Opened(ChannelOffer offer, ChannelLink<Request, Reply> channel)
       implements Command {}
 
   private record NotOpened(ChannelOffer offer, Throwable failure) implements Command {}
 
-  private record Closed(
-      long incarnation, CommunicationChannel<Request, Reply> channel, CloseReason reason)
+  private record Closed(long incarnation, ChannelLink<Request, Reply> channel, CloseReason reason)
       implements Command {}
 
   private record Probed(ChannelOffer offer, StreamManager.Reachability found) implements Command {}
@@ -88,27 +89,32 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
    *
    * @param onReplies called with the replies of each frame of a channel, on its event loop
    * @param quiet returns whether another request is unlikely to follow soon
+   * @param self the incarnation of this node
+   * @param remainingNanos returns the time that an attempt has left, without taking a lock
    */
   record Dependencies(
-      StreamManager streams,
-      long maxMessageBytes,
+      SubmitterActor.ChannelParts transport,
       NodeManager nodes,
       ExecutorFallback fallback,
       Consumer<SubmitterActor.Command> submitter,
       Consumer<List<Reply>> onReplies,
-      BooleanSupplier quiet) {}
+      BooleanSupplier quiet,
+      long self,
+      ToLongFunction<AttemptKey> remainingNanos) {}
 
   private static final class Target {
     final ExecutorRef executor;
     final Optional<Supplier<CompletionStage<ChannelOffer>>> directOffer;
+    final TaskChannelConnector.Session session;
     @Nullable ChannelOffer offer;
-    @Nullable CommunicationChannel<Request, Reply> channel;
+    @Nullable ChannelLink<Request, Reply> channel;
     Duration backoff = MIN_BACKOFF;
 
     /** True if the executor is known to exist. A profile is announced before it has started. */
     boolean started;
 
-    Target(OpenChannel request) {
+    Target(OpenChannel request, TaskChannelConnector.Session session) {
+      this.session = session;
       this.executor = request.executor();
       this.directOffer = request.directOffer();
       this.started = directOffer.isEmpty();
@@ -170,7 +176,7 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
 
   private void onOpenChannel(OpenChannel request) {
     onCloseChannel(request.incarnation());
-    targets.put(request.incarnation(), new Target(request));
+    targets.put(request.incarnation(), new Target(request, connector.beginSession(request)));
     requestOffer(request.incarnation());
   }
 
@@ -183,8 +189,8 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
 
   private void closeChannel(long incarnation) {
     Target target = targets.get(incarnation);
-    if (target != null && target.channel != null) {
-      target.channel.close();
+    if (target != null) {
+      target.session.messages().release();
       target.channel = null;
     }
   }
@@ -227,14 +233,15 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
       return;
     }
     target.offer = offer;
-    connect(offer);
+    connect(target, offer);
   }
 
-  private void connect(ChannelOffer offer) {
+  private void connect(Target target, ChannelOffer offer) {
     var _ =
         connector
             .connect(
                 offer,
+                target.session,
                 (channel, reason) -> self.tell(new Closed(offer.incarnation(), channel, reason)))
             .whenComplete((opened, failed) ->
                 self.tell(
@@ -250,14 +257,18 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
     return target != null && offer.equals(target.offer) ? target : null;
   }
 
-  private void onOpened(ChannelOffer offer, CommunicationChannel<Request, Reply> channel) {
+  private void onOpened(ChannelOffer offer, ChannelLink<Request, Reply> channel) {
     long incarnation = offer.incarnation();
     Target target = targetOf(offer);
-    if (target == null || target.channel != null) {
+    // The offer of a profile is the same for an earlier target, whose session has ended.
+    if (target == null
+        || target.channel != null
+        || !channel.session().equals(target.session.messages())) {
       channel.close();
       return;
     }
     target.channel = channel;
+    channel.session().use(channel);
     target.started = true;
     target.backoff = MIN_BACKOFF;
     suspicions.clear(incarnation);
@@ -314,15 +325,14 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
         : NegotiationFailure.Kind.UNREACHABLE;
   }
 
-  private void onClosed(
-      long incarnation, CommunicationChannel<Request, Reply> channel, CloseReason reason) {
+  private void onClosed(long incarnation, ChannelLink<Request, Reply> channel, CloseReason reason) {
     Target target = targets.get(incarnation);
-    if (target == null || target.channel != channel) {
+    if (target == null || !channel.equals(target.channel)) {
       return;
     }
     target.channel = null;
     dependencies.submitter().accept(new SubmitterActor.ChannelDown(incarnation));
-    LOG.info("Channel to [{}] closed: {}", channel.peer(), reason.detail());
+    LOG.info("Channel to [{}] closed: {}", channel.channel().peer(), reason.detail());
     switch (reason.kind()) {
       case BROKEN -> probe(incarnation);
       case SILENT -> retryLater(incarnation);
@@ -379,7 +389,7 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
   private void onRetryConnect(long incarnation) {
     Target target = targets.get(incarnation);
     if (target != null && target.channel == null && target.offer != null) {
-      connect(target.offer);
+      connect(target, target.offer);
     }
   }
 

@@ -205,13 +205,14 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
     return ChannelSupervisor.start(
         dispatcher,
         new ChannelSupervisor.Dependencies(
-            parts.streams(),
-            parts.maxMessageBytes(),
+            parts,
             nodes,
             fallback,
             self::tell,
             frame -> replyHandler.handleFrame(frame, self),
-            submissions::quiet));
+            submissions::quiet,
+            ownIncarnation,
+            submissions::remainingNanos));
   }
 
   /** Turns the events of the fallback into messages. */

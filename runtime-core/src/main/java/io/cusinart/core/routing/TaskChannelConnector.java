@@ -2,6 +2,11 @@ package io.cusinart.core.routing;
 
 import io.cusinart.core.execution.ChannelServer;
 import io.cusinart.core.internal.fallback.ChannelOffer;
+import io.cusinart.core.internal.resumption.ChannelLink;
+import io.cusinart.core.internal.resumption.ChannelSession;
+import io.cusinart.core.internal.resumption.KeptBytes;
+import io.cusinart.core.internal.resumption.SessionId;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplyCodec;
 import io.cusinart.core.protocol.Request;
@@ -14,19 +19,64 @@ import io.cusinart.core.transport.CommunicationChannel;
 import io.cusinart.core.transport.StreamManager;
 import io.cusinart.core.transport.TransportStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the channels on which executors receive tasks and send replies. Thread-safe. */
 final class TaskChannelConnector {
 
+  /**
+   * The state that all channels to one executor share.
+   *
+   * @param id empty if the executor cannot resume a session
+   */
+  record Session(Optional<SessionId> id, ChannelSession<Request, Reply> messages) {}
+
   private final ChannelSupervisor.Dependencies dependencies;
+  private final KeptBytes limit;
+
+  /**
+   * Begins at the clock's value, so that the numbers also rise after a restart of the supervisor.
+   */
+  private final AtomicLong sessionNumbers = new AtomicLong(System.nanoTime());
 
   TaskChannelConnector(ChannelSupervisor.Dependencies dependencies) {
     this.dependencies = dependencies;
+    this.limit = KeptBytes.forMessagesOf(dependencies.transport().maxMessageBytes());
+  }
+
+  /** Begins a session, which replaces any earlier one with that executor. */
+  Session beginSession(ChannelSupervisor.OpenChannel request) {
+    if (request.directOffer().isEmpty()
+        || !dependencies.nodes().hasRole(request.incarnation(), MemberRoles.RESUMPTION)) {
+      return new Session(Optional.empty(), ChannelSession.unnumbered(RequestCodec.INSTANCE::weigh));
+    }
+    return new Session(
+        Optional.of(new SessionId(dependencies.self(), sessionNumbers.incrementAndGet())),
+        ChannelSession.resumable(RequestCodec.INSTANCE::weigh, limit, this::withRemainingTime));
+  }
+
+  /** An executor does not start an attempt that has no time left, such as that of an ended task. */
+  private Request withRemainingTime(Request request) {
+    return request instanceof Request.RunTask task
+        ? new Request.RunTask(
+            task.key(),
+            dependencies.remainingNanos().applyAsLong(task.key()),
+            task.predictedNanos(),
+            task.blocking(),
+            task.priority(),
+            task.computation(),
+            task.input(),
+            task.elements(),
+            task.depth(),
+            task.origin(),
+            task.memoryBytes())
+        : request;
   }
 
   /**
@@ -34,21 +84,26 @@ final class TaskChannelConnector {
    *
    * @param onClosed called on an event loop when the channel has closed
    */
-  CompletionStage<CommunicationChannel<Request, Reply>> connect(
-      ChannelOffer offer, BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed) {
+  CompletionStage<ChannelLink<Request, Reply>> connect(
+      ChannelOffer offer,
+      Session session,
+      BiConsumer<ChannelLink<Request, Reply>, CloseReason> onClosed) {
     Optional<PeerId> worker = peerOf(offer);
     if (worker.isEmpty()) {
       return CompletableFuture.failedStage(
           new IllegalStateException("the node has left the cluster"));
     }
+    var listener = new Listener(onClosed);
     return dependencies
+        .transport()
         .streams()
         .negotiateWith(
             worker.get(),
             address(offer),
             ChannelServer.MAGIC,
-            greeting(offer),
-            stream -> channel(offer, stream, onClosed));
+            greeting(offer, session),
+            stream -> channel(offer, session, stream, listener).channel())
+        .thenApply(_ -> Objects.requireNonNull(listener.channel));
   }
 
   private Optional<PeerId> peerOf(ChannelOffer offer) {
@@ -56,18 +111,18 @@ final class TaskChannelConnector {
     return dependencies.nodes().nameOf(incarnation).map(name -> new PeerId(name, incarnation));
   }
 
-  private byte[] greeting(ChannelOffer offer) {
-    long maxBytes = dependencies.maxMessageBytes();
+  private byte[] greeting(ChannelOffer offer, Session session) {
+    long maxBytes = dependencies.transport().maxMessageBytes();
     return offer.token() == ChannelServer.NO_TOKEN
         ? ChannelServer.directGreeting(
-            offer.incarnation(), maxBytes, dependencies.fallback().replyAddress())
+            offer.incarnation(), maxBytes, session.id(), dependencies.fallback().replyAddress())
         : ChannelServer.greeting(offer.token(), offer.incarnation(), maxBytes);
   }
 
   /** Returns whether a process listens at the address of this offer. */
   CompletionStage<StreamManager.Reachability> probe(ChannelOffer offer) {
     return peerOf(offer)
-        .map(worker -> dependencies.streams().probe(worker, address(offer)))
+        .map(worker -> dependencies.transport().streams().probe(worker, address(offer)))
         .orElseGet(() -> CompletableFuture.completedStage(StreamManager.Reachability.SILENT));
   }
 
@@ -75,12 +130,9 @@ final class TaskChannelConnector {
     return new HostPort(offer.host(), offer.port());
   }
 
-  private CommunicationChannel<Request, Reply> channel(
-      ChannelOffer offer,
-      TransportStream stream,
-      BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed) {
-    var listener = new Listener(onClosed);
-    long most = dependencies.maxMessageBytes();
+  private ChannelLink<Request, Reply> channel(
+      ChannelOffer offer, Session session, TransportStream stream, Listener listener) {
+    long most = dependencies.transport().maxMessageBytes();
     var format =
         new CommunicationChannel.Format<>(
             RequestCodec.INSTANCE,
@@ -88,8 +140,12 @@ final class TaskChannelConnector {
             offer.mostBytes() < 1 ? most : Math.min(most, offer.mostBytes()),
             most);
     var channel =
-        new CommunicationChannel<>(
-            stream, format, dependencies.streams().settings().channel(), listener);
+        ChannelLink.create(
+            session.messages(),
+            stream,
+            format,
+            dependencies.transport().streams().settings().channel(),
+            listener);
     listener.channel = channel;
     return channel;
   }
@@ -97,10 +153,10 @@ final class TaskChannelConnector {
   /** Passes the events of one channel from its event loop to their receivers. */
   private final class Listener implements ChannelListener<Request, Reply> {
 
-    private final BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed;
-    private @Nullable CommunicationChannel<Request, Reply> channel;
+    private final BiConsumer<ChannelLink<Request, Reply>, CloseReason> onClosed;
+    private @Nullable ChannelLink<Request, Reply> channel;
 
-    Listener(BiConsumer<CommunicationChannel<Request, Reply>, CloseReason> onClosed) {
+    Listener(BiConsumer<ChannelLink<Request, Reply>, CloseReason> onClosed) {
       this.onClosed = onClosed;
     }
 
@@ -116,7 +172,7 @@ final class TaskChannelConnector {
 
     @Override
     public void onClosed(CloseReason reason) {
-      CommunicationChannel<Request, Reply> ended = channel;
+      ChannelLink<Request, Reply> ended = channel;
       if (ended != null) {
         onClosed.accept(ended, reason);
       }

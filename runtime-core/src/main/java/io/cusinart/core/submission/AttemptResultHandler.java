@@ -224,6 +224,13 @@ final class AttemptResultHandler {
     }
   }
 
+  long remainingNanos(AttemptKey key) {
+    PendingTask entry = entries.get(key.task());
+    return entry == null || entry.timers.isSuperseded(key.number())
+        ? 0
+        : Math.max(0, entry.deadline.leftNanos(System.nanoTime()));
+  }
+
   void progressReported(AttemptKey key, double fraction, String note, NodeId node) {
     PendingTask entry = entries.get(key.task());
     if (entry != null) {

@@ -400,6 +400,11 @@ public final class PendingTasks {
     results.attemptMissing(key);
   }
 
+  /** Returns the time that an attempt has left; 0 if it is no longer needed. Takes no lock. */
+  public long remainingNanos(AttemptKey key) {
+    return results.remainingNanos(key);
+  }
+
   /** Handles work that a worker has returned without starting it. */
   public void attemptRecalled(Reply.Recalled reply) {
     results.attemptRecalled(reply).forEach(this::submit);

@@ -17,6 +17,7 @@ final class TaskTimers {
   private long queriedNanos;
   private long graceEndsNanos = UNSET;
   private int overdueAttempt;
+  private int sentAttempts;
 
   private static boolean hasPassed(long nanos, long nowNanos) {
     return nanos != UNSET && nowNanos - nanos >= 0;
@@ -54,8 +55,14 @@ final class TaskTimers {
    * @param lateAfterNanos the time after which it is late, or {@link HedgingPolicy#NEVER}
    */
   void attemptSent(long lateAfterNanos, long nowNanos) {
+    sentAttempts++;
     queriedNanos = nowNanos;
     setLateTime(lateAfterNanos, nowNanos);
+  }
+
+  /** Returns whether a later attempt was sent. Without the lock, it may miss the latest one. */
+  boolean isSuperseded(int attempt) {
+    return attempt < sentAttempts;
   }
 
   boolean hasLateTime() {

@@ -312,6 +312,16 @@ public final class CommunicationChannel<S, R> implements StreamListener {
     }
   }
 
+  /** Runs a task on the channel's event loop after a delay, unless the event loop ends first. */
+  public void schedule(Duration delay, Runnable task) {
+    var _ = stream.schedule(delay, task);
+  }
+
+  /** Tests if the channel has closed. */
+  public boolean isClosed() {
+    return closed;
+  }
+
   /** Closes the channel and drops the queued messages. Idempotent. */
   public void close() {
     stream.close();

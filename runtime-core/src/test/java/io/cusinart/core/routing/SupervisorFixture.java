@@ -47,13 +47,14 @@ final class SupervisorFixture implements ExecutorFallback.Listener {
         ChannelSupervisor.start(
             new PekkoDispatcher(kit.system()),
             new ChannelSupervisor.Dependencies(
-                streams,
-                MAX_MESSAGE_BYTES,
+                new SubmitterActor.ChannelParts(streams, MAX_MESSAGE_BYTES),
                 nodes,
                 fallback,
                 submitter::tell,
                 onReplies,
-                () -> true));
+                () -> true,
+                0,
+                _ -> 0));
     fallback.setListener(this);
   }
 

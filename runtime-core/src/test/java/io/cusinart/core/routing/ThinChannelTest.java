@@ -25,6 +25,7 @@ import io.cusinart.core.internal.fallback.ChannelsOnly;
 import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.internal.mailbox.ThreadPoolDispatcher;
 import io.cusinart.core.internal.monitoring.MemberProfile;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.TaskScheduler;
@@ -122,7 +123,7 @@ final class ThinChannelTest {
     clientNodes.register(
         node("worker", WORKER, "127.0.0.1:" + relay.address().getPort(), true),
         "",
-        Set.of(new MemberProfile(MAX_BYTES, 2, 1L << 30).toRole()));
+        Set.of(new MemberProfile(MAX_BYTES, 2, 1L << 30).toRole(), MemberRoles.RESUMPTION));
     await().atMost(PATIENCE).until(() -> !clientNodes.available().isEmpty());
   }
 
@@ -228,6 +229,50 @@ final class ThinChannelTest {
   }
 
   @Test
+  void ordersAndResultsThatAreLostWithAConnectionAreSentAgain() {
+    var handles = new ArrayList<>(startTasks(5, MEBIBYTE));
+    relay.drop();
+    finishBodies();
+    handles.add(submit(5, 1));
+    await().atMost(PATIENCE).until(() -> relay.droppedBytes() > 2 * MEBIBYTE);
+
+    relay.cut();
+
+    assertThat(outcomes(handles)).hasOnlyElementsOfType(Outcome.Completed.class);
+    assertThat(STARTED).containsExactlyInAnyOrder(0, 1, 2, 3, 4, 5);
+  }
+
+  @Test
+  void lostOrderOfATaskThatHasEndedIsSentAgainWithoutTime() {
+    TaskHandle<byte[]> running = startTasks(1, 1).getFirst();
+    relay.drop();
+    var ended = IntStream.range(1, 30).mapToObj(i -> submit(i, 1)).toList();
+    ended.forEach(TaskHandle::cancel);
+    assertThat(outcomes(ended)).hasAtLeastOneElementOfType(Outcome.Unknown.class);
+
+    relay.cut();
+    gate.countDown();
+
+    assertThat(outcomes(List.of(running, submit(30, 1))))
+        .hasOnlyElementsOfType(Outcome.Completed.class);
+    assertThat(STARTED).containsExactly(0, 30);
+  }
+
+  @Test
+  void drainEndsOnlyWhenTheClientHasItsResults() {
+    List<TaskHandle<byte[]>> handles = startTasks(3, 1);
+    relay.drop();
+    finishBodies();
+    disconnect();
+    accepting = true;
+
+    pools.drain(PATIENCE);
+    clientNodes.forget(WORKER);
+
+    assertThat(outcomes(handles)).hasOnlyElementsOfType(Outcome.Completed.class);
+  }
+
+  @Test
   void cancellationFromTheTimeWithoutAConnectionReachesTheWorker() {
     TaskHandle<byte[]> handle = startTasks(1, 1).getFirst();
     disconnect();
@@ -279,7 +324,7 @@ final class ThinChannelTest {
   }
 
   @Test
-  void noTaskStartsTwiceOrIsRejectedWhileConnectionsAreReset() {
+  void eachTaskRunsOnceAndCompletesWhileConnectionsAreReset() {
     var random = new Random(TestSeed.get());
     var handles = new ArrayList<TaskHandle<byte[]>>();
     gate.countDown();
@@ -296,13 +341,7 @@ final class ThinChannelTest {
     }
 
     List<Outcome<byte[]>> outcomes = outcomes(handles);
-    assertThat(outcomes).hasOnlyElementsOfTypes(Outcome.Completed.class, Outcome.Unknown.class);
-    assertThat(STARTED)
-        .doesNotHaveDuplicates()
-        .containsAll(
-            IntStream.range(0, outcomes.size())
-                .filter(i -> outcomes.get(i) instanceof Outcome.Completed)
-                .boxed()
-                .toList());
+    assertThat(outcomes).hasOnlyElementsOfType(Outcome.Completed.class);
+    assertThat(STARTED).doesNotHaveDuplicates().hasSameSizeAs(outcomes);
   }
 }

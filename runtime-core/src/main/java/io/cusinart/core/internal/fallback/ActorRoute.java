@@ -1,12 +1,12 @@
 package io.cusinart.core.internal.fallback;
 
 import io.cusinart.core.execution.TaskExecutor;
+import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.protocol.ActorMessageLimit;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.submission.ExecutorRoute;
-import io.cusinart.core.transport.CommunicationChannel;
 import java.util.Locale;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -19,7 +19,7 @@ record ActorRoute(ActorRef<TaskExecutor.Command> executor, ActorRef<Object> repl
     implements ExecutorRef {
 
   @Override
-  public ExecutorRoute routeOver(CommunicationChannel<Request, Reply> channel) {
+  public ExecutorRoute routeOver(ChannelLink<Request, Reply> channel) {
     return new ChannelRoute(channel, this);
   }
 

@@ -1,10 +1,10 @@
 package io.cusinart.core.internal.fallback;
 
+import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.RequestCodec;
 import io.cusinart.core.submission.ExecutorRoute;
-import io.cusinart.core.transport.CommunicationChannel;
 import java.util.Locale;
 
 /**
@@ -16,12 +16,12 @@ import java.util.Locale;
  *
  * @param fallback the route without a channel
  */
-record ChannelRoute(CommunicationChannel<Request, Reply> channel, ExecutorRoute fallback)
+record ChannelRoute(ChannelLink<Request, Reply> channel, ExecutorRoute fallback)
     implements ExecutorRoute {
 
   @Override
   public boolean accepts(int bytes) {
-    return bytes <= channel.mostSent() && channel.takes(bytes);
+    return bytes <= channel.mostSent() && channel.session().accepts(bytes);
   }
 
   @Override
@@ -43,7 +43,7 @@ record ChannelRoute(CommunicationChannel<Request, Reply> channel, ExecutorRoute 
   @Override
   public void send(Request request) {
     int bytes = RequestCodec.INSTANCE.weigh(request);
-    boolean sent = bytes <= channel.mostSent() && channel.send(request);
+    boolean sent = bytes <= channel.mostSent() && channel.session().send(request);
     if (!sent && fallback.accepts(bytes)) {
       fallback.send(request);
     }

@@ -1,9 +1,9 @@
 package io.cusinart.core.internal.fallback;
 
+import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.submission.ExecutorRoute;
-import io.cusinart.core.transport.CommunicationChannel;
 
 /**
  * An executor, and the route to it while it has no channel. The defaults are those of an executor
@@ -12,7 +12,7 @@ import io.cusinart.core.transport.CommunicationChannel;
 public interface ExecutorRef extends ExecutorRoute {
 
   /** Returns the route over a channel that has just opened. */
-  ExecutorRoute routeOver(CommunicationChannel<Request, Reply> channel);
+  ExecutorRoute routeOver(ChannelLink<Request, Reply> channel);
 
   /** Sends the requests that wait for room in the channel. Must be called regularly. */
   default void sendHeld() {}

@@ -1,11 +1,11 @@
 package io.cusinart.core.internal.fallback;
 
 import io.cusinart.core.internal.mailbox.HoldingQueue;
+import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.protocol.RequestCodec;
 import io.cusinart.core.submission.ExecutorRoute;
-import io.cusinart.core.transport.CommunicationChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +26,13 @@ final class HoldingRoute implements ExecutorRef {
   }
 
   @Override
-  public ExecutorRoute routeOver(CommunicationChannel<Request, Reply> channel) {
+  public ExecutorRoute routeOver(ChannelLink<Request, Reply> channel) {
     // A request above the limit of the channel is dropped, so that it does not block the queue.
     queue.useChannel(request ->
-        RequestCodec.INSTANCE.weigh(request) > channel.mostSent() || channel.send(request));
+        RequestCodec.INSTANCE.weigh(request) > channel.mostSent()
+            || (queue.isEmpty()
+                ? channel.session().send(request)
+                : channel.session().sendDelayed(request)));
     current = new ChannelRoute(channel, _ -> {});
     return this;
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +34,7 @@ class LeaseSimulationTest {
     final LeaseSimulation cluster;
     final LeaseSimulation.Client client;
     int started;
+    boolean submitting = true;
 
     Run(long seed) {
       this.seed = seed;
@@ -89,7 +91,40 @@ class LeaseSimulationTest {
       }
     }
 
+    /** Submits tasks to the present workers until the faults end. */
+    List<SimulatedTasks> startTasks(SimulatedTasks.Peers peers) {
+      List<SimulatedTasks> all =
+          cluster.members.stream()
+              .map(each -> new SimulatedTasks(cluster, client, each, peers, random))
+              .toList();
+      client.host.every(
+          Duration.ofMillis(700),
+          () -> {
+            if (submitting) {
+              all.forEach(SimulatedTasks::submit);
+            }
+          });
+      return all;
+    }
+
+    /** Breaks the connections of the client to some workers, too briefly to end its lease. */
+    void breakConnections(List<LeaseSimulation.Worker> workers) {
+      SimulatedHosts hosts = cluster.hosts;
+      int kind = random.nextInt(5);
+      for (LeaseSimulation.Worker each : workers) {
+        switch (kind) {
+          case 0 -> hosts.reset(client.host, each.host);
+          case 1 -> hosts.breakRelayed(client.host, each.host);
+          case 2 -> hosts.stall(client.host, each.host, upTo(40));
+          case 3 -> hosts.stall(each.host, client.host, upTo(40));
+          default -> hosts.cut(client.host, each.host);
+        }
+      }
+      hosts.at(upTo(9), hosts::heal);
+    }
+
     void healAndSettle() {
+      submitting = false;
       cluster.hosts.heal();
       cluster.runFor(90);
     }
@@ -142,12 +177,56 @@ class LeaseSimulationTest {
     assertThat(outcomes.values()).allMatch(count -> count > 0);
   }
 
+  @Test
+  void brokenConnectionsLoseNoTaskWhileWorkerAndLeaseSurvive() {
+    seeds()
+        .forEach(seed ->
+            assertThat(outcomesAfterBrokenConnections(seed, SimulatedTasks.Peers.CURRENT))
+                .as("seed %s", seed)
+                .containsOnly(SimulatedTasks.Kind.RESULT));
+  }
+
+  @Test
+  void messagesThatAreNotKeptMayBeLostButNoTaskStartsTwice() {
+    for (var peers : List.of(SimulatedTasks.Peers.AT_THE_LIMIT, SimulatedTasks.Peers.RELEASED)) {
+      assertThat(
+              seeds()
+                  .limit(SEEDS / 4)
+                  .boxed()
+                  .flatMap(seed -> outcomesAfterBrokenConnections(seed, peers).stream()))
+          .containsOnly(SimulatedTasks.Kind.RESULT, SimulatedTasks.Kind.MISSING);
+    }
+  }
+
+  private static Set<SimulatedTasks.Kind> outcomesAfterBrokenConnections(
+      long seed, SimulatedTasks.Peers peers) {
+    var run = new Run(seed);
+    List<SimulatedTasks> tasks = run.startTasks(peers);
+    for (int fault = 0; fault < FAULTS / 2; fault++) {
+      run.breakConnections(
+          run.random.nextBoolean() ? run.cluster.members : List.of(run.anyWorker(0)));
+      run.cluster.runFor(12 + 10 * run.random.nextDouble());
+    }
+    run.healAndSettle();
+
+    run.assertAllAgreeOnTheLease();
+    assertThat(tasks)
+        .as("seed %s", seed)
+        .allMatch(each -> each.open.isEmpty() && each.keepsNothing());
+    return tasks.stream()
+        .flatMap(each -> each.outcomes.values().stream())
+        .collect(Collectors.toSet());
+  }
+
   private boolean survives(Run run) {
+    SimulatedTasks.Peers[] peers = SimulatedTasks.Peers.values();
+    List<SimulatedTasks> tasks = run.startTasks(peers[run.random.nextInt(peers.length)]);
     for (int fault = 0; fault < FAULTS; fault++) {
       switch (run.random.nextInt(12)) {
         case 0 -> run.client.host.pause(run.upTo(40));
         case 1 -> run.partition();
         case 2, 3, 4 -> run.cluster.hosts.heal();
+        case 5 -> run.breakConnections(run.cluster.members);
         default -> run.disturb(run.anyWorker(0));
       }
       run.cluster.runFor(10 * run.random.nextDouble());
@@ -165,6 +244,9 @@ class LeaseSimulationTest {
     }
     if (!run.client.workers().isEmpty()) {
       run.assertAllAgreeOnTheLease();
+      assertThat(tasks)
+          .as("seed %s", run.seed)
+          .allMatch(each -> each.open.isEmpty() || !run.cluster.members.contains(each.worker));
     }
     return true;
   }

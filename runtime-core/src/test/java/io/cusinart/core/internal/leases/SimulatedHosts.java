@@ -76,6 +76,7 @@ final class SimulatedHosts {
     private Consumer<Boolean> onClosed = _ -> {};
     private Duration tolerance = Duration.ofSeconds(10);
     private long silentNanos;
+    private long stalledUntilNanos;
     private boolean closed;
 
     End(Host host) {
@@ -97,8 +98,16 @@ final class SimulatedHosts {
       at(latency(), this::flush);
     }
 
+    boolean isClosed() {
+      return closed;
+    }
+
+    private boolean delivers() {
+      return nowNanos >= stalledUntilNanos && connects(host, peer.host);
+    }
+
     private void flush() {
-      while (!unsent.isEmpty() && connects(host, peer.host)) {
+      while (!unsent.isEmpty() && delivers()) {
         peer.host.run(unsent.remove());
       }
     }
@@ -141,8 +150,7 @@ final class SimulatedHosts {
     /** Gives up like the transport if pings are not answered, not counting the own pauses. */
     private void step() {
       flush();
-      boolean answered =
-          peer.host.isRunning() && connects(host, peer.host) && connects(peer.host, host);
+      boolean answered = peer.host.isRunning() && delivers() && peer.delivers();
       silentNanos = answered ? 0 : silentNanos + (host.isRunning() ? STEP.toNanos() : 0);
       if (silentNanos > tolerance.toNanos()) {
         close(false);
@@ -216,6 +224,13 @@ final class SimulatedHosts {
         end.peer.close(false);
       }
     }
+  }
+
+  /** Delays what one host sends to another on their present connections. New ones work. */
+  void stall(Host from, Host to, Duration time) {
+    from.ends.stream()
+        .filter(each -> each.peer.host.equals(to))
+        .forEach(each -> each.stalledUntilNanos = nowNanos + time.toNanos());
   }
 
   boolean connects(Host from, Host to) {
