@@ -45,6 +45,14 @@ public sealed interface Outcome<O> {
    * The task may have run once, several times or not at all. Check its effects before submitting it
    * again, unless they are idempotent.
    *
+   * <p>The task may also still be running, or even start after this outcome, if the network has
+   * delayed it or its worker is paused or cut off. So a missing effect does not prove that there
+   * will be none. The task can reach its worker until that worker gives up the silent connection,
+   * after about {@code cusinart.cluster.remove-after} (20 s; 10 minutes for a client with a debug
+   * agent). It can then start within its timeout, unless its cancellation arrives first. A pause of
+   * the worker, or a connection that is slow but not silent, extends this time. To be safe, make
+   * the effect conditional on a key that both submissions share.
+   *
    * @param detail one line for a person: the last known state
    */
   record Unknown<O>(String detail, Receipt receipt) implements Outcome<O> {}

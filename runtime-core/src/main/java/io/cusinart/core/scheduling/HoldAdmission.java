@@ -55,6 +55,13 @@ public record HoldAdmission(ExecutionSettings settings, WorkerWindows windows) {
           waitNanos,
           bound.toMillis() + " ms (cusinart.execution.backlog-bound)");
     }
+    if (leftNanos <= 0 && ahead.tasks() >= MIN_TASKS_AHEAD) {
+      return Optional.of(
+          new Refusal(
+              Outcome.Reason.DEADLINE_UNREACHABLE,
+              "its timeout passed before a worker could take it; allow more time with Options.withTimeout",
+              Duration.ofNanos(MIN_RETRY_NANOS)));
+    }
     return waitNanos > leftNanos && ahead.tasks() >= MIN_TASKS_AHEAD
         ? refuse(
             Outcome.Reason.DEADLINE_UNREACHABLE,

@@ -244,14 +244,17 @@ public final class TaskScheduler {
 
   /**
    * Describes why no node is eligible, starting with the nodes that the target selects, as those
-   * are the ones the caller expected.
+   * are the ones the caller expected. Other clients are named only if no worker is known.
    */
   private static String reason(List<NodeView> nodes, TaskRequest request) {
     if (nodes.isEmpty()) {
       return "no node is known yet";
     }
+    List<NodeView> relevant =
+        nodes.stream().filter(node -> node.info().worker() || isSelected(node, request)).toList();
+    List<NodeView> described = relevant.isEmpty() ? nodes : relevant;
     String shown =
-        nodes.stream()
+        described.stream()
             .sorted(
                 Comparator.comparing(node ->
                     !IneligibilityReason.matches(node.info(), request.target(), request.owner())))
@@ -261,13 +264,18 @@ public final class TaskScheduler {
                     + " "
                     + IneligibilityReason.of(node, request).describe(node, request))
             .collect(Collectors.joining("; "));
-    int more = nodes.size() - REASONS_SHOWN;
+    int more = nodes.size() - Math.min(described.size(), REASONS_SHOWN);
     return String.format(
         Locale.ROOT,
         "none of %d known nodes can run it: %s%s",
         nodes.size(),
         shown,
         more > 0 ? String.format(Locale.ROOT, "; and %d more", more) : "");
+  }
+
+  private static boolean isSelected(NodeView node, TaskRequest request) {
+    return !(request.target() instanceof Target.Anywhere)
+        && IneligibilityReason.matches(node.info(), request.target(), request.owner());
   }
 
   long transferNanos(long bytes) {

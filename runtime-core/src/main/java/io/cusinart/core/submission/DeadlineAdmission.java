@@ -61,7 +61,7 @@ final class DeadlineAdmission {
     }
     String detail =
         "recent runs of [%s] with similar input took at least %s, but only %s are left; allow more time or reduce the work (Options.withTimeout)"
-            .formatted(task.name(), millis(least), millis(leftNanos));
+            .formatted(task.name(), millis(least), millis(Math.max(0, leftNanos)));
     return Optional.of(new Rejection(detail, LEAST_RETRY));
   }
 

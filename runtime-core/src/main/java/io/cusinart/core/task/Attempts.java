@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -34,6 +33,9 @@ final class Attempts {
   private int sent;
   private int failures;
   private boolean startedSomewhere;
+
+  /** The numbers of the lost attempts whose nodes were alive. */
+  private Set<Integer> missing = Set.of();
 
   /** The failure of the attempt that ended last; null if that attempt did not fail. */
   private @Nullable RuntimeFailure lastFailure;
@@ -139,6 +141,8 @@ final class Attempts {
       return false;
     }
     replace(named.get().ended(End.LOST, 0, 0));
+    missing = new HashSet<>(missing);
+    missing.add(number);
     startedSomewhere = true;
     lastFailure = null;
     return true;
@@ -302,7 +306,11 @@ final class Attempts {
         .filter(a -> a.end() == End.LOST)
         .reduce((_, last) -> last)
         .map(a ->
-            String.format(Locale.ROOT, "attempt %d was lost with node %s", a.number(), a.node()))
+            "attempt %s was lost %s node %s"
+                .formatted(
+                    a.number(),
+                    missing.contains(a.number()) ? "on its way to or from" : "with",
+                    a.node()))
         .orElse("no attempt was answered");
   }
 

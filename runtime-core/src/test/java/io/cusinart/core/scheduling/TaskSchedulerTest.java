@@ -17,6 +17,7 @@ import io.cusinart.api.Placement;
 import io.cusinart.api.Target;
 import io.cusinart.core.balancing.BalancingStrategy;
 import io.cusinart.core.balancing.ScoredNode;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.SchedulingSettings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -265,6 +266,28 @@ class TaskSchedulerTest {
         .isEqualTo(
             "none of 5 known nodes can run it: n0 is not the target node [x];"
                 + " n1 is not the target node [x]; n2 is not the target node [x]; and 2 more");
+  }
+
+  @Test
+  void reasonNamesWorkersInsteadOfOtherClients() {
+    var client = new NodeInfo(new NodeId("a"), 1, "h:1", Set.of(), false, NodeState.UP);
+    ClusterView view = cluster(with(client), with(info("w", 2).withState(NodeState.SUSPECTED)));
+
+    assertThat(noNode(view, request(LIGHT, new Target.Anywhere())))
+        .isEqualTo("none of 2 known nodes can run it: w is SUSPECTED, not UP; and 1 more");
+    assertThat(noNode(view, request(LIGHT, Target.node("a")))).contains("a is a client");
+  }
+
+  @Test
+  void refusalAfterTheDeadlineNamesNoNegativeLimit() {
+    var admission =
+        new HoldAdmission(NodeSettings.defaults().kernel().execution(), new WorkerWindows(1));
+    var lane = new WorkerWindows.Lane(false, 0, false);
+
+    var refusal =
+        admission.check(clusterOf(1), task(1), lane, new HoldAdmission.Ahead(9, 0), -179_000_000);
+
+    assertThat(refusal.orElseThrow().detail()).startsWith("its timeout passed before a worker");
   }
 
   @Test

@@ -265,7 +265,8 @@ final class TaskStateMachineOptionsTest {
 
       assertThat(two.attemptMissing(2, B))
           .isEqualTo(
-              new TaskAction.End(new TaskOutcome.Unknown("attempt 2 was lost with node n2")));
+              new TaskAction.End(
+                  new TaskOutcome.Unknown("attempt 2 was lost on its way to or from node n2")));
     }
   }
 

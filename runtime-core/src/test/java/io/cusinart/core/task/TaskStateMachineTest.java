@@ -316,7 +316,8 @@ final class TaskStateMachineTest {
       machine.cancel(Outcome.Cause.CALLER);
 
       assertThat(machine.attemptMissing(1, A))
-          .isEqualTo(unknown("cancelled by CALLER; attempt 1 was lost with node a"));
+          .isEqualTo(
+              unknown("cancelled by CALLER; attempt 1 was lost on its way to or from node a"));
     }
 
     @Test
@@ -325,7 +326,8 @@ final class TaskStateMachineTest {
       once.placeFirstAttempt();
       once.attemptPlaced(NODE_A, A);
 
-      assertThat(once.attemptMissing(1, A)).isEqualTo(unknown("attempt 1 was lost with node a"));
+      assertThat(once.attemptMissing(1, A))
+          .isEqualTo(unknown("attempt 1 was lost on its way to or from node a"));
     }
   }
 
