@@ -57,6 +57,7 @@ public final class NodeManager implements NodeDirectory {
   private volatile int slowdown = 1;
   private volatile List<NodeInfo> nodes = List.of();
   private volatile Set<Long> members = Set.of();
+  private volatile Set<Long> interrupted = Set.of();
   private volatile boolean leaving;
 
   /** The number of running calls of {@link #changeAtOnce}. */
@@ -320,6 +321,21 @@ public final class NodeManager implements NodeDirectory {
     return suspected;
   }
 
+  /** Sets the workers to which this node's own connections seem to be interrupted. */
+  public void setInterrupted(Set<Long> workers) {
+    interrupted = Set.copyOf(workers);
+  }
+
+  /** Returns those of these workers against which there is no other evidence than their silence. */
+  public Set<Long> interrupted() {
+    if (interrupted.isEmpty()) {
+      return Set.of();
+    }
+    var workers = new HashSet<>(interrupted);
+    workers.removeAll(suspectedFor(Set.of(Suspicion.UNREACHABLE, Suspicion.DISCONNECTED)));
+    return workers;
+  }
+
   /** Returns the suspicions against an incarnation; empty if it is not known. */
   public synchronized Set<Suspicion> suspicionsOf(long incarnation) {
     return Optional.ofNullable(entries.get(incarnation)).map(Entry::suspicions).orElse(Set.of());
@@ -333,6 +349,7 @@ public final class NodeManager implements NodeDirectory {
     leases.clear();
     knownExecutors.clear();
     draining.clear();
+    interrupted = Set.of();
     publish();
     leaving = false;
   }

@@ -307,6 +307,7 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
   }
 
   private void onNodesChanged(List<NodeInfo> list) {
+    views.setInterrupted(nodes.interrupted());
     ClusterViewBuilder.Changes changes = views.updateNodes(list);
     changes.trusted().forEach(submissions::nodeTrusted);
     changes.suspected().forEach(submissions::nodeSuspected);
@@ -448,6 +449,7 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
     }
     sweptNanos = nowNanos;
     routes.sendHeld();
+    views.setInterrupted(nodes.interrupted());
     submissions.sweep(nowNanos);
     // On a worker, the worker pools perform this check. A client has none.
     CarrierThreads.ofThisJvm().check(nowNanos);

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Builds the cluster view that placement reads from the members and their latest load reports. Only
@@ -45,6 +46,7 @@ public final class ClusterViewBuilder {
   private final Map<Long, Reported> reports = new HashMap<>();
   private final Map<Long, NodeInfo> known = new HashMap<>();
   private volatile ClusterView view = ClusterView.EMPTY;
+  private volatile Set<Long> interrupted = Set.of();
 
   /** Creates a builder with an empty view for the node of this name. */
   public ClusterViewBuilder(NodeId self, Outstanding outstanding) {
@@ -89,6 +91,16 @@ public final class ClusterViewBuilder {
         }
       }
     }
+  }
+
+  /** Sets the workers that are probably alive even if they are suspected. */
+  public void setInterrupted(Set<Long> workers) {
+    interrupted = Set.copyOf(workers);
+  }
+
+  /** Returns the workers whose tasks wait for a new connection. Thread-safe. */
+  Set<Long> interrupted() {
+    return interrupted;
   }
 
   /** Records a load report. */

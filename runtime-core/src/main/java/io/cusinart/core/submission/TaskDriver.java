@@ -153,14 +153,16 @@ final class TaskDriver {
 
   /**
    * Moves the task away from a suspected node if its delivery allows that: immediately, or as soon
-   * as the budget allows it.
+   * as the budget allows it and no interrupted connection explains the suspicion.
    */
   void nodeSuspected(PendingTask entry, long incarnation) {
     synchronized (entry) {
       // Only a suspicion of the task's own node counts, because that of another one must not clear
       // a postponed move.
       if (entry.machine.movesFrom(incarnation)) {
-        boolean postponed = !dependencies.budget().withdraw(System.nanoTime());
+        boolean postponed =
+            dependencies.views().interrupted().contains(incarnation)
+                || !dependencies.budget().withdraw(System.nanoTime());
         entry.postponeMoveFrom(postponed ? incarnation : 0);
         if (postponed) {
           return;
@@ -203,7 +205,7 @@ final class TaskDriver {
             && dependencies.budget().withdraw(nowNanos));
   }
 
-  /** Retries a move that the budget did not allow when the node became suspected. */
+  /** Retries a move that was postponed when the node became suspected. */
   void moveIfPostponed(PendingTask entry) {
     long incarnation = entry.postponedMoveFrom();
     if (incarnation != 0 && dependencies.views().stateOf(incarnation) == NodeState.SUSPECTED) {
@@ -378,9 +380,10 @@ final class TaskDriver {
    * read, the submitter actor is about to visit all tasks and waits for the lock of this one.
    */
   private void onNoNode(PendingTask entry, Result.NotPlaced notPlaced, long now) {
+    boolean mayWait =
+        entry.mayWaitForFirstNode(now) || !dependencies.views().interrupted().isEmpty();
     boolean mayAppear =
-        placer.hasLostItsWorkers(entry)
-            || (entry.mayWaitForFirstNode(now) && placer.mayAppear(entry, notPlaced.seen()));
+        placer.hasLostItsWorkers(entry) || (mayWait && placer.mayAppear(entry, notPlaced.seen()));
     TaskAction action = entry.machine.noNodeFound(notPlaced.reason(), mayAppear);
     // If no node was found for a hedge, the task does not wait for one, because its first attempt
     // is still running.

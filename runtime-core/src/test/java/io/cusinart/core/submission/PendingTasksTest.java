@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.awaitility.Awaitility;
@@ -111,6 +112,29 @@ final class PendingTasksTest {
 
     assertThat(sentToB().key()).isEqualTo(new AttemptKey(key.task(), 2, B));
     assertThat(outstanding.tasksOn(B)).isEqualTo(1);
+  }
+
+  @Test
+  void taskStaysOnASuspectedWorkerOnlyWhileTheConnectionIsInterrupted() {
+    onlyBIsThere();
+    submit();
+    AttemptKey first = sentToB().key();
+    submissions.updateRoutes(
+        new Routes(Map.of(A, TestNodes.recording(toA), B, TestNodes.recording(toB))));
+    views.setInterrupted(Set.of(B));
+    var _ =
+        views.updateNodes(
+            List.of(worker("a", A, NodeState.UP), worker("b", B, NodeState.SUSPECTED)));
+
+    submissions.nodeSuspected(B);
+    submissions.sweep(System.nanoTime());
+    assertThat(toA).noneMatch(Request.RunTask.class::isInstance);
+    assertThat(submissions.remainingNanos(first)).isPositive();
+
+    views.setInterrupted(Set.of());
+    submissions.sweep(System.nanoTime());
+    assertThat(toA).anyMatch(Request.RunTask.class::isInstance);
+    assertThat(submissions.remainingNanos(first)).isZero();
   }
 
   private PendingTask enter() {

@@ -28,6 +28,7 @@ final class ClientView {
   private final long self;
   private final NodeManager nodes;
   private final RunningClock clock;
+  private final Interruptions interruptions;
   private final Map<Long, Grantor> workers = new LinkedHashMap<>();
   private final Set<Long> clients = new HashSet<>();
   private final RecentIncarnations removed = new RecentIncarnations(MAX_REMOVED);
@@ -36,6 +37,7 @@ final class ClientView {
     this.self = self;
     this.nodes = nodes;
     this.clock = clock;
+    this.interruptions = new Interruptions(clock);
   }
 
   List<Grantor> workers() {
@@ -113,6 +115,7 @@ final class ClientView {
 
   /** Updates the client's own suspicions. */
   void suspectSilentWorkers() {
+    nodes.setInterrupted(interruptions.update(workers()));
     nodes.changeAtOnce(() ->
         workers.forEach((each, worker) -> setSuspicion(each, Suspicion.LEASE, worker.isSilent())));
   }

@@ -84,6 +84,10 @@ final class Grantor {
     return listsClient ? clock.hasPassed(LeaseTimes.SUSPECT_AFTER, heardNanos) : unreachable;
   }
 
+  boolean isSilentFor(Duration time) {
+    return clock.hasPassed(time, heardNanos);
+  }
+
   /** Returns whether the reply to a renewal is overdue. */
   boolean isLate() {
     return clock.hasPassed(LeaseTimes.LATE_AFTER, heardNanos);

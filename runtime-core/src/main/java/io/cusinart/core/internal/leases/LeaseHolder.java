@@ -381,7 +381,11 @@ final class LeaseHolder {
     }
     if (firstViewNanos < 0) {
       if (workers.isEmpty() && seeds.isOver() && !seeds.isWorthRepeating()) {
-        failStart(seeds.explain());
+        if (seeds.isWorthRepeatingAtOnce()) {
+          askSeeds();
+        } else {
+          failStart(seeds.explain());
+        }
       }
     } else if (workers.stream().noneMatch(Grantor::isAwaited)
         || clock.hasPassed(START_PATIENCE, firstViewNanos)) {

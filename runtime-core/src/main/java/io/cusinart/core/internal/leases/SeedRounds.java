@@ -25,6 +25,11 @@ final class SeedRounds {
 
   private static final int MAX_SLOW_ROUNDS = 4;
 
+  /** Shorter than the attempts to connect to a silent address take. */
+  private static final Duration QUICK_FAILURE = Duration.ofSeconds(3);
+
+  private static final int MAX_QUICK_ROUNDS = 10;
+
   private record Failure(String seed, Optional<Refused.Cause> cause, boolean old, String reason) {}
 
   private final List<ClientStream> open = new ArrayList<>();
@@ -34,6 +39,7 @@ final class SeedRounds {
   private boolean resolving;
   private int rounds;
   private boolean slow;
+  private boolean quick;
 
   SeedRounds(RunningClock clock) {
     this.clock = clock;
@@ -90,7 +96,21 @@ final class SeedRounds {
     if (open.remove(stream)) {
       failures.add(failure);
       slow |= clock.nanoTime() - begunNanos >= SLOW_FAILURE.toNanos();
+      quick = clock.nanoTime() - begunNanos < QUICK_FAILURE.toNanos();
     }
+  }
+
+  /**
+   * Returns whether a seed of the last round has dropped the connection without an answer. A load
+   * balancer does so for a dead backend, and passes the next connection to another.
+   */
+  boolean isWorthRepeatingAtOnce() {
+    return quick
+        && rounds < MAX_QUICK_ROUNDS
+        && failures.stream().allMatch(each -> each.cause().isEmpty() && !each.old())
+        && failures.stream()
+            .map(Failure::reason)
+            .anyMatch(each -> !each.equals(NOT_LISTENING) && !each.contains("certificate"));
   }
 
   /**

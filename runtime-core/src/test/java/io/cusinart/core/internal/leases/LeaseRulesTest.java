@@ -166,6 +166,56 @@ class LeaseRulesTest {
   }
 
   @Test
+  void seedThatClosesConnectionsIsAskedAFewMoreTimes() {
+    first.closedConnections = 5;
+    second.closedConnections = 100;
+    LeaseSimulation.Client lucky = cluster.startClient("c", false, "w0:1");
+    LeaseSimulation.Client refused = cluster.startClient("d", false, "w1:1");
+
+    cluster.runFor(0.4);
+
+    assertThat(lucky.listed).isTrue();
+    assertThat(refused.startFailure).containsInstanceOf(RuntimeFailure.Unavailable.class);
+  }
+
+  @Test
+  void tasksLeaveASilentWorkerAsSoonAsTheClusterSuspectsIt() {
+    LeaseSimulation.Client client = connect(false);
+    hosts.cut(client.host, third.host);
+    cluster.runFor(6);
+    assertThat(client.stateOf(third)).contains(NodeState.SUSPECTED);
+    assertThat(client.abandonedWorkers()).isEmpty();
+
+    first.nodes.suspect(third.info.incarnation(), Suspicion.UNREACHABLE);
+    cluster.runFor(0.1);
+
+    assertThat(client.abandonedWorkers()).containsExactly(third.info.incarnation());
+  }
+
+  @Test
+  void tasksLeaveAWorkerThatHangsOrStaysOutOfReach() {
+    LeaseSimulation.Client client = connect(false);
+    client.nodes.suspect(second.info.incarnation(), Suspicion.UNHEALTHY);
+    assertThat(client.abandonedWorkers()).containsExactly(second.info.incarnation());
+
+    hosts.cut(client.host, third.host);
+    cluster.runFor(16);
+
+    assertThat(client.abandonedWorkers()).contains(third.info.incarnation());
+  }
+
+  @Test
+  void tasksDoNotWaitForTheSuspicionOfASingleOtherWorker() {
+    LeaseSimulation.Client client = connect(false);
+    cluster.remove(second);
+    hosts.cut(client.host, third.host);
+
+    cluster.runFor(5.5);
+
+    assertThat(client.abandonedWorkers()).containsExactly(third.info.incarnation());
+  }
+
+  @Test
   void overloadedWorkersWaitLonger() {
     LeaseSimulation.Client client = connect(false);
 

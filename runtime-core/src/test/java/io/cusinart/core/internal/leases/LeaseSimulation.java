@@ -12,6 +12,7 @@ import io.cusinart.core.internal.leases.LeaseMessage.Request;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.services.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,6 +105,9 @@ final class LeaseSimulation {
 
     /** The time after which this worker learns of a change of the members. */
     Duration staleness = Duration.ZERO;
+
+    /** The number of further connections that a load balancer before this worker closes. */
+    int closedConnections;
 
     private final Set<Long> everListed = new HashSet<>();
     private final Set<Long> dropped = new HashSet<>();
@@ -228,6 +232,13 @@ final class LeaseSimulation {
           .findFirst();
     }
 
+    /** Returns the workers whose at-least-once tasks this client would move to others. */
+    Set<Long> abandonedWorkers() {
+      Set<Long> suspected = nodes.suspectedFor(Set.of(Suspicion.values()));
+      suspected.removeAll(nodes.interrupted());
+      return suspected;
+    }
+
     Set<Long> workers() {
       return workers;
     }
@@ -266,6 +277,9 @@ final class LeaseSimulation {
         host.after(CONNECT_TIMEOUT, () -> holder.onClosed(stream, false, "timed out"));
       } else if (worker.host.isDead()) {
         host.after(hosts.latency(), () -> holder.onClosed(stream, false, "connection refused"));
+      } else if (worker.closedConnections > 0) {
+        worker.closedConnections--;
+        host.after(hosts.latency(), () -> holder.onClosed(stream, false, "closed"));
       } else {
         List<SimulatedHosts.End> ends = hosts.connect(host, worker.host);
         ends.getFirst()

@@ -202,9 +202,14 @@ class LeaseSimulationTest {
       long seed, SimulatedTasks.Peers peers) {
     var run = new Run(seed);
     List<SimulatedTasks> tasks = run.startTasks(peers);
+    run.client.host.every(
+        SimulatedHosts.STEP,
+        () -> assertThat(run.client.abandonedWorkers()).as("seed %s", seed).isEmpty());
     for (int fault = 0; fault < FAULTS / 2; fault++) {
       run.breakConnections(
-          run.random.nextBoolean() ? run.cluster.members : List.of(run.anyWorker(0)));
+          run.cluster.members.size() < 3 || run.random.nextBoolean()
+              ? run.cluster.members
+              : List.of(run.anyWorker(0)));
       run.cluster.runFor(12 + 10 * run.random.nextDouble());
     }
     run.healAndSettle();
