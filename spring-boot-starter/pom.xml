@@ -18,6 +18,8 @@
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
     <spring.version>7.1.0</spring.version>
+    <spring-data.version>4.2.0</spring-data.version>
+    <hibernate.version>7.4.15.Final</hibernate.version>
     <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
   </properties>
 
@@ -73,6 +75,48 @@
       <artifactId>micrometer-tracing</artifactId>
       <version>${micrometer-tracing.version}</version>
       <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webmvc</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <version>6.1.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.data</groupId>
+      <artifactId>spring-data-commons</artifactId>
+      <version>${spring-data.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.5.252</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.cusinart</groupId>
@@ -170,6 +214,8 @@
       <properties>
         <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
         <spring.version>6.2.19</spring.version>
+        <spring-data.version>3.5.13</spring-data.version>
+        <hibernate.version>6.6.53.Final</hibernate.version>
         <micrometer.version>1.15.12</micrometer.version>
         <micrometer-tracing.version>1.5.12</micrometer-tracing.version>
       </properties>

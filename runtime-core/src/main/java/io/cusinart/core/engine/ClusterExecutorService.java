@@ -6,6 +6,7 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskHandle;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.execution.CallingBody;
+import io.cusinart.core.internal.handles.FutureFactory;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.TaskGroup;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>Shutting it down does not affect the engine. It is terminated when it was shut down and all
  * its tasks have an outcome.
  */
-final class ClusterExecutorService extends AbstractExecutorService {
+final class ClusterExecutorService extends AbstractExecutorService implements FutureFactory {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterExecutorService.class);
 
@@ -77,7 +78,7 @@ final class ClusterExecutorService extends AbstractExecutorService {
   }
 
   @Override
-  protected <T extends @Nullable Object> RunnableFuture<T> newTaskFor(Callable<T> body) {
+  public <T extends @Nullable Object> RunnableFuture<T> newTaskFor(Callable<T> body) {
     return remember(createFuture(body));
   }
 
@@ -95,7 +96,7 @@ final class ClusterExecutorService extends AbstractExecutorService {
   }
 
   @Override
-  protected <T extends @Nullable Object> RunnableFuture<T> newTaskFor(Runnable body, T value) {
+  public <T extends @Nullable Object> RunnableFuture<T> newTaskFor(Runnable body, T value) {
     return remember(
         new EngineFuture<>(
             new CallableComputation(Objects.requireNonNull(body)), this, _ -> value));

@@ -1,10 +1,13 @@
 package io.cusinart.spring.internal;
 
 import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.Options;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.spring.CusinartCustomizer;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -20,11 +23,13 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** The beans of the starter. */
 @AutoConfiguration
 @Conditional(CusinartAutoConfiguration.Enabled.class)
+@Import(WebExceptionConfiguration.class)
 final class CusinartAutoConfiguration {
 
   /** Qualified, so that it is not the name of one of the application's beans. */
@@ -54,6 +59,7 @@ final class CusinartAutoConfiguration {
                 AutoConfigurationPackages.has(beans)
                     ? AutoConfigurationPackages.get(beans)
                     : List.of(),
+                JpaEntities.namesIn(beans),
                 beans.getBeanProvider(CusinartCustomizer.class).orderedStream().toList(),
                 ApplicationHooks.of(beans)),
         context);
@@ -62,6 +68,14 @@ final class CusinartAutoConfiguration {
   @Bean(destroyMethod = "")
   ExecutionEngine cusinartEngine(NodeLifecycle lifecycle) {
     return NodeProxy.of(ExecutionEngine.class, () -> lifecycle.node().engine());
+  }
+
+  /** Injected only by its qualifier, because it rejects the lambdas that other executors run. */
+  @Bean(name = "io.cusinart.spring.executor", defaultCandidate = false, destroyMethod = "shutdown")
+  @Qualifier("cusinart")
+  @Fallback
+  ExecutorService executor(NodeLifecycle lifecycle) {
+    return new DeferredExecutor(() -> lifecycle.node().engine(), Options.DEFAULT);
   }
 
   /** A fallback, because a later auto-configuration may also define one. */

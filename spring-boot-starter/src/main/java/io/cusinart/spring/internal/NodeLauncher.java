@@ -5,8 +5,10 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.internal.exceptions.ListedExceptions;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.node.NodeHooks;
@@ -21,29 +23,42 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 
 /**
  * Starts a node for an application. Immutable.
  *
  * @param packages the packages of the application, whose exceptions keep their classes
+ * @param entities the names of its JPA classes, which may be in other packages
  */
 record NodeLauncher(
     Environment environment,
     List<String> packages,
+    List<String> entities,
     List<CusinartCustomizer> customizers,
     NodeHooks hooks) {
 
   private static final String DEFAULT_NAME = "node";
   private static final int MAX_NAME_PREFIX = 40;
   private static final Duration JOIN_GRACE = Duration.ofSeconds(5);
+  private static final String EXCEPTIONS = "cusinart.serialization.exceptions";
+  private static final String APPLICATION_CLASSES = "cusinart.serialization.application-classes";
+
+  /** The packages that an application shares with its libraries, or with the platform. */
+  private static final String SHARED_PACKAGES =
+      "|com|io|net|org|org\\.springframework|(javax|com\\.sun|sun|scala)(\\..*)?";
 
   /** The settings and extensions of a node that is about to start. */
-  record Plan(NodeSettings settings, Extensions extensions) {}
+  record Plan(NodeSettings settings, Extensions extensions) {
+    List<String> listedExceptions() {
+      return extensions.plugins().config().map(ListedExceptions::from).orElseThrow();
+    }
+  }
 
   /** Starts a worker or a client. Blocks. */
-  Cusinart launch() {
-    Plan plan = plan();
+  Cusinart launch(Plan plan) {
     Cusinart node =
         plan.settings().worker()
             ? Cusinart.start(plan.settings(), plan.extensions(), hooks)
@@ -103,7 +118,24 @@ record NodeLauncher(
     // Other sections may refer to settings of libraries, which are not read here.
     var partly = ConfigResolveOptions.defaults().setAllowUnresolved(true);
     boolean worker = NodeSettings.from(given.withFallback(reference).resolve(partly)).worker();
-    return given.withFallback(starterDefaults(worker)).withFallback(reference).resolve(partly);
+    Config config =
+        given.withFallback(starterDefaults(worker)).withFallback(reference).resolve(partly);
+    if (ExceptionUnwrapper.isEnabled(environment)) {
+      config = withEntries(config, EXCEPTIONS, ExceptionUnwrapper.FRAMEWORKS.stream());
+    }
+    return withEntries(config, APPLICATION_CLASSES, ownPackages());
+  }
+
+  private Stream<String> ownPackages() {
+    return Stream.concat(packages.stream(), entities.stream().map(ClassUtils::getPackageName))
+        .filter(name -> !name.matches(SHARED_PACKAGES))
+        .map(name -> name + ".*");
+  }
+
+  private static Config withEntries(Config config, String list, Stream<String> added) {
+    List<String> all =
+        Stream.concat(config.getStringList(list).stream(), added).distinct().toList();
+    return config.withValue(list, ConfigValueFactory.fromIterable(all));
   }
 
   private Config starterDefaults(boolean worker) {
@@ -113,7 +145,7 @@ record NodeLauncher(
             false,
             "cusinart.node.wait-for-cluster",
             worker,
-            "cusinart.serialization.exceptions",
+            EXCEPTIONS,
             packages.stream().filter(name -> !name.isEmpty()).map(name -> name + ".*").toList()),
         "the defaults of the starter");
   }

@@ -3,6 +3,7 @@ package io.cusinart.spring.internal;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ final class NodeLifecycle implements SmartLifecycle {
 
   private volatile @Nullable Cusinart node;
   private volatile boolean running;
+  private volatile List<String> listedExceptions = List.of();
 
   NodeLifecycle(Supplier<NodeLauncher> launchers, ApplicationEventPublisher events) {
     this.launchers = launchers;
@@ -68,7 +70,9 @@ final class NodeLifecycle implements SmartLifecycle {
 
   private void startNode() {
     NodeLauncher launcher = launchers.get();
-    Cusinart started = launcher.launch();
+    NodeLauncher.Plan plan = launcher.plan();
+    listedExceptions = plan.listedExceptions();
+    Cusinart started = launcher.launch(plan);
     node = started;
     running = true;
     var _ = started.whenEnded().thenRun(() -> onEnded(started));
@@ -122,6 +126,11 @@ final class NodeLifecycle implements SmartLifecycle {
       throw new RuntimeFailure.Unavailable(NOT_RUNNING, Duration.ofSeconds(1));
     }
     return current;
+  }
+
+  /** Returns the latest node's {@code cusinart.serialization.exceptions}. */
+  List<String> listedExceptions() {
+    return listedExceptions;
   }
 
   private void awaitTransition() {

@@ -1,5 +1,10 @@
 package io.cusinart.spring.internal;
 
+import static java.util.Objects.requireNonNull;
+
+import io.cusinart.api.ExecutionEngine;
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -10,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The engine or service that beans receive before there is a node. It passes each call to the
  * object of the current node, including the default methods, which that object may override.
- * Thread-safe.
+ * Without a node, only an executor can be obtained. Thread-safe.
  */
 final class NodeProxy implements InvocationHandler {
 
@@ -44,8 +49,19 @@ final class NodeProxy implements InvocationHandler {
         default -> "the " + type.getSimpleName() + " of the application";
       };
     }
+    Object target;
     try {
-      return method.invoke(current.get(), arguments);
+      target = current.get();
+    } catch (RuntimeFailure.Unavailable noNode) {
+      if (!method.getName().equals("asExecutorService")) {
+        throw noNode;
+      }
+      Options options = method.getParameterCount() == 0 ? Options.DEFAULT : (Options) arguments[0];
+      return new DeferredExecutor(
+          () -> (ExecutionEngine) current.get(), requireNonNull(options, "options"));
+    }
+    try {
+      return method.invoke(target, arguments);
     } catch (InvocationTargetException failed) {
       throw failed.getTargetException();
     }

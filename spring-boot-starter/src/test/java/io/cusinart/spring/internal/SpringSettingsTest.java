@@ -55,7 +55,12 @@ final class SpringSettingsTest {
   }
 
   private NodeLauncher.Plan plan(CusinartCustomizer... customizers) {
-    return new NodeLauncher(environment, List.of("shop"), List.of(customizers), NodeHooks.NONE)
+    return new NodeLauncher(
+            environment,
+            List.of("shop"),
+            List.of("sales.Order", "org.Order", "Order"),
+            List.of(customizers),
+            NodeHooks.NONE)
         .plan();
   }
 
@@ -198,6 +203,14 @@ final class SpringSettingsTest {
                 StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME, properties));
 
     assertThat(plan().settings().port()).isEqualTo(7000);
+  }
+
+  @Test
+  void packagesOfTheApplicationAndItsEntitiesAreAddedToTheListedClasses() {
+    environment.setProperty("cusinart.serialization.application-classes", "money.Amount");
+
+    assertThat(config().getStringList("serialization.application-classes"))
+        .containsExactly("money.Amount", "shop.*", "sales.*");
   }
 
   @Test
