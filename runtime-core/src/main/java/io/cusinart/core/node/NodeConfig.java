@@ -112,6 +112,7 @@ final class NodeConfig {
       roles.add(profile(settings).toRole());
       if (settings.worker()) {
         roles.add(MemberRoles.LEASES);
+        roles.add(MemberRoles.RESUMPTION);
       }
     }
     return roles;
