@@ -3,6 +3,7 @@ package io.cusinart.kvs;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
@@ -10,8 +11,9 @@ import io.cusinart.core.services.RecordCodec;
 import io.cusinart.core.services.Registration;
 import io.cusinart.kvs.store.StoreBatch;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
@@ -57,24 +59,27 @@ record StoreDescription(int shards, int replicas, int keyBytes, int valueBytes, 
 
   /** Asks the workers in turn until one replies. Blocks. */
   static StoreDescription fetch(KernelServices node, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
     try (var servers =
         node.peers().register(PROTOCOL, (_, _) -> KvsCommands.invalid("this node is a client"))) {
-      String problem = "no worker is known";
-      do {
-        for (PeerId each : node.membership().now().others()) {
-          try {
-            return BlockingKvsClient.await(servers.call(each, new Request()));
-          } catch (RuntimeFailure failure) {
-            problem = failure.getMessage();
-          }
-        }
-        LockSupport.parkNanos(RETRY_AFTER.toNanos());
-      } while (deadline - System.nanoTime() > 0);
-      throw new RuntimeFailure.Unavailable(
-          "no node of the cluster has a key-value store (%s); start them with `cusinart kvs-server`, or with --service kvs"
-              .formatted(problem),
-          RETRY_AFTER);
+      var problem = new AtomicReference<>("no worker is known");
+      return Polling.until(
+              timeout,
+              RETRY_AFTER,
+              () -> {
+                for (PeerId each : node.membership().now().others()) {
+                  try {
+                    return Optional.of(BlockingKvsClient.await(servers.call(each, new Request())));
+                  } catch (RuntimeFailure failure) {
+                    problem.set(String.valueOf(failure.getMessage()));
+                  }
+                }
+                return Optional.empty();
+              })
+          .orElseThrow(() ->
+              new RuntimeFailure.Unavailable(
+                  "no node of the cluster has a key-value store (%s); start them with `cusinart kvs-server`, or with --service kvs"
+                      .formatted(problem.get()),
+                  RETRY_AFTER));
     }
   }
 

@@ -40,7 +40,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("settings", "internal.mailbox"),
           Set.of("services", "json", "internal.files", "internal.exit"),
           Set.of("records", "program", "internal.heap", "internal.schemas"),
-          Set.of("internal.records"));
+          Set.of("internal.records", "internal.retries"));
 
   private final String root;
 

@@ -7,6 +7,7 @@ import io.cusinart.cli.remote.ClusterAccess;
 import io.cusinart.core.internal.client.ClusterProfile;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.internal.results.ResultCommands;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.Status;
 import io.cusinart.core.settings.NodeSettings;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -67,26 +67,28 @@ final class ClusterObserver implements AutoCloseable {
    */
   Status await(
       String address, Function<ClusterReadiness, Optional<String>> obstacle, String advice) {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
     var reason = new AtomicReference<>(address + " has not replied yet");
     try (var _ = progress.start(() -> "waiting for the cluster: " + reason.get())) {
-      while (true) {
-        try (OperatorClient client = access.openClient(address)) {
-          Status status = client.status();
-          Optional<String> found = obstacle.apply(new ClusterReadiness(status));
-          if (found.isEmpty()) {
-            return status;
-          }
-          reason.set(found.get());
-        } catch (RuntimeFailure.Unavailable silent) {
-          reason.set(String.valueOf(silent.getMessage()));
-        }
-        if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
-          throw new HostFailureException(
-              List.of("after %s s, %s; %s".formatted(TIMEOUT.toSeconds(), reason.get(), advice)));
-        }
-        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      }
+      return Polling.until(
+              TIMEOUT,
+              POLL_INTERVAL,
+              () -> {
+                try (OperatorClient client = access.openClient(address)) {
+                  Status status = client.status();
+                  Optional<String> found = obstacle.apply(new ClusterReadiness(status));
+                  if (found.isEmpty()) {
+                    return Optional.of(status);
+                  }
+                  reason.set(found.get());
+                } catch (RuntimeFailure.Unavailable silent) {
+                  reason.set(String.valueOf(silent.getMessage()));
+                }
+                return Optional.empty();
+              })
+          .orElseThrow(() ->
+              new HostFailureException(
+                  List.of(
+                      "after %s s, %s; %s".formatted(TIMEOUT.toSeconds(), reason.get(), advice))));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.core.internal.retries.Backoff;
 import java.time.Duration;
 
 /**
@@ -91,14 +92,7 @@ public record RestartPolicy(
     int failures = steady ? 1 : earlierFailures + 1;
     return failures >= maxFailures
         ? new GiveUp(failures)
-        : new Restart(failures == 1 ? firstDelay : doubled(failures - 1), failures);
-  }
-
-  private Duration doubled(int times) {
-    Duration delay = step;
-    for (int i = 0; i < times && delay.compareTo(maxDelay) < 0; i++) {
-      delay = delay.multipliedBy(2);
-    }
-    return delay.compareTo(maxDelay) < 0 ? delay : maxDelay;
+        : new Restart(
+            failures == 1 ? firstDelay : new Backoff(step, maxDelay).after(failures), failures);
   }
 }

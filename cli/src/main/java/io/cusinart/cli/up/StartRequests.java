@@ -1,12 +1,13 @@
 package io.cusinart.cli.up;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.retries.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
 
 /**
  * Requests to a running supervisor to restart a node that has left or failed. A request is an empty
@@ -44,17 +45,16 @@ public final class StartRequests {
               .formatted(file(directory, node)),
           failed);
     }
-    long startNanos = System.nanoTime();
-    while (System.nanoTime() - startNanos < timeout.toNanos()) {
-      NodeStatus now = status(directory, node);
-      if (now.state() == NodeStatus.State.UP) {
-        return now;
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-    throw new RuntimeFailure.Indeterminate(
-        "%s is not up after %s; see %s"
-            .formatted(node, timeout, directory.resolve("logs").resolve(node + ".log")));
+    return Polling.until(
+            timeout,
+            POLL_INTERVAL,
+            () ->
+                Optional.of(status(directory, node))
+                    .filter(now -> now.state() == NodeStatus.State.UP))
+        .orElseThrow(() ->
+            new RuntimeFailure.Indeterminate(
+                "%s is not up after %s; see %s"
+                    .formatted(node, timeout, directory.resolve("logs").resolve(node + ".log"))));
   }
 
   private static boolean isOut(NodeStatus node) {

@@ -2,13 +2,12 @@ package io.cusinart.state.journal;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.ExclusiveLock;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.storage.DiskDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /** The directory {@code journal}, which is protected by a lock file beside it. */
 final class JournalDirectory {
@@ -27,17 +26,12 @@ final class JournalDirectory {
    */
   static DiskDirectory open(Path parent, Duration timeout) throws IOException {
     Files.createDirectories(parent.resolve(NAME));
-    long end = System.nanoTime() + timeout.toNanos();
-    Optional<ExclusiveLock> lock = ExclusiveLock.tryLock(parent.resolve(LOCK));
-    while (lock.isEmpty()) {
-      if (System.nanoTime() - end > 0) {
-        throw new RuntimeFailure.Invalid(
-            "the stored state in %s is in use by a node that runs; stop that one"
-                .formatted(parent));
-      }
-      LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-      lock = ExclusiveLock.tryLock(parent.resolve(LOCK));
-    }
-    return DiskDirectory.open(parent.resolve(NAME), lock.get());
+    ExclusiveLock lock =
+        Polling.until(timeout, RETRY_INTERVAL, () -> ExclusiveLock.tryLock(parent.resolve(LOCK)))
+            .orElseThrow(() ->
+                new RuntimeFailure.Invalid(
+                    "the stored state in %s is in use by a node that runs; stop that one"
+                        .formatted(parent)));
+    return DiskDirectory.open(parent.resolve(NAME), lock);
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.state.Consistency;
+import io.cusinart.core.internal.retries.Backoff;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -28,11 +29,8 @@ final class StateTransfer {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-  /**
-   * Maximum delay between retries with exponential backoff. When all workers are needed, one of
-   * them may be unavailable for days.
-   */
-  private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+  /** When all workers are needed, one of them may be unavailable for days. */
+  private static final Backoff BACKOFF = new Backoff(RETRY_DELAY, Duration.ofSeconds(64));
 
   private static final int MAX_IN_FLIGHT = 64;
 
@@ -96,8 +94,8 @@ final class StateTransfer {
 
   private void retryLater(Runnable step) {
     Duration delay = retryDelay;
-    if (level.equals(ALL) && delay.compareTo(MAX_RETRY_DELAY) < 0) {
-      retryDelay = delay.multipliedBy(2);
+    if (level.equals(ALL)) {
+      retryDelay = BACKOFF.next(delay);
     }
     CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(step);
   }

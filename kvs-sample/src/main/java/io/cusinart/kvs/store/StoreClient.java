@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.memory.Allowance;
+import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.ReplicatedShards;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import java.util.stream.IntStream;
  */
 public final class StoreClient {
 
-  private static final Duration MAX_PAUSE = Duration.ofMillis(200);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(10), Duration.ofMillis(200));
   private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(2);
   private static final StoreBatch MEMORY_USAGE =
       new StoreBatch(
@@ -307,12 +308,12 @@ public final class StoreClient {
     byte[] bytes = BatchCodec.encode(batch, version);
     long start = scheduler.nanoTime();
     if (!batch.readOnly() || !batch.watched().isEmpty()) {
-      return attempt(() -> shards.execute(shard, bytes), false, start, Duration.ofMillis(10));
+      return attempt(() -> shards.execute(shard, bytes), false, start, BACKOFF.first());
     }
-    return attempt(() -> shards.query(shard, bytes), true, start, Duration.ofMillis(10))
+    return attempt(() -> shards.query(shard, bytes), true, start, BACKOFF.first())
         .thenCompose(reply ->
             reply.status() == BatchReply.Status.SEND_AS_COMMAND
-                ? attempt(() -> shards.execute(shard, bytes), true, start, Duration.ofMillis(10))
+                ? attempt(() -> shards.execute(shard, bytes), true, start, BACKOFF.first())
                 : CompletableFuture.completedStage(reply));
   }
 
@@ -329,8 +330,7 @@ public final class StoreClient {
           if (!harmless || closed || left <= pause.toNanos()) {
             return CompletableFuture.failedStage(failure);
           }
-          Duration next =
-              pause.multipliedBy(2).compareTo(MAX_PAUSE) < 0 ? pause.multipliedBy(2) : MAX_PAUSE;
+          Duration next = BACKOFF.next(pause);
           return after(pause).thenCompose(_ -> attempt(call, readOnly, start, next));
         });
   }

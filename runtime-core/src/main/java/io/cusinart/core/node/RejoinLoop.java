@@ -1,6 +1,7 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.retries.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -29,8 +30,7 @@ final class RejoinLoop {
    */
   private static final Duration STABLE_AGE = Duration.ofMinutes(1);
 
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
-  private static final int MAX_DOUBLINGS = 5;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
   private static final Incarnation.StartTimeouts TIMEOUTS =
       new Incarnation.StartTimeouts(
@@ -53,11 +53,7 @@ final class RejoinLoop {
    * short-lived incarnation. Pure.
    */
   static Duration backoff(int shortLived) {
-    if (shortLived == 0) {
-      return Duration.ZERO;
-    }
-    Duration doubled = Duration.ofSeconds(1L << Math.min(shortLived - 1, MAX_DOUBLINGS));
-    return doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
+    return shortLived == 0 ? Duration.ZERO : BACKOFF.after(shortLived);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.peers.WaitingCalls.WaitingCall;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol.Limits;
@@ -26,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerConnection {
 
-  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
   /** The value of {@link #pending} from which on no call is taken. */
@@ -66,7 +66,7 @@ final class PeerConnection {
   private volatile boolean used = true;
 
   // The following fields, and changes of those above, are guarded by this object's monitor.
-  private Duration pause = MIN_PAUSE;
+  private Duration pause = BACKOFF.first();
   private long openedNanos;
   private Registration retry = () -> {};
   private @Nullable Listener current;
@@ -278,8 +278,7 @@ final class PeerConnection {
   private void startPause() {
     phase = Phase.PAUSED;
     retry = scheduler.after(pause, this::retryNow);
-    Duration doubled = pause.multipliedBy(2);
-    pause = doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
+    pause = BACKOFF.next(pause);
   }
 
   /** Opens the connection without waiting for the end of a pause. */
@@ -314,8 +313,8 @@ final class PeerConnection {
     if (phase == Phase.OPEN && listener.equals(current)) {
       channel = null;
       // A connection that lasted shows that the peer works, so the back-off starts again.
-      if (scheduler.nanoTime() - openedNanos > MAX_PAUSE.toNanos()) {
-        pause = MIN_PAUSE;
+      if (scheduler.nanoTime() - openedNanos > BACKOFF.max().toNanos()) {
+        pause = BACKOFF.first();
       }
       startPause();
     }

@@ -7,6 +7,7 @@ import io.cusinart.core.internal.fallback.ExecutorRef;
 import io.cusinart.core.internal.mailbox.Dispatcher;
 import io.cusinart.core.internal.mailbox.Mailbox;
 import io.cusinart.core.internal.resumption.ChannelLink;
+import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.membership.NodeManager;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
@@ -36,8 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervisor.Command> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ChannelSupervisor.class);
-  private static final Duration MIN_BACKOFF = Duration.ofMillis(100);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
   private static final Duration OFFER_TIMEOUT = Duration.ofSeconds(2);
 
   /** The longest interval of attempts to open a channel to a member that is still starting. */
@@ -108,7 +108,7 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
     final TaskChannelConnector.Session session;
     @Nullable ChannelOffer offer;
     @Nullable ChannelLink<Request, Reply> channel;
-    Duration backoff = MIN_BACKOFF;
+    Duration backoff = BACKOFF.first();
 
     /** True if the executor is known to exist. A profile is announced before it has started. */
     boolean started;
@@ -122,8 +122,7 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
 
     Duration nextBackoff() {
       Duration now = backoff;
-      Duration twice = backoff.multipliedBy(2);
-      backoff = twice.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : twice;
+      backoff = BACKOFF.next(now);
       return now;
     }
   }
@@ -270,7 +269,7 @@ public final class ChannelSupervisor implements Mailbox.Receiver<ChannelSupervis
     target.channel = channel;
     channel.session().use(channel);
     target.started = true;
-    target.backoff = MIN_BACKOFF;
+    target.backoff = BACKOFF.first();
     suspicions.clear(incarnation);
     dependencies
         .submitter()

@@ -372,8 +372,7 @@ public final class PendingTask {
   }
 
   synchronized void startPause(TaskAction.Pause pause) {
-    long nanos =
-        pause.minNanos() + Backoff.nanosAfter(pause.failures(), ThreadLocalRandom.current());
+    long nanos = RetryDelay.nanosOf(pause, ThreadLocalRandom.current());
     waitFor(
         String.format(
             Locale.ROOT,

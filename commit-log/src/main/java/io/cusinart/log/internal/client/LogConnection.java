@@ -5,6 +5,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
@@ -133,25 +133,28 @@ public final class LogConnection implements AutoCloseable {
   }
 
   private static Description find(KernelServices node) {
-    long deadline = System.nanoTime() + FIND_TIMEOUT.toNanos();
     var refusal = new RuntimeFailure.Invalid("this node is a client");
     try (var workers =
         node.peers().register(PROTOCOL, (_, _) -> CompletableFuture.failedStage(refusal))) {
-      String problem = "no worker is known";
-      do {
-        for (PeerId each : node.membership().now().others()) {
-          try {
-            return Stages.join(workers.call(each, new Request()));
-          } catch (RuntimeFailure failure) {
-            problem = failure.getMessage();
-          }
-        }
-        LockSupport.parkNanos(RETRY_AFTER.toNanos());
-      } while (deadline - System.nanoTime() > 0);
-      throw new RuntimeFailure.Unavailable(
-          "no node of the cluster has a commit log (%s); start them with `cusinart log serve`, or with --service log"
-              .formatted(problem),
-          RETRY_AFTER);
+      var problem = new AtomicReference<>("no worker is known");
+      return Polling.until(
+              FIND_TIMEOUT,
+              RETRY_AFTER,
+              () -> {
+                for (PeerId each : node.membership().now().others()) {
+                  try {
+                    return Optional.of(Stages.join(workers.call(each, new Request())));
+                  } catch (RuntimeFailure failure) {
+                    problem.set(String.valueOf(failure.getMessage()));
+                  }
+                }
+                return Optional.empty();
+              })
+          .orElseThrow(() ->
+              new RuntimeFailure.Unavailable(
+                  "no node of the cluster has a commit log (%s); start them with `cusinart log serve`, or with --service log"
+                      .formatted(problem.get()),
+                  RETRY_AFTER));
     }
   }
 

@@ -2,6 +2,7 @@ package io.cusinart.files.internal.objects;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.files.FilesSettings;
@@ -33,7 +34,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -104,18 +104,17 @@ public final class FileStore implements AutoCloseable {
   }
 
   private static StorageNode awaitAny(StorageNodes nodes, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    do {
-      Stages.join(nodes.exchange());
-      Optional<StorageNode> any = nodes.all().stream().findAny();
-      if (any.isPresent()) {
-        return any.get();
-      }
-      LockSupport.parkNanos(RETRY_AFTER.toNanos());
-    } while (deadline - System.nanoTime() > 0);
-    throw new RuntimeFailure.Unavailable(
-        "no node of the cluster has a file store; start them with --service files, or with `cusinart files serve`",
-        RETRY_AFTER);
+    return Polling.until(
+            timeout,
+            RETRY_AFTER,
+            () -> {
+              Stages.join(nodes.exchange());
+              return nodes.all().stream().findAny();
+            })
+        .orElseThrow(() ->
+            new RuntimeFailure.Unavailable(
+                "no node of the cluster has a file store; start them with --service files, or with `cusinart files serve`",
+                RETRY_AFTER));
   }
 
   /** Returns the directory. */

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.client;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.internal.ssh.NodeRoute;
 import io.cusinart.core.internal.ssh.SshClient;
 import io.cusinart.core.internal.ssh.SshTunnel;
@@ -32,7 +33,7 @@ public final class ProfileSeeds implements AutoCloseable {
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(8);
+  private static final Backoff BACKOFF = new Backoff(RETRY_DELAY, Duration.ofSeconds(8));
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /** Maximum number of open ports at which a worker is asked directly. */
@@ -206,7 +207,7 @@ public final class ProfileSeeds implements AutoCloseable {
   private Entry reopenAfter(Entry failed) throws InterruptedException {
     var nodes = new ArrayList<>(hosts());
     Collections.rotate(nodes, -nodes.indexOf(failed.node()) - 1);
-    for (Duration delay = RETRY_DELAY; ; delay = min(delay.multipliedBy(2), MAX_RETRY_DELAY)) {
+    for (Duration delay = RETRY_DELAY; ; delay = BACKOFF.next(delay)) {
       try {
         Entry next = openFirst(nodes, failed.tunnel().port());
         LOG.info(
@@ -221,10 +222,6 @@ public final class ProfileSeeds implements AutoCloseable {
         Thread.sleep(delay);
       }
     }
-  }
-
-  private static Duration min(Duration first, Duration second) {
-    return first.compareTo(second) < 0 ? first : second;
   }
 
   /** Closes the tunnel, if there is one. Blocks briefly, until {@code ssh} has ended. */

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.seeds;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.settings.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 
 /** Finds the address at which the seeds can reach this machine. Stateless. Sends no packet. */
 final class OwnAddress {
@@ -33,33 +33,29 @@ final class OwnAddress {
    * @throws RuntimeFailure.Unavailable if the wait times out
    */
   static InetAddress find(List<String> seeds) {
-    long startNanos = System.nanoTime();
-    while (true) {
-      Optional<InetAddress> routed =
-          seeds.stream().map(HostPort::of).flatMap(seed -> towards(seed).stream()).findFirst();
-      if (routed.isPresent()) {
-        return routed.get();
-      }
-      List<InetAddress> own = ofMachine();
-      if (own.size() == 1) {
-        return own.getFirst();
-      }
-      String problem =
-          "cusinart.node.host is auto, but this machine has the addresses %s"
-              .formatted(own.stream().map(InetAddress::getHostAddress).toList());
-      if (seeds.isEmpty()) {
-        throw new RuntimeFailure.Invalid(
-            problem + " and no seed; set cusinart.node.seeds, or the host");
-      }
-      if (System.nanoTime() - startNanos >= TIMEOUT.toNanos()
-          || Thread.currentThread().isInterrupted()) {
-        throw new RuntimeFailure.Unavailable(
+    return Polling.until(
+            seeds.isEmpty() ? Duration.ZERO : TIMEOUT, RETRY_DELAY, () -> tryToFind(seeds))
+        .orElseThrow(() -> explainFailure(seeds));
+  }
+
+  private static Optional<InetAddress> tryToFind(List<String> seeds) {
+    return seeds.stream()
+        .map(HostPort::of)
+        .flatMap(seed -> towards(seed).stream())
+        .findFirst()
+        .or(() -> Optional.of(ofMachine()).filter(own -> own.size() == 1).map(List::getFirst));
+  }
+
+  private static RuntimeFailure explainFailure(List<String> seeds) {
+    String problem =
+        "cusinart.node.host is auto, but this machine has the addresses %s"
+            .formatted(ofMachine().stream().map(InetAddress::getHostAddress).toList());
+    return seeds.isEmpty()
+        ? new RuntimeFailure.Invalid(problem + " and no seed; set cusinart.node.seeds, or the host")
+        : new RuntimeFailure.Unavailable(
             "%s and no route to the seeds %s; check their names, or set the host"
                 .formatted(problem, seeds),
             RETRY_DELAY);
-      }
-      LockSupport.parkNanos(RETRY_DELAY.toNanos());
-    }
   }
 
   private static Optional<InetAddress> towards(HostPort seed) {

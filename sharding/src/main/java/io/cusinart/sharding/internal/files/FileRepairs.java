@@ -1,5 +1,6 @@
 package io.cusinart.sharding.internal.files;
 
+import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.DiskStateMachine;
 import io.cusinart.sharding.internal.protocol.FileCheck;
@@ -25,14 +26,13 @@ final class FileRepairs {
   private static final Logger LOG = LoggerFactory.getLogger(FileRepairs.class);
   private static final long SCRUB_PERIOD_NANOS = Duration.ofDays(1).toNanos();
   private static final long MAX_SCRUB_INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
-  private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final long MAX_PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(5));
 
   /** Time after a tick for which one check follows another without waiting for the next tick. */
   private static final long BURST_NANOS = Duration.ofMillis(500).toNanos();
 
   /** The next check of a file, and the pause after it if the file stays damaged. */
-  private record Attempt(long dueNanos, long pauseNanos) {}
+  private record Attempt(long dueNanos, Duration pause) {}
 
   private final FileTable table;
   private final FileIo io;
@@ -61,7 +61,7 @@ final class FileRepairs {
   }
 
   void suspect(String file) {
-    suspects.putIfAbsent(file, new Attempt(scheduler.nanoTime(), MIN_PAUSE_NANOS));
+    suspects.putIfAbsent(file, new Attempt(scheduler.nanoTime(), BACKOFF.first()));
   }
 
   /** Returns the files that are known to be damaged. */
@@ -108,7 +108,7 @@ final class FileRepairs {
             .filter(_ -> now - tickedNanos < BURST_NANOS);
     busy = next.isPresent();
     next.ifPresent(name ->
-        check(name, suspects.getOrDefault(name, new Attempt(now, MIN_PAUSE_NANOS)), machine));
+        check(name, suspects.getOrDefault(name, new Attempt(now, BACKOFF.first())), machine));
   }
 
   private void check(String name, Attempt attempt, DiskStateMachine machine) {
@@ -165,9 +165,8 @@ final class FileRepairs {
   private void onChecked(String name, Attempt attempt, boolean intact) {
     if (!intact) {
       damaged.add(name); // Also if the check itself has failed.
-      long pause = attempt.pauseNanos;
-      suspects.put(
-          name, new Attempt(scheduler.nanoTime() + pause, Math.min(2 * pause, MAX_PAUSE_NANOS)));
+      Duration pause = attempt.pause;
+      suspects.put(name, new Attempt(scheduler.nanoTime() + pause.toNanos(), BACKOFF.next(pause)));
       return;
     }
     suspects.remove(name);
