@@ -1,10 +1,8 @@
 package io.cusinart.cli.admin;
 
 import io.cusinart.api.NodeId;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.faults.WorkerFailures;
 import io.cusinart.core.operator.OperatorClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,16 +11,10 @@ record FailureList(List<WorkerFailures> workers) {
 
   static final FailureList UNKNOWN = new FailureList(List.of());
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
   /** Asks a node. One of an earlier release, or one that is not a member, reports nothing. */
   static FailureList collect(OperatorClient client) {
-    try {
-      String reply = client.query(WorkerFailures.SERVICE, "list", "{}", TIMEOUT);
-      return new FailureList(List.of(ShardList.parse(reply, WorkerFailures[].class)));
-    } catch (RuntimeFailure _) {
-      return UNKNOWN;
-    }
+    return new FailureList(
+        WorkerQueries.listOrEmpty(client, WorkerFailures.SERVICE, WorkerFailures[].class));
   }
 
   /** Returns the number of tasks that have failed on a worker, if it has replied. */

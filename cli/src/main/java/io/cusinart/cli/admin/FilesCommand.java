@@ -1,9 +1,5 @@
 package io.cusinart.cli.admin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.node.FilesServeCommand;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.core.services.HealthIssue;
@@ -33,8 +29,6 @@ public final class FilesCommand implements Runnable {
   private static final Duration TIMEOUT = Duration.ofSeconds(25);
   private static final String ROW = "%-24s %-10s %10s %10s %12s%s%n";
   private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
-  private static final JsonMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   @Spec private CommandSpec spec;
 
@@ -56,18 +50,9 @@ public final class FilesCommand implements Runnable {
     if (json) {
       out.println(reply);
     } else {
-      print(parse(reply), out);
+      print(ShardList.parse(reply, StoreStatus.class), out);
     }
     out.flush();
-  }
-
-  private static StoreStatus parse(String reply) {
-    try {
-      return JSON.readValue(reply, StoreStatus.class);
-    } catch (JsonProcessingException _) {
-      throw new RuntimeFailure.Invalid(
-          "the node's reply cannot be read; use the `cusinart` of its version");
-    }
   }
 
   private static void print(StoreStatus status, PrintWriter out) {

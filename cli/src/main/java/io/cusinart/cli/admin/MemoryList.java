@@ -1,10 +1,8 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.memory.MemoryReport;
 import io.cusinart.core.internal.memory.MemoryReport.Usage;
 import io.cusinart.core.operator.OperatorClient;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +12,6 @@ import java.util.function.BinaryOperator;
 /** The use of the memory budgets of a cluster's nodes. Immutable. */
 record MemoryList(List<MemoryReport> reports) {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final double MIB = 1 << 20;
 
   private static final Comparator<Usage> BY_FULLNESS =
@@ -25,12 +22,8 @@ record MemoryList(List<MemoryReport> reports) {
 
   /** Asks a node. One of an earlier release, or one that is not a member, reports nothing. */
   static MemoryList collect(OperatorClient client) {
-    try {
-      String reply = client.query(MemoryReport.SERVICE, "list", "{}", TIMEOUT);
-      return new MemoryList(List.of(ShardList.parse(reply, MemoryReport[].class)));
-    } catch (RuntimeFailure _) {
-      return new MemoryList(List.of());
-    }
+    return new MemoryList(
+        WorkerQueries.listOrEmpty(client, MemoryReport.SERVICE, MemoryReport[].class));
   }
 
   /** Returns a line for each service, about the node on which it has the least room. */

@@ -1,26 +1,19 @@
 package io.cusinart.cli.admin;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.blocks.BlockUsage;
 import io.cusinart.core.operator.OperatorClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
 /** The shared results on a cluster's workers. Immutable. */
 record SharedResultList(List<BlockUsage> workers) {
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final double MIB = 1 << 20;
 
   /** Asks a node. One of an earlier release, or one that is not a member, reports nothing. */
   static SharedResultList collect(OperatorClient client) {
-    try {
-      String reply = client.query(BlockUsage.SERVICE, "list", "{}", TIMEOUT);
-      return new SharedResultList(List.of(ShardList.parse(reply, BlockUsage[].class)));
-    } catch (RuntimeFailure _) {
-      return new SharedResultList(List.of());
-    }
+    return new SharedResultList(
+        WorkerQueries.listOrEmpty(client, BlockUsage.SERVICE, BlockUsage[].class));
   }
 
   /** Returns a line for each worker that holds results, or has spilled or fetched any. */

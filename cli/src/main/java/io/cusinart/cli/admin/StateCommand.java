@@ -2,11 +2,12 @@ package io.cusinart.cli.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.TextInput;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.state.operator.StateReply;
 import io.cusinart.state.operator.StateRequest;
@@ -140,8 +141,8 @@ public final class StateCommand implements Callable<Integer> {
   }
 
   /** Lists all names page by page, because one reply may not hold them all. */
-  private void printAll(OperatorClient client) throws JsonProcessingException {
-    var all = JsonMapper.builder().build().createArrayNode();
+  private void printAll(OperatorClient client) {
+    var all = JsonNodeFactory.instance.arrayNode();
     String after = "";
     for (JsonNode page = readPage(client, after); !page.isEmpty(); page = readPage(client, after)) {
       page.forEach(json ? all::add : each -> print(entry(each)));
@@ -152,9 +153,9 @@ public final class StateCommand implements Callable<Integer> {
     }
   }
 
-  private JsonNode readPage(OperatorClient client, String after) throws JsonProcessingException {
+  private JsonNode readPage(OperatorClient client, String after) {
     String reply = send(client, request(after, Duration.ZERO));
-    return JsonMapper.builder().build().readTree(reply);
+    return CommandJson.read(reply, JsonNode.class);
   }
 
   private static String entry(JsonNode each) {
@@ -224,13 +225,13 @@ public final class StateCommand implements Callable<Integer> {
     out.flush();
   }
 
-  private void show(String reply) throws JsonProcessingException {
+  private void show(String reply) {
     if (action == Action.DELETE && !json) {
-      print("deleted: " + entry(JsonMapper.builder().build().readTree(reply)));
+      print("deleted: " + entry(CommandJson.read(reply, JsonNode.class)));
     } else if (json || (action != Action.CONFLICTS && action != Action.HISTORY)) {
       print(reply);
     } else {
-      JsonMapper.builder().build().readTree(reply).forEach(each -> print(historyLine(each)));
+      CommandJson.read(reply, JsonNode.class).forEach(each -> print(historyLine(each)));
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 /** Sends a query to all workers of a cluster at once, so that a silent one delays it only once. */
 final class WorkerQueries {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   /** The reply of one worker. */
   record Answer<R>(NodeInfo worker, R reply) {}
@@ -64,6 +65,15 @@ final class WorkerQueries {
       }
     });
     return answers;
+  }
+
+  /** Asks a node for a list. One of an earlier release, or one that is not a member, has none. */
+  static <R> List<R> listOrEmpty(OperatorClient client, String service, Class<R[]> type) {
+    try {
+      return List.of(CommandJson.read(client.query(service, "list", "{}", LIST_TIMEOUT), type));
+    } catch (RuntimeFailure _) {
+      return List.of();
+    }
   }
 
   static <R> R ask(

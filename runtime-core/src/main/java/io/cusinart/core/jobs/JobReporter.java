@@ -1,13 +1,13 @@
 package io.cusinart.core.jobs;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.json.JsonTextCodec;
-import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerProtocol;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -77,7 +76,7 @@ public final class JobReporter {
                   jobs.forEach(job -> known.update(job, now()));
                   return CompletableFuture.completedStage(List.of());
                 });
-    var _ = kernel.admin().register(SERVICE, new ListCommand());
+    var _ = kernel.admin().register(SERVICE, VerbTable.EMPTY.withQuery("list", _ -> list()));
     var _ =
         kernel.beforeLeaving(() -> {
           cancelRunning();
@@ -182,22 +181,11 @@ public final class JobReporter {
     return lastReport;
   }
 
-  private final class ListCommand implements Admin.Handler {
-    @Override
-    public boolean changes(String verb) {
-      return false;
-    }
-
-    @Override
-    public CompletionStage<String> handle(Admin.Command command) {
-      if (!command.verb().equals("list")) {
-        throw new RuntimeFailure.Invalid("the verb must be list but is [" + command.verb() + "]");
-      }
-      try {
-        return CompletableFuture.completedStage(JsonTextCodec.write(known.list(now())));
-      } catch (JsonProcessingException unexpected) {
-        return CompletableFuture.failedStage(unexpected);
-      }
+  private String list() {
+    try {
+      return JsonTextCodec.write(known.list(now()));
+    } catch (JsonProcessingException unexpected) {
+      throw new UncheckedIOException(unexpected);
     }
   }
 }

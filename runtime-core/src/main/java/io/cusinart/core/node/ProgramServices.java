@@ -114,7 +114,7 @@ final class ProgramServices {
             () -> current.get().components().pools().map(WorkerPools::attempts).orElse(List.of()));
     state.services().provideBuiltIn(WorkerSupport.class, support);
     var timeline = new TimelineCommand(support.history(), () -> current.get().components().pools());
-    var _ = services.admin().register(TimelineCommand.SERVICE, timeline);
+    var _ = services.admin().register(TimelineCommand.SERVICE, timeline.verbs());
     var _ =
         services.admin().register(ConnectBackService.NAME, new ConnectBackService(state.streams()));
     scopes.complete(support);

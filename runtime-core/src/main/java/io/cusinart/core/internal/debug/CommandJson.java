@@ -8,6 +8,8 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.json.JsonTextCodec;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** The parameters and replies of the commands for debugging, as JSON. */
 public final class CommandJson {
@@ -15,6 +17,11 @@ public final class CommandJson {
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   private CommandJson() {}
+
+  /** Adapts a function from the parameters of a command to its reply, so that both are JSON. */
+  public static <P> UnaryOperator<String> typed(Class<P> parameters, Function<P, Object> function) {
+    return json -> write(function.apply(read(json, parameters)));
+  }
 
   /** Returns a record or a list of records as JSON. */
   public static String write(Object value) {

@@ -1,24 +1,21 @@
 package io.cusinart.core.internal.debug;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.RunningAttempt;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.CodeFile;
 import io.cusinart.core.serialization.Payload;
-import io.cusinart.core.services.Admin;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The commands by which {@code cusinart replay} lists and fetches a worker's tasks. Thread-safe.
  */
-public final class ReplayCommands implements Admin.Handler {
+public final class ReplayCommands {
   /** The name of the service, whose commands take the role {@code debug}. */
   public static final String SERVICE = "cusinart-replay";
 
@@ -65,23 +62,12 @@ public final class ReplayCommands implements Admin.Handler {
     this.builds = builds;
   }
 
-  @Override
-  public boolean changes(String verb) {
-    return false;
-  }
-
-  @Override
-  public CompletionStage<String> handle(Admin.Command command) {
-    Object reply =
-        switch (command.verb()) {
-          case LIST -> recorder.latest(MAX_LISTED);
-          case FETCH -> fetch(CommandJson.read(command.json(), Fetch.class));
-          case DESCRIBE -> describe(CommandJson.read(command.json(), Fetch.class));
-          default ->
-              throw new RuntimeFailure.Invalid(
-                  "the verb must be list, describe or fetch but is [" + command.verb() + "]");
-        };
-    return CompletableFuture.completedStage(CommandJson.write(reply));
+  /** Returns the handler to register. */
+  public VerbTable verbs() {
+    return VerbTable.EMPTY
+        .withQuery(LIST, _ -> CommandJson.write(recorder.latest(MAX_LISTED)))
+        .withQuery(DESCRIBE, CommandJson.typed(Fetch.class, this::describe))
+        .withQuery(FETCH, CommandJson.typed(Fetch.class, this::fetch));
   }
 
   private List<TaskSummary> describe(Fetch request) {

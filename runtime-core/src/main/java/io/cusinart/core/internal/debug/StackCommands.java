@@ -1,21 +1,18 @@
 package io.cusinart.core.internal.debug;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.execution.RunningAttempt;
-import io.cusinart.core.services.Admin;
+import io.cusinart.core.internal.admin.VerbTable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The command by which {@code cusinart stack} inspects the attempts of a worker. Thread-safe. */
-public final class StackCommands implements Admin.Handler {
+public final class StackCommands {
   /** The name of the service. */
   public static final String SERVICE = "cusinart-stacks";
 
@@ -55,33 +52,23 @@ public final class StackCommands implements Admin.Handler {
     this.attempts = attempts;
   }
 
-  @Override
-  public boolean changes(String verb) {
-    return false;
+  /** Returns the handler to register. */
+  public VerbTable verbs() {
+    return VerbTable.EMPTY.withQuery(LIST, CommandJson.typed(Query.class, this::list));
   }
 
-  @Override
-  public CompletionStage<String> handle(Admin.Command command) {
-    if (!command.verb().equals(LIST)) {
-      throw new RuntimeFailure.Invalid("the verb must be list but is [" + command.verb() + "]");
-    }
+  private List<Attempt> list(Query query) {
     List<TaskId> tasks =
-        Stream.ofNullable(CommandJson.read(command.json(), Query.class).tasks())
-            .flatMap(List::stream)
-            .map(TaskId::parse)
-            .toList();
-    List<Attempt> found =
-        attempts.get().stream()
-            .filter(each ->
-                tasks.isEmpty()
-                    || tasks.stream()
-                        .anyMatch(id ->
-                            each.positionOf(id).isPresent()
-                                || each.request().key().task().equals(id)))
-            .limit(MAX_ATTEMPTS)
-            .map(each -> describe(each, !tasks.isEmpty()))
-            .toList();
-    return CompletableFuture.completedStage(CommandJson.write(found));
+        Stream.ofNullable(query.tasks()).flatMap(List::stream).map(TaskId::parse).toList();
+    return attempts.get().stream()
+        .filter(each ->
+            tasks.isEmpty()
+                || tasks.stream()
+                    .anyMatch(id ->
+                        each.positionOf(id).isPresent() || each.request().key().task().equals(id)))
+        .limit(MAX_ATTEMPTS)
+        .map(each -> describe(each, !tasks.isEmpty()))
+        .toList();
   }
 
   private static Attempt describe(RunningAttempt attempt, boolean withStack) {

@@ -1,18 +1,15 @@
 package io.cusinart.core.internal.history;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.services.Admin;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the command that lists a worker's running and recent attempts. Thread-safe. */
-public final class TimelineCommand implements Admin.Handler {
+public final class TimelineCommand {
   /** The name of the service. */
   public static final String SERVICE = "cusinart-timeline";
 
@@ -33,17 +30,12 @@ public final class TimelineCommand implements Admin.Handler {
     this.pools = pools;
   }
 
-  @Override
-  public boolean changes(String verb) {
-    return false;
+  /** Returns the handler to register. */
+  public VerbTable verbs() {
+    return VerbTable.EMPTY.withQuery(LIST, CommandJson.typed(Cursor.class, this::list));
   }
 
-  @Override
-  public CompletionStage<String> handle(Admin.Command command) {
-    if (!command.verb().equals(LIST)) {
-      throw new RuntimeFailure.Invalid("the verb must be list but is [" + command.verb() + "]");
-    }
-    Cursor cursor = CommandJson.read(command.json(), Cursor.class);
+  private TimelinePage list(Cursor cursor) {
     Optional<WorkerPools> current = pools.get();
     long now = System.nanoTime();
     List<AttemptRecord> running =
@@ -53,7 +45,6 @@ public final class TimelineCommand implements Admin.Handler {
             .map(each -> AttemptRecord.of(each, TimelinePage.State.RUNNING, now))
             .toList();
     long completed = current.map(each -> each.load().completed()).orElse(0L);
-    return CompletableFuture.completedStage(
-        CommandJson.write(history.page(cursor, completed, running, now)));
+    return history.page(cursor, completed, running, now);
   }
 }

@@ -3,8 +3,8 @@ package io.cusinart.core.internal.history;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.engine.ClusterExecutionEngine;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
@@ -65,7 +65,8 @@ public final class TraceService {
                   archive.addAll(handed.reports());
                   return CompletableFuture.completedStage(new Reports(List.of()));
                 });
-    var _ = kernel.admin().register(SERVICE, new FindCommand());
+    var verbs = VerbTable.EMPTY.withQuery(FIND, CommandJson.typed(Query.class, this::findAll));
+    var _ = kernel.admin().register(SERVICE, verbs);
   }
 
   /**
@@ -112,25 +113,12 @@ public final class TraceService {
         : archive.find(task);
   }
 
-  private final class FindCommand implements Admin.Handler {
-    @Override
-    public boolean changes(String verb) {
-      return false;
+  private Reports findAll(Query query) {
+    List<String> tasks = query.tasks();
+    if (tasks == null || tasks.size() > MAX_TASKS) {
+      throw new RuntimeFailure.Invalid(
+          "the parameter tasks must be a list of at most %s ids".formatted(MAX_TASKS));
     }
-
-    @Override
-    public CompletionStage<String> handle(Admin.Command command) {
-      if (!command.verb().equals(FIND)) {
-        throw new RuntimeFailure.Invalid("the verb must be find but is [" + command.verb() + "]");
-      }
-      List<String> tasks = CommandJson.read(command.json(), Query.class).tasks();
-      if (tasks == null || tasks.size() > MAX_TASKS) {
-        throw new RuntimeFailure.Invalid(
-            "the parameter tasks must be a list of at most %s ids".formatted(MAX_TASKS));
-      }
-      var found =
-          new Reports(tasks.stream().flatMap(id -> find(String.valueOf(id)).stream()).toList());
-      return CompletableFuture.completedStage(CommandJson.write(found));
-    }
+    return new Reports(tasks.stream().flatMap(id -> find(String.valueOf(id)).stream()).toList());
   }
 }

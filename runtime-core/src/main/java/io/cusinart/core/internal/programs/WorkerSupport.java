@@ -96,8 +96,9 @@ public final class WorkerSupport implements TaskScopes {
     var _ =
         kernel
             .admin()
-            .register(ReplayCommands.SERVICE, new ReplayCommands(recorder, attempts, builds));
-    var _ = kernel.admin().register(StackCommands.SERVICE, new StackCommands(attempts));
+            .register(
+                ReplayCommands.SERVICE, new ReplayCommands(recorder, attempts, builds).verbs());
+    var _ = kernel.admin().register(StackCommands.SERVICE, new StackCommands(attempts).verbs());
   }
 
   @Override

@@ -3,8 +3,9 @@ package io.cusinart.core.internal.results;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.json.JsonTextCodec;
-import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out {@code cusinart results} on a worker, with whichever {@link ResultStore} it has.
  * Thread-safe.
  */
-public final class ResultCommands implements Admin.Handler {
+public final class ResultCommands {
 
   /** Name of the service that the command asks. */
   public static final String SERVICE = "cusinart-results";
@@ -42,26 +43,22 @@ public final class ResultCommands implements Admin.Handler {
 
   /** Registers the commands for as long as the node runs. */
   public static void register(KernelServices node) {
-    var _ = node.admin().register(SERVICE, new ResultCommands(node));
+    var commands = new ResultCommands(node);
+    var _ =
+        node.admin()
+            .register(
+                SERVICE,
+                VerbTable.EMPTY
+                    .withChange(CREATE, _ -> commands.create())
+                    .withChange(DELETE, json -> commands.delete(prefixOf(json))));
   }
 
-  @Override
-  public boolean changes(String verb) {
-    return true;
+  private String create() {
+    return Stages.join(awaitReply(node.service(ResultStore.class), CREATE_LOOKUPS));
   }
 
-  @Override
-  public CompletionStage<String> handle(Admin.Command command) {
-    return switch (command.verb()) {
-      case CREATE -> awaitReply(node.service(ResultStore.class), CREATE_LOOKUPS);
-      case DELETE -> {
-        String prefix = prefixOf(command.json());
-        yield node.service(ResultStore.class).deleteByPrefix(prefix).thenApply(String::valueOf);
-      }
-      default ->
-          throw new RuntimeFailure.Invalid(
-              "the verb must be create or delete but is [" + command.verb() + "]");
-    };
+  private String delete(String prefix) {
+    return Stages.join(node.service(ResultStore.class).deleteByPrefix(prefix)).toString();
   }
 
   /** The first use has begun to create the store, and a reply for any key shows that it exists. */

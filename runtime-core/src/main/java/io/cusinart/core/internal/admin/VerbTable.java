@@ -1,0 +1,68 @@
+package io.cusinart.core.internal.admin;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Admin;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * The commands of a service: for each verb, its role and a function from the parameters to the
+ * reply, both as JSON. A function may block. Immutable.
+ */
+public final class VerbTable implements Admin.Handler {
+
+  /** The table to which a service adds its verbs. */
+  public static final VerbTable EMPTY = new VerbTable(Map.of());
+
+  private record Verb(boolean changes, UnaryOperator<String> function) {}
+
+  private final Map<String, Verb> verbs;
+
+  private VerbTable(Map<String, Verb> verbs) {
+    this.verbs = verbs;
+  }
+
+  /** Returns this table with a verb that needs the role {@code observe}. */
+  public VerbTable withQuery(String name, UnaryOperator<String> function) {
+    return with(name, new Verb(false, function));
+  }
+
+  /** Returns this table with a verb that needs the role {@code operate}. */
+  public VerbTable withChange(String name, UnaryOperator<String> function) {
+    return with(name, new Verb(true, function));
+  }
+
+  private VerbTable with(String name, Verb verb) {
+    var all = new LinkedHashMap<>(verbs);
+    all.put(name, verb);
+    return new VerbTable(all);
+  }
+
+  @Override
+  public boolean changes(String name) {
+    Verb verb = verbs.get(name);
+    return verb != null && verb.changes();
+  }
+
+  @Override
+  public CompletionStage<String> handle(Admin.Command command) {
+    Verb verb = verbs.get(command.verb());
+    if (verb == null) {
+      // Released commands recognize an unknown verb by the beginning of this message.
+      throw new RuntimeFailure.Invalid(
+          "the verb must be %s but is [%s]".formatted(listNames(), command.verb()));
+    }
+    return CompletableFuture.completedStage(verb.function().apply(command.json()));
+  }
+
+  private String listNames() {
+    List<String> names = List.copyOf(verbs.keySet());
+    return names.size() < 2
+        ? String.join("", names)
+        : String.join(", ", names.subList(0, names.size() - 1)) + " or " + names.getLast();
+  }
+}
