@@ -177,6 +177,10 @@ final class OperationsTest {
                     (sum, group) -> group.getValue() + "=" + sum.getValue())
                 .toList())
         .containsExactlyInAnyOrder("[1, 3]=4", "[2]=2");
+    Plan grouped = (Plan) assertThat(numbers.groupBy(x -> x % 2)).extracting("plan").actual();
+    assertThat(grouped.reader()).isInstanceOf(ShuffleReader.class);
+    assertThat(grouped.fittedTo(ClusterCapacity.LEGACY).reader())
+        .isNotInstanceOf(ShuffleReader.class);
     assertThatThrownBy(numbers.distinct()::count)
         .hasMessageStartingWith("no worker can run distinct");
     assertThatThrownBy(numbers.union(numbers)::count).hasMessageContaining("upgrade the workers");

@@ -46,6 +46,12 @@ final class ProgramIndexTest {
   }
 
   @Test
+  void theLatestAttemptCountsAlsoIfOnlyAnotherHolderReportsIt() {
+    ProgramStatus third = SECOND.restartedOn("a", 0);
+    assertThat(indexOf(report("c", SECOND), report("b", third)).list()).containsExactly(third);
+  }
+
+  @Test
   void anotherHolderAnswersForASuspectedWorkerUnlessTheProgramHasEndedThere() {
     assertThat(indexOf(report("a", FIRST), report("b", FIRST)).findHolder(NAME))
         .contains(new NodeId("b"));
