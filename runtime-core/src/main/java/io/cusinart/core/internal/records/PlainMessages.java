@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import io.cusinart.core.internal.libraries.PortableCborFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +21,8 @@ public final class PlainMessages {
   /** The default pool is thread-local, and would allocate buffers for each virtual thread. */
   private static final ObjectMapper CBOR =
       CBORMapper.builder(
-              CBORFactory.builder()
-                  .recyclerPool(JsonRecyclerPools.newConcurrentDequePool())
-                  .build())
+              new PortableCborFactory(
+                  CBORFactory.builder().recyclerPool(JsonRecyclerPools.newConcurrentDequePool())))
           .defaultPropertyInclusion(
               JsonInclude.Value.construct(
                   JsonInclude.Include.NON_DEFAULT, JsonInclude.Include.ALWAYS))
