@@ -45,6 +45,7 @@ nav:
       - docs/guide/first-steps.md
       - docs/guide/several-machines.md
       - docs/guide/edit-and-run.md
+      - docs/guide/programs-on-workers.md
       - docs/guide/library.md
       - docs/guide/applications.md
       - docs/guide/spring-boot.md
