@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.resumption.ChannelLink;
 import io.cusinart.core.internal.resumption.ChannelSession;
 import io.cusinart.core.internal.resumption.KeptBytes;
@@ -96,7 +97,7 @@ public final class ChannelServer implements StreamHandler {
   private volatile @Nullable Function<String, Grant> directGrants;
 
   private volatile BooleanSupplier ready = () -> true;
-  private volatile Set<Long> knownNodes = Set.of();
+  private volatile Map<Long, NodeState> nodeStates = Map.of();
 
   private ChannelServer(
       StreamManager streams, long incarnation, long maxMessageBytes, LongPredicate hasLease) {
@@ -177,14 +178,17 @@ public final class ChannelServer implements StreamHandler {
     return new ActorReplies(submitter, Optional.of(deferredReplies));
   }
 
-  /** Tests if all replies to thin clients have been sent, and the kept ones acknowledged. */
+  /** Tests if the thin clients have their replies, except those that seem paused or dead. */
   boolean hasDeliveredReplies() {
-    return thinSubmitters.isIdle() && sessions.areAcknowledged(hasLease);
+    LongPredicate awaited = hasLease.and(each -> nodeStates.get(each) != NodeState.SUSPECTED);
+    return thinSubmitters.holdsNothingFor(awaited) && sessions.areAcknowledged(awaited);
   }
 
   /** Sets the nodes for which replies are kept while they have no channel. */
   void setNodes(List<NodeInfo> nodes) {
-    knownNodes = nodes.stream().map(NodeInfo::incarnation).collect(Collectors.toSet());
+    nodeStates =
+        nodes.stream()
+            .collect(Collectors.toMap(NodeInfo::incarnation, NodeInfo::state, (first, _) -> first));
   }
 
   /** Tests if no reply waits for a channel. */
@@ -200,7 +204,7 @@ public final class ChannelServer implements StreamHandler {
     openChannels.forEach(ChannelRequests::sendDeferred);
     deferredReplies.sendExpired(nowNanos);
     thinSubmitters.sweep();
-    sessions.sweep(hasLease.or(knownNodes::contains));
+    sessions.sweep(hasLease.or(nodeStates::containsKey));
   }
 
   /** Closes all channels and revokes all tokens. */

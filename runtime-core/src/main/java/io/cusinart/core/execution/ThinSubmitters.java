@@ -60,6 +60,11 @@ final class ThinSubmitters {
 
   /** Tests if no reply is held. */
   boolean isIdle() {
-    return clients.values().stream().allMatch(HeldReplies::isEmpty);
+    return holdsNothingFor(_ -> true);
+  }
+
+  boolean holdsNothingFor(LongPredicate selected) {
+    return clients.entrySet().stream()
+        .allMatch(each -> each.getValue().isEmpty() || !selected.test(each.getKey()));
   }
 }

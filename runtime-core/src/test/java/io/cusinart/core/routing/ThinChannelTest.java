@@ -27,6 +27,7 @@ import io.cusinart.core.internal.mailbox.ThreadPoolDispatcher;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeManager;
+import io.cusinart.core.membership.Suspicion;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -270,6 +271,18 @@ final class ThinChannelTest {
     clientNodes.forget(WORKER);
 
     assertThat(outcomes(handles)).hasOnlyElementsOfType(Outcome.Completed.class);
+  }
+
+  @Test
+  void drainDoesNotWaitForASuspectedClient() {
+    TaskHandle<byte[]> handle = startTasks(1, 1).getFirst();
+    disconnect();
+    finishBodies();
+    workerNodes.suspect(CLIENT, Suspicion.LEASE);
+
+    pools.drain(Duration.ofDays(1));
+
+    assertThat(handle.outcome()).isNotDone();
   }
 
   @Test
