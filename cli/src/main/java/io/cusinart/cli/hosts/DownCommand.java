@@ -54,8 +54,7 @@ public final class DownCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--hosts must name at least one host, and excludes --remove");
     }
-    var shell = new HostShell(String.valueOf(directory.getFileName()), "", progress);
-    try {
+    try (var shell = new HostShell(String.valueOf(directory.getFileName()), progress)) {
       if (hosts != null && !ProfileStore.hasInventory(directory)) {
         stop(
             shell,

@@ -1,8 +1,8 @@
 package io.cusinart.cli.hosts;
 
-import io.cusinart.cli.remote.OutputTail;
 import io.cusinart.cli.remote.SshDestination;
-import io.cusinart.cli.remote.SshDestination.Login;
+import io.cusinart.core.internal.ssh.ProcessOutput;
+import io.cusinart.core.internal.ssh.SshMessages;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,12 +27,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs the steps of {@code host.sh} on hosts. Thread-safe; methods block.
+ * Runs the steps of {@code host.sh} on hosts. Thread-safe if each host has one step at a time;
+ * methods block.
  *
  * <p>The remote command is always {@code bash -s}. The script and its quoted arguments follow on
  * the standard input, so no value reaches the user's login shell or the list of processes.
  */
-final class HostShell {
+final class HostShell implements AutoCloseable {
 
   /** A jump host's {@code sshd} drops connections when more than ten are being opened. */
   private static final int MAX_PARALLEL = 8;
@@ -97,18 +98,31 @@ final class HostShell {
   private final String functions;
   private final ProgressReporter progress;
 
-  /** The destinations that have refused a separate login. */
-  private final Set<String> refusing = ConcurrentHashMap.newKeySet();
+  /** The connections by their SSH destinations. */
+  private final Map<String, HostConnection> connections;
+
+  /** Creates a shell for the nodes of a profile. */
+  HostShell(String profile, ProgressReporter progress) {
+    this(profile, resource("host.sh"), progress, new ConcurrentHashMap<>());
+  }
+
+  private HostShell(
+      String profile,
+      String functions,
+      ProgressReporter progress,
+      Map<String, HostConnection> connections) {
+    this.profile = profile;
+    this.functions = functions;
+    this.progress = progress;
+    this.connections = connections;
+  }
 
   /**
-   * Creates a shell for the nodes of a profile.
-   *
-   * @param launcher the functions of the launcher, which only the step {@code inspect} needs
+   * Returns a shell with the same connections and the launcher's functions, which the step {@code
+   * inspect} needs.
    */
-  HostShell(String profile, String launcher, ProgressReporter progress) {
-    this.progress = progress;
-    this.profile = profile;
-    this.functions = launcher + resource("host.sh");
+  HostShell withLauncher(String launcher) {
+    return new HostShell(profile, launcher + functions, progress, connections);
   }
 
   /** Returns the name of the profile. */
@@ -146,47 +160,47 @@ final class HostShell {
   HostFacts run(SshHost host, Step step) {
     try (var _ = progress.start(() -> host.name() + ": " + step.activity())) {
       return runOverSsh(host, step);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw new HostFailureException(host, "interrupted");
     }
   }
 
-  private HostFacts runOverSsh(SshHost host, Step step) {
+  private HostFacts runOverSsh(SshHost host, Step step) throws InterruptedException {
     Instant asked = Instant.now();
-    Login login = loginOf(host);
-    Process ssh = host.destination().start(login, List.of(), "bash -s");
-    OutputTail output = OutputTail.of(ssh.getInputStream());
-    OutputTail errors = OutputTail.of(ssh.getErrorStream());
+    HostConnection connection = connectionTo(host);
+    Process ssh = connection.startShell();
+    ProcessOutput output = ProcessOutput.of(ssh.getInputStream());
+    ProcessOutput errors = ProcessOutput.of(ssh.getErrorStream());
     Thread.ofPlatform().daemon().name("ssh-input").start(() -> send(ssh, host, step));
     try {
       if (!ssh.waitFor(step.timeout())) {
         throw new HostFailureException(
             host,
-            "the step %s has not ended within %s s; check the host, and repeat the command"
-                .formatted(step.words().getFirst(), step.timeout().toSeconds()));
+            "the step %s has not ended within %s s%s; check the host, and repeat the command"
+                .formatted(
+                    step.words().getFirst(),
+                    step.timeout().toSeconds(),
+                    SshMessages.summaryOf(errors.lines()).map(" (%s)"::formatted).orElse("")));
       }
       output.awaitEnd(OUTPUT_TIMEOUT);
       if (ssh.exitValue() != 0) {
         errors.awaitEnd(OUTPUT_TIMEOUT);
-        if (login == Login.SEPARATE
-            && ssh.exitValue() == SshDestination.FAILED
-            && SshDestination.isLoginRefused(errors)) {
-          refusing.add(host.ssh());
+        if (ssh.exitValue() == SshDestination.FAILED && connection.trySharedLogin(errors)) {
           return runOverSsh(host, step);
         }
         throw ssh.exitValue() == SshDestination.FAILED
-            ? new HostFailureException(host, SshFailure.of(errors.lines()))
+            ? new HostFailureException(host, connection.failureOf(errors))
             : failure(host, errors.lastLineOr("status " + ssh.exitValue()));
       }
       return HostFacts.parse(output.lines(), asked, Instant.now());
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw new HostFailureException(host, "interrupted");
     } finally {
       ssh.destroy();
     }
   }
 
-  private Login loginOf(SshHost host) {
-    return refusing.contains(host.ssh()) ? Login.SHARED : Login.SEPARATE;
+  private HostConnection connectionTo(SshHost host) {
+    return connections.computeIfAbsent(host.ssh(), _ -> new HostConnection(host));
   }
 
   private void send(Process ssh, SshHost host, Step step) {
@@ -208,19 +222,18 @@ final class HostShell {
 
   /** Tests if a host's {@code sshd} refuses to forward connections to an address. */
   boolean refusesTunnels(SshHost host, String target) {
-    Process ssh = host.destination().start(loginOf(host), List.of("-W", target), "true");
     try (var _ = progress.start(() -> host.name() + ": checking that SSH forwards ports")) {
-      ssh.getOutputStream().close();
-      return OutputTail.of(ssh.getErrorStream())
-          .await("administratively prohibited", TIMEOUT.dividedBy(4));
-    } catch (IOException _) {
-      return false;
+      return connectionTo(host).refusesTunnels(target);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       return false;
-    } finally {
-      ssh.destroy();
     }
+  }
+
+  /** Logs out of all hosts. */
+  @Override
+  public void close() {
+    connections.values().forEach(HostConnection::close);
   }
 
   /**

@@ -46,10 +46,8 @@ public final class HostedLog {
    * @throws RuntimeFailure.Invalid if SSH fails, or the host has no log
    */
   public Tail read(int lines, Consumer<String> notices) {
-    try {
-      HostFacts facts =
-          new HostShell(profile, "", new ProgressReporter(notices))
-              .run(host, HostShell.Step.of("log", "" + lines, "" + MAX_BYTES));
+    try (var shell = new HostShell(profile, new ProgressReporter(notices))) {
+      HostFacts facts = shell.run(host, HostShell.Step.of("log", "" + lines, "" + MAX_BYTES));
       byte[] bytes = Base64.getDecoder().decode(facts.text("log"));
       return new Tail(facts.text("file"), bytes, bytes.length == MAX_BYTES);
     } catch (HostFailureException failed) {

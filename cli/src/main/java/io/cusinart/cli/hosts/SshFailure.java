@@ -1,14 +1,15 @@
 package io.cusinart.cli.hosts;
 
+import io.cusinart.core.internal.ssh.SshMessages;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The reason why {@code ssh} has not logged in to a host. It has one exit status for all reasons,
  * so only its messages tell them apart. Immutable.
  *
- * @param reason the line in which {@code ssh} gives the reason
+ * @param reason the messages of {@code ssh}, in one line
  */
 record SshFailure(Kind kind, String reason) {
 
@@ -38,13 +39,12 @@ record SshFailure(Kind kind, String reason) {
 
   /** Classifies the lines that {@code ssh} has written to its standard error. */
   static SshFailure of(List<String> errors) {
-    for (Kind kind : Kind.values()) {
-      Optional<String> line = errors.stream().filter(kind.message.asPredicate()).findFirst();
-      if (line.isPresent()) {
-        return new SshFailure(kind, line.get().replaceFirst("^ssh: ", ""));
-      }
-    }
-    return new SshFailure(Kind.OTHER, errors.isEmpty() ? "no message" : errors.getLast());
+    Kind kind =
+        Stream.of(Kind.values())
+            .filter(each -> errors.stream().anyMatch(each.message.asPredicate()))
+            .findFirst()
+            .orElse(Kind.OTHER);
+    return new SshFailure(kind, SshMessages.summaryOf(errors).orElse("no message"));
   }
 
   /** Tests if a host whose name is known to be right may simply be off. */
@@ -57,7 +57,8 @@ record SshFailure(Kind kind, String reason) {
     String advice =
         switch (kind) {
           case UNKNOWN_NAME -> "check the spelling of the name, or add it to ~/.ssh/config";
-          case UNREACHABLE -> "check that the host is on, and that this machine reaches it";
+          case UNREACHABLE ->
+              "check that the host is on, and that `ssh %s` logs in".formatted(host.ssh());
           case REFUSED, OTHER ->
               "check that `ssh %s` logs in without a prompt".formatted(host.ssh());
         };

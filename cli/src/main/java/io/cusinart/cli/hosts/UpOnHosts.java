@@ -43,16 +43,16 @@ public record UpOnHosts(
       throw new IllegalArgumentException("--hosts must name at least one host");
     }
     HostPaths given = options.pathsOf(command);
-    try (var store = ProfileStore.open(ClusterProfile.directoryOfUser())) {
+    var progress = new ProgressReporter(command.commandLine().getOut()::println);
+    try (var store = ProfileStore.open(ClusterProfile.directoryOfUser());
+        var shell = new HostShell(store.name(), progress)) {
       HostInventory empty = HostInventory.create(System.getProperty("user.name", ""), listed);
-      var progress = new ProgressReporter(command.commandLine().getOut()::println);
       HostInventory before =
           options.replacesAuthority()
-              ? new AuthorityReplacement(
-                      store, new HostShell(store.name(), "", progress), given.directory())
+              ? new AuthorityReplacement(store, shell, given.directory())
                   .prepare(empty, listed, !pathsOf(lib).isEmpty())
               : store.inventory().orElse(empty);
-      converge(store, before, listed, given, command);
+      converge(store, shell, before, listed, given, command);
       return ExitStatus.DONE;
     } catch (HostFailureException failed) {
       return failed.report(command);
@@ -61,6 +61,7 @@ public record UpOnHosts(
 
   private void converge(
       ProfileStore store,
+      HostShell plainShell,
       HostInventory before,
       List<SshHost> listed,
       HostPaths given,
@@ -77,7 +78,7 @@ public record UpOnHosts(
     var progress = new ProgressReporter(out);
     JavaCache cache = JavaCache.ofUser(progress);
     JavaPolicy java = cache.policyOf(given, options.paths().javaArchive());
-    var shell = new HostShell(store.name(), release.launcher(), progress);
+    HostShell shell = plainShell.withLauncher(release.launcher());
     var survey =
         new HostSurvey(shell, settings, before, given.directory().isEmpty() ? List.of() : listed);
 

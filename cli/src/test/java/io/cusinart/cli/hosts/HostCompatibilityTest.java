@@ -43,8 +43,7 @@ final class HostCompatibilityTest {
   }
 
   private HostFacts run(SshHost host, Step step) throws IOException, InterruptedException {
-    String script =
-        new HostShell("default", "", new ProgressReporter(_ -> {})).scriptOf(host, step);
+    String script = new HostShell("default", new ProgressReporter(_ -> {})).scriptOf(host, step);
     var builder = new ProcessBuilder("timeout", "120", "bash", "-s").redirectErrorStream(true);
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("HOME", directory.resolve("hosts").toString());

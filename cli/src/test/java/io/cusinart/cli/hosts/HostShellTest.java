@@ -37,8 +37,7 @@ final class HostShellTest {
     builder.environment().put("XDG_CONFIG_HOME", directory.toString());
     builder.environment().put("XDG_DATA_HOME", directory.resolve(dataHome).toString());
     Process bash = builder.start();
-    String script =
-        new HostShell("default", "", new ProgressReporter(_ -> {})).scriptOf(host, step);
+    String script = new HostShell("default", new ProgressReporter(_ -> {})).scriptOf(host, step);
     bash.getOutputStream().write(script.getBytes(StandardCharsets.UTF_8));
     bash.getOutputStream().flush();
     return bash;

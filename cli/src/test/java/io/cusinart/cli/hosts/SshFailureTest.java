@@ -38,4 +38,24 @@ final class SshFailureTest {
   void failureWithoutAMessageDoesNotCountAsAHostThatIsOff() {
     assertThat(SshFailure.of(List.of()).mayBeOff()).isFalse();
   }
+
+  @Test
+  void messageOfAProxyIsKept() {
+    String closed = "kex_exchange_identification: Connection closed by remote host";
+    assertThat(SshFailure.of(List.of("the session has expired", closed)).reason())
+        .isEqualTo("the session has expired; " + closed);
+  }
+
+  @Test
+  void longBannerDoesNotHideTheReason() {
+    assertThat(
+            SshFailure.of(
+                    List.of(
+                        "Notice ".repeat(1_000),
+                        "agent refused operation",
+                        "Permission denied (publickey)."))
+                .reason())
+        .hasSizeLessThan(1_010)
+        .endsWith("agent refused operation; Permission denied (publickey).");
+  }
 }

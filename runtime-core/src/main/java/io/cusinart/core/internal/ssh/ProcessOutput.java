@@ -70,6 +70,11 @@ public final class ProcessOutput {
     }
   }
 
+  /** Discards the output so far. */
+  public synchronized void clear() {
+    text.setLength(0);
+  }
+
   /** Returns the lines so far that are not blank, without control characters. */
   public synchronized List<String> lines() {
     return text.toString()

@@ -31,12 +31,9 @@ public final class SshTunnel implements AutoCloseable {
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The path of a socket has at most 103 bytes, of which the names below take up to 65. */
-  private static final int MAX_PARENT_LENGTH = 30;
-
   private final Process ssh;
   private final ProcessOutput errors;
-  private final Path master;
+  private final ControlSocket master;
   private final boolean isShared;
   private final HostPort target;
   private volatile int port;
@@ -45,15 +42,12 @@ public final class SshTunnel implements AutoCloseable {
   private final Thread cancellation = new Thread(this::cancelForwarding, "ssh-cancel");
 
   /** Starts {@code ssh}, as the master at {@code socket} unless it uses the user's. */
-  private SshTunnel(SshClient host, Login login, Path socket, HostPort target) {
+  private SshTunnel(SshClient host, Login login, ControlSocket socket, HostPort target) {
     Optional<Path> shared = login == Login.SHARED ? host.config().findMaster() : Optional.empty();
-    this.master = shared.orElse(socket);
+    this.master = shared.map(ControlSocket::new).orElse(socket);
     this.isShared = shared.isPresent();
     this.target = target;
-    List<String> options =
-        isShared
-            ? List.of()
-            : List.of("-o", "ControlMaster=yes", "-o", "ControlPersist=no", "-S", masterArgument());
+    List<String> options = isShared ? List.of() : master.masterOptions();
     this.ssh = host.start(login, options, "echo " + READY + "; exec cat");
     this.errors = ProcessOutput.of(ssh.getErrorStream());
   }
@@ -66,9 +60,9 @@ public final class SshTunnel implements AutoCloseable {
    * @throws RuntimeFailure.Unavailable if the host cannot be reached
    */
   public static SshTunnel open(SshClient host, HostPort target, int port) {
-    Path directory = createDirectory();
+    Path directory = ControlSocket.createDirectory();
     try {
-      Path socket = directory.resolve("s");
+      ControlSocket socket = ControlSocket.in(directory);
       var tunnel = new SshTunnel(host, Login.SEPARATE, socket, target);
       Optional<String> failure = tunnel.connect(port);
       if (failure.isPresent() && SshClient.isLoginRefused(tunnel.errors)) {
@@ -85,16 +79,6 @@ public final class SshTunnel implements AutoCloseable {
     }
   }
 
-  private static Path createDirectory() {
-    String parent = System.getProperty("java.io.tmpdir", "/tmp");
-    try {
-      return TemporaryDirectory.createIn(
-          Path.of(parent.length() > MAX_PARENT_LENGTH ? "/tmp" : parent));
-    } catch (IOException failed) {
-      throw new UncheckedIOException("a tunnel needs a temporary directory: " + failed, failed);
-    }
-  }
-
   /** Waits for the login and forwards a port. After a failure, closes and returns the reason. */
   private Optional<String> connect(int preferredPort) {
     Optional<String> failure;
@@ -107,8 +91,8 @@ public final class SshTunnel implements AutoCloseable {
         errors.awaitEnd(Duration.ofSeconds(1));
         failure =
             Optional.of(
-                errors.lastLineOr(
-                    "ssh has not connected within " + OPEN_TIMEOUT.toSeconds() + " s"));
+                SshMessages.summaryOf(errors.lines())
+                    .orElse("ssh has not connected within " + OPEN_TIMEOUT.toSeconds() + " s"));
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -137,20 +121,26 @@ public final class SshTunnel implements AutoCloseable {
     Process client =
         SshClient.run(
             List.of(
-                "-F", "/dev/null", "-S", masterArgument(), "-O", name, "-L", forwarding, "master"));
+                "-F",
+                "/dev/null",
+                "-S",
+                master.argument(),
+                "-O",
+                name,
+                "-L",
+                forwarding,
+                "master"));
     try {
       ProcessOutput problems = ProcessOutput.of(client.getErrorStream());
       problems.awaitEnd(REQUEST_TIMEOUT);
       return client.waitFor(Duration.ofSeconds(1)) && client.exitValue() == 0
           ? Optional.empty()
-          : Optional.of(problems.lastLineOr("ssh has not forwarded port " + local));
+          : Optional.of(
+              SshMessages.summaryOf(problems.lines())
+                  .orElse("ssh has not forwarded port " + local));
     } finally {
       client.destroy();
     }
-  }
-
-  private String masterArgument() {
-    return master.toString().replace("%", "%%");
   }
 
   private static int freePort(int preferred) {
