@@ -1,5 +1,6 @@
 package io.cusinart.cli;
 
+import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.core.internal.code.CodeSettings;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * A training run for the AOT caches of the JDK (JEP 483, 514 and 515), which the launcher starts
@@ -34,8 +34,6 @@ final class LauncherTraining {
 
   /** A JVM writes its cache when it exits. */
   private static final Duration DUMP_TIMEOUT = Duration.ofMinutes(15);
-
-  private static final Pattern UP = Pattern.compile("node \\S+ is up at (\\S+), .*");
 
   private static final String SHIPPING = "-D" + CodeSettings.SHIPPING + "=on";
 
@@ -92,8 +90,8 @@ final class LauncherTraining {
   }
 
   private static String awaitAddress(JavaProcess node) {
-    return UP.matcher(node.awaitLine(line -> UP.matcher(line).matches(), "up", TIMEOUT))
-        .replaceFirst("$1");
+    String line = node.awaitLine(each -> NodeUpLine.find(each).isPresent(), "up", TIMEOUT);
+    return NodeUpLine.find(line).orElseThrow().address();
   }
 
   /** A node that is alone never loads the classes that connect it to others. */

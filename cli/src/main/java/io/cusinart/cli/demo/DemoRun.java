@@ -11,6 +11,7 @@ import io.cusinart.cli.up.NodeProcessCommands;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.SupervisorEvent;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.samples.primes.CountPrimes;
 import io.cusinart.samples.primes.Range;
@@ -21,13 +22,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -232,15 +231,9 @@ final class DemoRun {
 
   /** Deletes the directory. A failure is only logged, since the demo itself is over. */
   private static void delete(Path directory) {
-    if (!Files.exists(directory)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
-      }
-    } catch (IOException | UncheckedIOException broken) {
-      LOG.warn("Cannot delete [{}] ({}): delete it manually", directory, broken.toString());
+    TemporaryDirectory.delete(directory);
+    if (Files.exists(directory)) {
+      LOG.warn("Cannot delete [{}]: delete it manually", directory);
     }
   }
 }

@@ -9,6 +9,7 @@ import io.cusinart.cli.logging.LoggingModule;
 import io.cusinart.cli.logging.NodeLogService;
 import io.cusinart.cli.options.DriverMemory;
 import io.cusinart.cli.options.StopDeadline;
+import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
@@ -25,7 +26,6 @@ import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -222,12 +222,7 @@ final class NodeProcess {
   private record Announcement(Cusinart node, PrintWriter out) implements IncarnationListener {
     @Override
     public void began(NodeInfo self) {
-      out.printf(
-          Locale.ROOT,
-          "node %s is up at %s, cluster of %d%n",
-          self.id(),
-          self.address(),
-          members(node));
+      out.println(new NodeUpLine(self.id().value(), self.address(), members(node)).text());
     }
 
     @Override

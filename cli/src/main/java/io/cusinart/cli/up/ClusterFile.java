@@ -4,12 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.datadir.AtomicFile;
 import io.cusinart.core.internal.client.UpClusters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,22 +65,18 @@ public record ClusterFile(
   }
 
   void write(Path directory) {
-    Path temporary = directory.resolve(TEMPORARY);
     try {
       String text =
           JSON.writerWithDefaultPrettyPrinter()
               .writeValueAsString(UpClusters.FORMAT.addVersion(this));
-      Files.writeString(temporary, text + "\n");
-      Files.move(
-          temporary,
-          directory.resolve(NAME),
-          StandardCopyOption.ATOMIC_MOVE,
-          StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException e) {
+      // Other users of the machine may find the cluster with --dir.
+      AtomicFile.withDefaultPermissions(directory.resolve(NAME))
+          .replace((text + "\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException | UncheckedIOException e) {
       throw new UncheckedIOException(
           "cannot write %s: free some space, or choose another --dir"
               .formatted(directory.resolve(NAME)),
-          e);
+          new IOException(e));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.cli.up;
 
+import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.core.console.ConsoleSocket;
 import io.cusinart.healing.plan.ProvisionedNode;
@@ -20,7 +21,6 @@ final class SupervisedNode {
 
   private final NodeSpec spec;
   private final NodeLog log;
-  private final Pattern upLine;
   private final Pattern probesLine;
   private final Pattern serviceLine;
   private final Map<String, String> services = new HashMap<>();
@@ -40,9 +40,6 @@ final class SupervisedNode {
     this.spec = spec;
     this.log = log;
     this.endpoint = "127.0.0.1:" + spec.port();
-    this.upLine =
-        Pattern.compile(
-            "node " + Pattern.quote(spec.name()) + " is up at (\\S+:\\d{1,5}), cluster of \\d+");
     this.serviceLine =
         Pattern.compile("node " + Pattern.quote(spec.name()) + " serves (\\S+) at (\\S+:\\d{1,5})");
     this.probesLine =
@@ -68,8 +65,9 @@ final class SupervisedNode {
 
   /** Returns the node's endpoint if this line of its output announces that the node is up. */
   Optional<String> endpointIn(String line) {
-    Matcher matcher = upLine.matcher(line);
-    return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
+    return NodeUpLine.find(line)
+        .filter(up -> up.node().equals(spec.name()))
+        .map(NodeUpLine::address);
   }
 
   /**

@@ -3,7 +3,11 @@ package io.cusinart.cli.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.cusinart.api.NodeId;
 import io.cusinart.cli.hosts.HostShell.Step;
+import io.cusinart.cli.terminal.NodeUpLine;
+import io.cusinart.core.datadir.DataDirectory;
+import io.cusinart.core.settings.HostPort;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +68,8 @@ final class HostShellTest {
 
   /** Returns a step that starts a supervisor which only reports that its node is up. */
   private static Step startOf(SshHost host, String release, String java) {
-    String supervisor = "echo 'node %s is up at there' >>node.log".formatted(host.name());
+    String supervisor =
+        "echo '%s' >>node.log".formatted(new NodeUpLine(host.name(), "there:7000", 1).text());
     return Step.of("start", release, "1", supervisor, "", "", java, "required");
   }
 
@@ -203,10 +208,20 @@ final class HostShellTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void nodeRemembersEachReachedHostOnce() throws Exception {
-    Path members = Files.createDirectories(node().resolve("data")).resolve("members");
-    Files.writeString(members, "port 7000\nmember off:7000\nmember bo:7000\n");
-    assertThat(run(ADA, Step.of("remember", "bo:7000", "cy:7000"))).isEqualTo("0");
-    assertThat(members).hasContent("port 7000\nmember off:7000\nmember bo:7000\nmember cy:7000\n");
+    Path data = Files.createDirectories(node()).resolve("data");
+    var id = new NodeId("ada");
+    List<HostPort> members =
+        Stream.of("bo:7000", "off:7000", "[fd00::3]:7000").map(HostPort::of).toList();
+    try (var first = DataDirectory.open(data, "cluster", id)) {
+      first.members().others(members.subList(0, 2));
+      await().atMost(TIMEOUT).until(() -> Files.exists(data.resolve("members")));
+    }
+
+    assertThat(run(ADA, Step.of("remember", "bo:7000", "[fd00::3]:7000"))).isEqualTo("0");
+
+    try (var second = DataDirectory.open(data, "cluster", id)) {
+      assertThat(second.members().memory().others()).isEqualTo(members);
+    }
   }
 
   private static List<String> namesIn(Path folder) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.cli.ReleasedFiles;
 import io.cusinart.core.internal.client.UpClusters;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,5 +26,13 @@ final class ClusterFileTest {
     assertThat(new UpClusters(directory).runsIn(directory))
         .as("the search for clusters still sees it")
         .isTrue();
+  }
+
+  @Test
+  void fileHasThePermissionsOfAnyNewFile(@TempDir Path directory) throws IOException {
+    new ClusterFile(1, List.of()).write(directory);
+
+    assertThat(Files.getPosixFilePermissions(directory.resolve(ClusterFile.NAME)))
+        .isEqualTo(Files.getPosixFilePermissions(Files.createFile(directory.resolve("other"))));
   }
 }

@@ -35,12 +35,23 @@ public final class AtomicFile {
 
   private final Path path;
   private final Path temporary;
+  private final String permissions;
   private boolean uncertain;
 
   /** Creates an object for this path; the file need not exist. */
   public AtomicFile(Path path) {
+    this(path, OWNER_ONLY);
+  }
+
+  private AtomicFile(Path path, String permissions) {
+    this.permissions = permissions;
     this.path = path;
     this.temporary = path.resolveSibling(path.getFileName() + TEMPORARY_SUFFIX);
+  }
+
+  /** Returns an object for a file without secrets, whose permissions only the umask limits. */
+  public static AtomicFile withDefaultPermissions(Path path) {
+    return new AtomicFile(path, "rw-rw-rw-");
   }
 
   /** Returns the path of the file. */
@@ -123,7 +134,7 @@ public final class AtomicFile {
         FileChannel.open(
             temporary,
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY)))) {
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)))) {
       ByteBuffer left = ByteBuffer.wrap(bytes);
       while (left.hasRemaining()) {
         channel.write(left);

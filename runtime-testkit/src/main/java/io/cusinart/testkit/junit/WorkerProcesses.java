@@ -1,18 +1,15 @@
 package io.cusinart.testkit.junit;
 
+import io.cusinart.core.datadir.TemporaryDirectory;
 import io.cusinart.core.settings.HostPort;
 import io.cusinart.testkit.network.ProcessNetwork;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessGroup;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -259,16 +256,6 @@ final class WorkerProcesses implements AutoCloseable {
   public void close() {
     group.close();
     network.close();
-    data.ifPresent(WorkerProcesses::delete);
-  }
-
-  private static void delete(Path folder) {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
+    data.ifPresent(TemporaryDirectory::delete);
   }
 }
