@@ -166,14 +166,9 @@ final class HostedSettings {
     return keys;
   }
 
-  /**
-   * Returns the ports at which the hosts must reach each other; one stands for those of drivers.
-   */
+  /** Returns the ports at which the hosts must reach each other. */
   List<Integer> peerPorts() {
-    return Stream.of("node.port", "transport.actor-port", "drivers.first-port")
-        .map(config::getInt)
-        .filter(port -> port != 0)
-        .toList();
+    return List.of(nodePort(), config.getInt("transport.actor-port"));
   }
 
   DriverMemory driverMemory() {

@@ -131,4 +131,9 @@ final class HostedSettingsTest {
                 .map(NodeLaunch::fingerprint))
         .doesNotHaveDuplicates();
   }
+
+  @Test
+  void hostsNeedNotReachThePortsOfDrivers() throws Exception {
+    assertThat(settings("").peerPorts()).containsExactly(7000, 7001);
+  }
 }
