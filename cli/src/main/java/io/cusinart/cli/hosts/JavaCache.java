@@ -39,7 +39,11 @@ final class JavaCache {
           "jdk\\.(jlink|jpackage|javadoc|jdeps|jshell|jconsole|editpad|hotspot\\.agent|jdi|jstatd|jartool)");
 
   private static final Pattern PACKED_FILES =
-      Pattern.compile("release|(bin|conf|legal|lib)/(?!src\\.zip|server/classes_).*");
+      Pattern.compile("release|(bin|conf|legal|lib)/(?!src\\.zip|server/classes.*_coh).*");
+
+  private static final List<String> TRUST_STORES =
+      List.of("lib/security/cacerts", "lib/security/jssecacerts");
+  private static final String SECURITY_PROPERTIES = "conf/security/java.security";
 
   private static final Pattern LOADER_PATH = Pattern.compile("/[\\w./+-]*/ld[\\w.-]*\\.so[.0-9]*");
   private static final Pattern VERSION = Pattern.compile("(?m)^JAVA_VERSION=\"([0-9]{1,4})");
@@ -83,8 +87,15 @@ final class JavaCache {
   /** Returns the runtime of this machine's Java, without making it yet. */
   JavaRuntime own() {
     try {
-      String identity = Files.readString(ownHome.resolve("release")) + ownHome;
-      return new JavaRuntime(idOf(Sha256.of(identity)), loaderOf(ownHome));
+      var identity = new StringBuilder(Files.readString(ownHome.resolve("release")) + ownHome);
+      // Users and system updates change these files without a new release.
+      for (String name :
+          Stream.concat(TRUST_STORES.stream(), Stream.of(SECURITY_PROPERTIES)).toList()) {
+        if (Files.isReadable(ownHome.resolve(name))) {
+          identity.append(name).append(CodeFile.hashOf(ownHome.resolve(name)));
+        }
+      }
+      return new JavaRuntime(idOf(Sha256.of(identity.toString())), loaderOf(ownHome));
     } catch (IOException _) {
       // This matters only for hosts without Java, and then it fits none.
       return new JavaRuntime("", "");
@@ -198,7 +209,15 @@ final class JavaCache {
               "--generate-cds-archive",
               "--output",
               "runtime"));
-      return scratch.resolve("runtime");
+      Path runtime = scratch.resolve("runtime");
+      // From jmod files, jlink takes the trust store with which the JDK was released.
+      for (String name : TRUST_STORES) {
+        if (Files.isReadable(ownHome.resolve(name))) {
+          Files.copy(
+              ownHome.resolve(name), runtime.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+      }
+      return runtime;
     } catch (IOException _) {
       return ownHome;
     }

@@ -107,4 +107,21 @@ final class JavaCacheTest {
         .hasMessageContaining("cannot be unpacked");
     assertThat(directory.resolve("cache")).isEmptyDirectory();
   }
+
+  @Test
+  void changedTrustStoreReplacesTheOneThatJlinkWrites() throws Exception {
+    writeJava(PROGRAM, 25);
+    write("jdk/lib/security/cacerts", "public");
+    LocalTool.run(directory, List.of("cp", "-r", "jdk", "released"));
+    Files.setPosixFilePermissions(
+        write("jdk/bin/jlink", "#!/bin/sh\ncp -r \"${0%/*}/../../released\" runtime\n"),
+        PosixFilePermissions.fromString("rwx------"));
+    var _ = cache().fileOf(cache().own());
+
+    write("jdk/lib/security/cacerts", "public and company");
+    Path home = unpack(cache().fileOf(cache().own()));
+
+    assertThat(home.resolve("bin/jlink")).doesNotExist();
+    assertThat(home.resolve("lib/security/cacerts")).hasContent("public and company");
+  }
 }
