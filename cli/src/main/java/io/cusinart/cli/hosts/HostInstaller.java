@@ -56,7 +56,7 @@ final class HostInstaller {
         && !java.requiresRestart(facts);
   }
 
-  /** Installs what the hosts lack, and checks that a new runtime starts with these JVM options. */
+  /** Installs what the hosts lack, and tries the Java of each with these JVM options. */
   void install(List<SshHost> hosts, List<String> jvm) throws InterruptedException {
     List<SshHost> lacking = lacking(hosts, release.id());
     if (!lacking.isEmpty()) {
@@ -73,8 +73,8 @@ final class HostInstaller {
         out.accept("installing a Java runtime on " + SshHost.namesOf(without));
         send(without, Step.of("install", "java", runtime.id()), cache.fileOf(runtime));
       }
-      HostShell.forEach(users, host -> tryJava(host, jvm));
     }
+    HostShell.forEach(hosts, host -> tryJava(host, jvm));
   }
 
   private Optional<JavaRuntime> runtimeFor(SshHost host) {
@@ -92,20 +92,25 @@ final class HostInstaller {
         hosts, host -> shell.run(host, step.withInput(archive).plusTime(INSTALL_TIME)));
   }
 
-  /** A runtime may need a newer C library than the host has. The survey has tried the last Java. */
   private void tryJava(SshHost host, List<String> jvm) {
-    if (javaOf(host).equals(survey.factsOf(host).text("last-java"))) {
-      return;
-    }
+    Stream<String> program = Stream.of(release.id(), javaOf(host), RuntimeTrial.class.getName());
     HostFacts tried =
-        shell.run(
-            host,
-            Step.of("try_java", Stream.concat(Stream.of(javaOf(host)), jvm.stream()).toList()));
-    if (tried.has("java-error")) {
+        shell.run(host, Step.of("try_java", Stream.concat(program, jvm.stream()).toList()));
+    JavaPolicy.warningOf(tried).ifPresent(warning -> out.accept(host.name() + ": " + warning));
+    Optional<String> failure = JvmFailure.reportedIn(tried);
+    if (failure.isPresent()) {
+      String remedy =
+          survey.factsOf(host).has("java")
+              ? "--java-home with another Java"
+              : "--java with an archive for this host";
       throw new HostFailureException(
           host,
-          "the Java that was installed does not start (%s); check --heap and --jvm-option, or give --java with an archive for this host"
-              .formatted(tried.text("java-error")));
+          "the Java in %s cannot run a node (%s), so no node was stopped or started; give %s%s"
+              .formatted(
+                  javaOf(host),
+                  failure.get(),
+                  remedy,
+                  jvm.isEmpty() ? "" : ", or check --heap and --jvm-option"));
     }
   }
 }

@@ -48,9 +48,20 @@ record HostRequirements(
           "%s has the node of another authority; restore that cluster's profile, or if it is lost, list all its hosts and add --new-authority, which keeps the data"
               .formatted(host.text("directory")));
     }
-    Stream.of(checkDisks(host), checkClock(host), checkPorts(host))
+    Stream.of(checkPrograms(host), checkDisks(host), checkClock(host), checkPorts(host))
         .forEach(problem -> problem.ifPresent(problems::add));
     return problems;
+  }
+
+  /** With systemd, no step uses {@code setsid}. */
+  private static Optional<String> checkPrograms(HostFacts host) {
+    return host.words("limited").stream()
+        .filter(program -> !host.words("lacks").contains(program))
+        .filter(program -> !program.equals("setsid") || !host.has("systemd"))
+        .reduce((first, next) -> first + ", " + next)
+        .map(
+            "has programs without the required options (%s), as in BusyBox; install GNU coreutils and util-linux 2.32 or newer"
+                ::formatted);
   }
 
   private Optional<String> checkDisks(HostFacts host) {

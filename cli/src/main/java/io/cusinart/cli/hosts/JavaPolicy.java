@@ -2,6 +2,7 @@ package io.cusinart.cli.hosts;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +17,10 @@ import java.util.stream.Stream;
  */
 record JavaPolicy(
     HostPaths given, boolean hadArchive, Optional<JavaRuntime> archive, JavaRuntime own) {
+
+  /** The libraries for displays and sound, which the Java of any server is unable to load. */
+  private static final Pattern DESKTOP_LIBRARY =
+      Pattern.compile("lib(awt_xawt|jawt|splashscreen|jsound|atk-wrapper)\\.so:.*");
 
   /** Returns the runtime to bring to a host; empty if it has a Java of its own, or none fits. */
   Optional<JavaRuntime> runtimeFor(HostFacts host) {
@@ -85,5 +90,18 @@ record JavaPolicy(
             "its Java does not start (%s); check --heap and --jvm-option"
                 .formatted(host.text("java-error")))
         : Optional.empty();
+  }
+
+  /** Returns a warning if the trial of a runtime has found that only some programs would work. */
+  static Optional<String> warningOf(HostFacts trial) {
+    return trial.words("unresolved").stream()
+        .filter(DESKTOP_LIBRARY.asMatchPredicate().negate())
+        .map(pair -> pair.substring(pair.indexOf(':') + 1))
+        .distinct()
+        .sorted()
+        .reduce((first, next) -> first + ", " + next)
+        .map(
+            "lacks libraries that parts of the copied Java need (%s), so programs that use those parts will fail; install the libraries, or give --java with an archive that includes them, such as Temurin's"
+                ::formatted);
   }
 }

@@ -225,6 +225,13 @@ final class Rollout {
             installer.javaOf(host),
             mustJoin ? "required" : "optional");
     HostFacts started = shell.run(host, start.plusTime(START_TIME.plus(settings.stopTimeout())));
+    Optional<String> failure = JvmFailure.reportedIn(started);
+    if (failure.isPresent()) {
+      throw new HostFailureException(
+          host,
+          "the node has not started: %s; see %s/node.log"
+              .formatted(failure.get(), host.directory()));
+    }
     out.accept(
         started.has("searching")
             ? "%s has started at %s, and waits for other nodes"

@@ -50,7 +50,7 @@ find_directory() { # PARENT, the value of --dir or empty
   [[ -n $recorded ]] || candidates+=("$standard" "$HOME/.local/share/cusinart/$profile/$folder")
   dir=''
   for each in "${candidates[@]}"; do
-    [[ $each != "$standard" || ! -L $each ]] || each=$(readlink -m "$each")
+    [[ $each != "$standard" || ! -L $each ]] || each=$(readlink -f "$each" || readlink "$each")
     if [[ -z $each ]] || ! has_node "$each"; then continue; fi
     if [[ -z $dir ]] || { ! is_running && dir=$each is_running; }; then dir=$each; fi
   done
@@ -119,8 +119,35 @@ inspect_disk() { # KEY DIRECTORY
 
 is_java() { [[ -n $1 && -x $1/bin/java && $(feature_version "$1") -ge 25 ]]; }
 
+# Reports the end of the output, without the frames of stack traces. JvmFailure finds the reason.
+report_failed_jvm() { # OUTPUT
+  # shellcheck disable=SC2001 # The pattern applies to each line.
+  fact failed-jvm "$(sed $'s/^\t\t*at .*/\tat/' <<<"$1" | uniq | tail -c 30000 | base64 | tr -d '\n')"
+}
+
+# Reports each library of a Java together with what it needs and the host lacks, as LIBRARY:NEEDED.
+inspect_libraries() { # JAVA-HOME
+  local library needed
+  for library in "$1"/lib/*.so; do
+    # The messages are those of glibc, for a file and for a version, and that of musl.
+    for needed in $(LC_ALL=C LD_LIBRARY_PATH=$1/lib/server:$1/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH} ldd "$library" 2>&1 |
+      sed -n -e 's/ => not found$//p' -e "s/.* version .\([^ ]*\)' not found.*/\1/p" \
+        -e 's/^Error loading shared library \([^:]*\):.*/\1/p'); do
+      fact unresolved "${library##*/}:$needed"
+    done
+  done
+}
+
+# Runs a class of an installed release. The libraries of a host's own Java are left to its packages.
+step_try_java() { # RELEASE JAVA-HOME CLASS JVM-OPTION...
+  local output
+  output=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "$2/bin/java" "${@:4}" \
+    -cp "$shared/installed/$1/lib/*" "$3" 2>&1) || report_failed_jvm "${output:-status $?}"
+  [[ $2 != "$shared"/installed/* ]] || inspect_libraries "$2"
+}
+
 # Reports the reason if a Java does not start with these options.
-step_try_java() { # JAVA-HOME JVM-OPTION...
+inspect_options() { # JAVA-HOME JVM-OPTION...
   local output
   output=$(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS "$1/bin/java" "${@:2}" -version 2>&1) ||
     fact java-error "$(head -n 2 <<<"${output:-status $?}" | tr '\n' ' ')"
@@ -140,22 +167,31 @@ inspect_java() { # JAVA-HOME JVM-OPTION...
     jdk=$(find_java java)
   fi
   fact java "$jdk"
-  [[ -z $jdk$last ]] || step_try_java "${jdk:-$last}" "${@:2}"
+  [[ -z $jdk$last ]] || inspect_options "${jdk:-$last}" "${@:2}"
   fact machine "$(uname -m)"
   fact loaders /lib{,64}/ld*.so*
 }
 
+# Reports the programs that are missing, and those that lack an option, as the ones of BusyBox do.
+inspect_programs() {
+  local program
+  for program in tar flock setsid sha256sum timeout; do
+    command -v "$program" >/dev/null || fact lacks "$program"
+  done
+  sha256sum /dev/null | sha256sum --quiet -c - || fact limited sha256sum
+  flock -w 1 --version >/dev/null || fact limited flock
+  setsid -f true || fact limited setsid
+} 2>/dev/null
+
 # Changes nothing.
 step_inspect() { # PARENT JAVA-HOME JVM-OPTION...
-  local program fingerprint='' ports=''
+  local fingerprint='' ports=''
   # Earlier releases have left the heap to the launcher.
   local heap_percent=60
   fact time "$(date +%s)"
   fact system "$(uname -s)"
   [[ $(uname -s) == Linux ]] || return 0
-  for program in tar flock setsid sha256sum timeout; do
-    command -v "$program" >/dev/null || fact lacks "$program"
-  done
+  inspect_programs
   find_directory "$1"
   [[ $dir == "$requested" || $dir -ef $requested ]] || fact requested "$requested"
   inspect_java "${@:2}"
@@ -329,22 +365,21 @@ END
 
 # A node that lacks a majority may not be able to join, and keeps trying.
 await_node() { # LOG-OFFSET SECONDS required|optional
-  local end=$((SECONDS + $2)) output problem=''
-  until [[ -n $problem ]]; do
+  local end=$((SECONDS + $2)) output
+  while true; do
     sleep 0.3
     (($(stat -c %s node.log) >= $1)) || set -- 0 "${@:2}"
-    output=$(tail -c "+$(($1 + 1))" node.log | sed '/^cusinart: creating AOT caches/d')
+    output=$(tail -c "+$(($1 + 1))" node.log)
     if [[ $output == *'supervisor: the node has exited'* ]]; then
-      problem=$(grep '^cusinart' <<<"$output" || grep -v '^supervisor: ' <<<"$output")
-      problem="has not started: ${problem##*$'\n'}"
+      report_failed_jvm "$output"
+      exit
     elif [[ $output == *"node $name is up at "* ]]; then
       return
     elif ((SECONDS >= end)); then
       [[ $3 == required ]] || { fact searching yes && return; }
-      problem="is not up after $2 s"
+      die "the node is not up after $2 s; see $dir/node.log"
     fi
   done
-  die "the node $problem; see $dir/node.log"
 }
 
 # A node forgets the members that stop before it, and forms no cluster while half of those that it
@@ -377,7 +412,8 @@ step_start() { # RELEASE STOP-SECONDS SUPERVISOR LAUNCH SETTINGS JAVA-HOME requi
   offset=$(stat -c %s node.log)
   umask "$own_umask"
   { has_systemd && start_unit "$2"; } 7>&- ||
-    setsid -f bash "$dir/supervisor.sh" </dev/null >/dev/null 2>&1 7>&-
+    setsid -f bash "$dir/supervisor.sh" </dev/null >/dev/null 2>>node.log 7>&- ||
+    die "setsid has not started the supervisor; see $dir/node.log"
   if [[ $7 == required ]]; then await_node "$offset" 150 "$7"; else await_node "$offset" 30 "$7"; fi
   record_use "${needed[@]}"
   find releases -mindepth 1 -maxdepth 1 ! -name "$1" -exec rm -rf {} +

@@ -123,4 +123,14 @@ final class HostRequirementsTest {
     assertThat(problemsWith(Map.of("system", "Darwin", "java", "")))
         .containsExactly("a node needs Linux, but the system is [Darwin]");
   }
+
+  @Test
+  void limitedProgramIsAProblemOnlyIfAStepUsesIt() {
+    assertThat(problemsWith(Map.of("limited", "sha256sum setsid")))
+        .singleElement()
+        .asString()
+        .contains("(sha256sum, setsid)", "coreutils");
+    assertThat(problemsWith(Map.of("limited", "setsid", "systemd", "yes"))).isEmpty();
+    assertThat(problemsWith(Map.of("limited", "flock", "lacks", "flock"))).hasSize(1);
+  }
 }

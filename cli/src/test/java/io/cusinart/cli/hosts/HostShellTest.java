@@ -14,15 +14,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the script of a step in a local {@code bash}, as {@code sshd} would. */
@@ -31,6 +35,7 @@ final class HostShellTest {
 
   private static final SshHost ADA = SshHost.parse("ada");
   private static final SshHost BO = SshHost.parse("bo");
+  private static final Path JAVA = Path.of(System.getProperty("java.home", ""));
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
@@ -98,8 +103,65 @@ final class HostShellTest {
         """;
 
     assertThat(
-            run(Step.of("start", "release", "1", supervisor, "", "", "", "required"), new byte[0]))
-        .startsWith("the node has not started: Too small maximum heap;");
+            JvmFailure.reportedIn(
+                factsOf(Step.of("start", "release", "1", supervisor, "", "", "", "required"))))
+        .hasValue("Too small maximum heap");
+  }
+
+  private HostFacts factsOf(Step step) throws IOException, InterruptedException {
+    String output = run(ADA, step);
+    assertThat(output.lines()).endsWith("0");
+    return HostFacts.parse(output.lines().toList(), Instant.EPOCH, Instant.EPOCH);
+  }
+
+  private HostFacts tryJava(Path home, String option) throws IOException, InterruptedException {
+    String name = RuntimeTrial.class.getName();
+    String entry = name.replace('.', '/') + ".class";
+    Path file = Files.createDirectories(installed().resolve("r/lib")).resolve("cli.jar");
+    try (var jar = new JarOutputStream(Files.newOutputStream(file))) {
+      jar.putNextEntry(new ZipEntry(entry));
+      Files.copy(Path.of("target/classes", entry), jar);
+    }
+    return factsOf(Step.of("try_java", "r", home.toString(), name, option));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "include /missing/java.config, /missing/java.config",
+    "jdk.tls.disabledAlgorithms=TLSv1.3, protocol"
+  })
+  void trialFailsIfTlsCannotStart(String property, String reason) throws Exception {
+    Path file = Files.writeString(directory.resolve("java.security"), property);
+
+    assertThat(JvmFailure.reportedIn(tryJava(JAVA, "-Djava.security.properties=" + file)))
+        .get()
+        .asString()
+        .contains(reason);
+  }
+
+  @Test
+  void trialNamesAMissingModuleButNeedsNoTrustStore() throws Exception {
+    assertThat(JvmFailure.reportedIn(tryJava(JAVA, "--limit-modules=java.se,jdk.management")))
+        .hasValue("missing modules: jdk.unsupported");
+    assertThat(JvmFailure.reportedIn(tryJava(JAVA, "-Djavax.net.ssl.trustStoreType=none")))
+        .isEmpty();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void missingLibraryOfACopiedRuntimeIsOnlyAWarning() throws Exception {
+    Path home = installed().resolve("java-1");
+    Path libraries = Files.createDirectories(home.resolve("lib"));
+    Files.createSymbolicLink(home.resolve("bin"), JAVA.resolve("bin"));
+    // This library needs libnet.so, which is not copied.
+    Path copy = Files.copy(JAVA.resolve("lib/libnio.so"), libraries.resolve("libnio.so"));
+
+    HostFacts trial = tryJava(home, "-Xmx64m");
+    assertThat(JvmFailure.reportedIn(trial)).isEmpty();
+    assertThat(JavaPolicy.warningOf(trial)).get().asString().contains("libnet.so");
+
+    Files.move(copy, libraries.resolve("libjsound.so"));
+    assertThat(JavaPolicy.warningOf(tryJava(home, "-Xmx64m"))).isEmpty();
   }
 
   @Test
