@@ -5,6 +5,9 @@
 #   sbatch --nodes 4 --exclusive submit.sh App.java --size 10
 #
 # All nodes must see the working directory and the installation. See docs/guide/slurm.md.
+#
+# The job continues when a node other than its first one fails.
+#SBATCH --no-kill
 # shellcheck disable=SC2317 # Functions are called by traps, by await and by srun.
 set -euo pipefail
 
@@ -13,12 +16,26 @@ fail() {
   exit 1
 }
 
+# Prints the option for a heap that is a share of the memory, unless the user has set a maximum. Like
+# the JVM's default, it follows -XX:MaxRAMPercentage, and is at least 128 MiB and the initial heap.
+heap_option() { # MEGABYTES PERCENT
+  tr -s " \t\"'" '\n' <<<"${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${CUSINART_OPTS:-} ${_JAVA_OPTIONS:-}" |
+    LC_ALL=C awk -v memory="$1" -v percent="$2" '
+      function max(a, b) { return a > b ? a : b }
+      /^-Xmx|^-XX:(MaxHeapSize|MaxRAM)=/ { chosen = 1 }
+      sub(/^-XX:MaxRAMPercentage=/, "") { percent = $0 }
+      sub(/^-Xms|^-XX:(Initial|Min)HeapSize=/, "") {
+        initial = max(initial, $0 * 1024 ^ (index("kmgt", tolower(substr($0, length($0)))) - 2))
+      }
+      END { if (!chosen) printf "-Xmx%dm\n", max(memory * percent / 100, max(initial, 128)) + 0.999999 }'
+}
+
 # Prints the JVM options for this job's share of a node, in case no cgroup enforces it.
-allocation_options() {
+allocation_options() { # HEAP-PERCENT
   local cpus=${SLURM_CPUS_ON_NODE:-0}
   local megabytes=${SLURM_MEM_PER_NODE:-$((${SLURM_MEM_PER_CPU:-0} * cpus))}
   ((cpus == 0)) || echo "-XX:ActiveProcessorCount=$cpus"
-  ((megabytes == 0)) || echo "-XX:MaxRAM=${megabytes}m"
+  ((megabytes == 0)) || heap_option "$megabytes" "$1"
 }
 
 # The task on each node. srun copies its standard input to all tasks: a line with the address of
@@ -28,7 +45,7 @@ run_worker() { # COMMAND DIRECTORY SIZE
   exec >>"$2/$name.log" 2>&1
   ((SLURM_PROCID == 0)) || read -r seed || return 0
   data=$(mktemp -d "${TMPDIR:-/tmp}/cusinart.XXXXXX") || return
-  CUSINART_OPTS="$(allocation_options) -Dcusinart.cluster.size=$3 -Dcusinart.code.shipping=true ${CUSINART_OPTS:-}" \
+  CUSINART_OPTS="$(allocation_options 60) -Dcusinart.cluster.size=$3 -Dcusinart.code.shipping=true ${CUSINART_OPTS:-}" \
     "$1" node --name "$name" --host "$(hostname)" --bind 0.0.0.0 --port 0 ${seed:+--seed "$seed"} \
     --data "$data" --tls "$2/keys/worker" </dev/null &
   worker=$!
@@ -92,7 +109,7 @@ rm "$directory/keys/authority-key.pem"
 : >"$directory/worker-0.log"
 exec {to_workers}> >(exec srun --nodes "$size" --ntasks "$size" --ntasks-per-node 1 --whole \
   --cpu-bind none --export ALL --input all --no-kill --kill-on-bad-exit=0 --wait 0 \
-  bash -c "$(declare -f allocation_options run_worker); run_worker \"\$@\"" \
+  bash -c "$(declare -f heap_option allocation_options run_worker); run_worker \"\$@\"" \
   bash "$cusinart" "$directory" "$size")
 step=$!
 await find_seed
@@ -102,7 +119,7 @@ await all_workers_are_up
 echo "submit.sh: $size workers are up; other commands reach them with ${access[*]}" >&2
 
 # In the background, so that a signal is handled at once.
-CUSINART_OPTS="$(allocation_options) ${CUSINART_OPTS:-}" \
+CUSINART_OPTS="$(allocation_options 25) ${CUSINART_OPTS:-}" \
   "$cusinart" submit --local "${access[@]}" "$@" <&0 {to_workers}>&- &
 program=$!
 status=0
