@@ -69,6 +69,33 @@ set +f
 
 user_options=" ${options[*]-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}"
 
+# Sets user_words to the user's options, and heap_bytes to their maximum heap if they have one.
+read_user_options() {
+  local word unit
+  heap_bytes=
+  # In the order in which the JVM reads them; the last one wins.
+  IFS=$' \t\n"\'' read -r -d '' -a user_words \
+    <<<"${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${options[*]-} ${_JAVA_OPTIONS:-}" || true
+  for word in ${user_words[@]+"${user_words[@]}"}; do
+    [[ $word =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]+)([kKmMgGtT]?)$ ]] || continue
+    case ${BASH_REMATCH[3]} in
+      '') unit=0 ;;
+      [kK]) unit=10 ;;
+      [mM]) unit=20 ;;
+      [gG]) unit=30 ;;
+      *) unit=40 ;;
+    esac
+    heap_bytes=$((10#${BASH_REMATCH[2]} << unit))
+  done
+}
+read_user_options
+
+# Deserialization sets final fields, for which JDK 26 prints a warning (JEP 500). JDK 25 would refuse
+# the option.
+allow_final_field_mutation() {
+  [[ $(feature_version "$jdk") -lt 26 ]] || flags+=(--enable-final-field-mutation=ALL-UNNAMED)
+}
+
 # Prints the name of the folder of the AOT caches. Another build or JDK has another name; neither
 # locale, time zone nor options change it.
 aot_key() {
@@ -104,6 +131,22 @@ train() { # FOLDER
     [[ $mode == background ]] || exit 1
 }
 
+# Tests if the JVM will compress its pointers. If not, it would refuse the AOT cache, and then not
+# use the JDK's own archive of classes either.
+has_compressed_pointers() {
+  local word sizing=() memory_kib=0
+  [[ $user_options != *-XX:+UseZGC* && $user_options != *-XX:-UseCompressedOops* ]] || return 1
+  [[ -z $heap_bytes ]] || return $((heap_bytes >= 32 << 30))
+  for word in "${flags[@]}" ${user_words[@]+"${user_words[@]}"}; do
+    [[ $word != -XX:MaxRAM* ]] || sizing+=("$word")
+  done
+  [[ ! -r /proc/meminfo ]] || read -r _ memory_kib _ </proc/meminfo
+  [[ ${sizing[*]-} == *MaxRAM=* ]] || ((${#sizing[@]} > 0 && memory_kib > 29 << 20)) || return 0
+  # The JVM knows the limit of its container, and the size from which it needs full pointers.
+  [[ $(env -u JAVA_TOOL_OPTIONS -u JDK_JAVA_OPTIONS -u _JAVA_OPTIONS "$jdk/bin/java" "${sizing[@]}" \
+    -Xms8m -XX:+UseSerialGC -XX:+PrintCommandLineFlags -version 2>&1) != *-XX:-UseCompressedOops* ]]
+}
+
 use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   local folder file=$2
   # The JDK takes one cache of classes only: the user's, if there is one.
@@ -115,7 +158,7 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
   # For the nodes that a command starts, which use the file as soon as it exists.
   export CUSINART_AOT_CACHE=$folder/node.aot
   # Naming a missing cache would also turn off the JDK's own archive of classes.
-  is_trained "$folder" || return 0
+  is_trained "$folder" && has_compressed_pointers || return 0
   # A Java without a compiler has no cache for programs.
   [[ $file != program.aot || -s $folder/$file ]] || file=node.aot
   flags+=("-XX:AOTCache=$folder/$file" -Xlog:aot=off "${aot_flags[@]}")
@@ -125,21 +168,11 @@ use_aot_cache() { # DIRECTORY-OF-CACHES FILE
 # nodes the JVM chooses, which is G1 from two processors (decision 0034). It accepts only one choice
 # of a collector, so none is added to the user's.
 choose_collector() {
-  local words word unit small=
-  # In the order in which the JVM reads them; the last one wins.
-  IFS=$' \t\n"\'' read -r -d '' -a words \
-    <<<"${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${options[*]-} ${_JAVA_OPTIONS:-}" || true
-  for word in ${words[@]+"${words[@]}"}; do
+  local word small=
+  for word in ${user_words[@]+"${user_words[@]}"}; do
     [[ $word != -XX:+Use*GC ]] || return 0
-    [[ $word =~ ^(-Xmx|-XX:MaxHeapSize=)([0-9]+)([kKmMgGtT]?)$ ]] || continue
-    case ${BASH_REMATCH[3]} in
-      '') unit=0 ;;
-      [kK]) unit=10 ;;
-      [mM]) unit=20 ;;
-      *) unit=30 ;;
-    esac
-    if ((10#${BASH_REMATCH[2]} << unit < 1 << 30)); then small=yes; else small=; fi
   done
+  [[ -z $heap_bytes ]] || ((heap_bytes >= 1 << 30)) || small=yes
   [[ -n $runs_program || -n $runs_node && -z $small ]] || flags+=(-XX:+UseSerialGC)
 }
 
@@ -203,6 +236,7 @@ use_program_options() { # ARGUMENT...
 
 exec_java() { # MAIN-CLASS ARGUMENT...
   choose_collector
+  allow_final_field_mutation
   exec ${with_variables[@]+"${with_variables[@]}"} \
     "$jdk/bin/java" "${flags[@]}" ${options[@]+"${options[@]}"} -cp "$class_path" "$@"
 }
@@ -248,7 +282,7 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
       fi
       ;;
   esac
-  use_aot_cache "$1" "$cache"
   flags+=("${tuning[@]}")
+  use_aot_cache "$1" "$cache"
   exec_java io.cusinart.cli.Main ${arguments[@]+"${arguments[@]}"}
 }

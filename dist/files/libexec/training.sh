@@ -10,6 +10,7 @@ source "${script%/*}/launcher.sh"
 mode=$1 folder=$2 jdk=$3 class_path=$4 caller=${5:-}
 [[ $folder == /* ]] || folder=$PWD/$folder
 [[ $jdk == /* ]] || jdk=$PWD/$jdk
+allow_final_field_mutation
 IFS=: read -r -a jars <<<"$class_path"
 all=${folder%/*}
 key=${folder##*/}

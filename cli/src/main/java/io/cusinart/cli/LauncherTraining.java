@@ -1,5 +1,6 @@
 package io.cusinart.cli;
 
+import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
 import io.cusinart.cli.up.NodeProcessCommands;
@@ -125,8 +126,10 @@ final class LauncherTraining {
     JavaProcess program =
         group.start(
             JavaCommand.of(Main.class)
-                .quickJvm()
+                .plusJvmArgs(JvmTuning.permissions())
                 .plusJvmArgs(
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
                     SMALL_HEAP,
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-AOTAdapterCaching",

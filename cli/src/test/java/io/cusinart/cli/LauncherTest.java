@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("cluster")
 final class LauncherTest {
 
+  private static final int JAVA_VERSION = Runtime.version().feature();
+
   private static final String JAVA =
       """
       #!/usr/bin/env bash
@@ -165,9 +167,28 @@ final class LauncherTest {
   }
 
   @Test
-  void nodesAndProgramsGetTheSameTuningAsThoseThatCommandsStart() {
-    assertThat(run(Map.of(), "node").lines()).containsAll(JvmTuning.forNode(List.of(), List.of()));
-    assertThat(run(Map.of(), "replay").lines()).containsAll(JvmTuning.forDriver());
+  void nodesAndProgramsGetTheSameTuningAsThoseThatCommandsStart() throws IOException {
+    assertThat(optionsOf("node", JAVA_VERSION))
+        .containsExactlyInAnyOrderElementsOf(JvmTuning.forNode(List.of(), List.of()));
+    assertThat(optionsOf("replay", JAVA_VERSION))
+        .containsExactlyInAnyOrderElementsOf(JvmTuning.forDriver());
+  }
+
+  private List<String> optionsOf(String command, int java) throws IOException {
+    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + java + "\"\n");
+    return run(Map.of(), command).lines().stream().takeWhile(word -> !word.equals("-cp")).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, false", "26, true"})
+  void finalFieldMutationIsEnabledWhereTheOptionExists(int java, boolean exists)
+      throws IOException {
+    List<String> options = optionsOf("status", java);
+
+    assertThat(options.contains("--enable-final-field-mutation=ALL-UNNAMED")).isEqualTo(exists);
+    assertThat(options)
+        .filteredOn(option -> option.startsWith("--"))
+        .isEqualTo(JvmTuning.permissionsOn(java));
   }
 
   @ParameterizedTest

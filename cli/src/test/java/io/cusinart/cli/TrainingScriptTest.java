@@ -34,6 +34,7 @@ final class TrainingScriptTest {
   private static final String JAVA =
       """
       #!/usr/bin/env bash
+      [[ " $* " != *PrintCommandLineFlags* ]] || exec "$REAL_JAVA_HOME/bin/java" "$@"
       [[ " $* " == *LauncherTraining* ]] || { printf '%s\\n' "$@" "$CUSINART_AOT_CACHE"; exit; }
       for word; do [[ $word != -XX:AOTCacheOutput=* ]] || made=${word#*=}; done
       cd "${0%/*}/../.."
@@ -89,6 +90,7 @@ final class TrainingScriptTest {
     var builder = new ProcessBuilder("bash", "-c", line).directory(directory.toFile());
     builder.environment().clear();
     builder.environment().put("JAVA_HOME", directory.resolve("a jdk").toString());
+    builder.environment().put("REAL_JAVA_HOME", System.getProperty("java.home"));
     builder.environment().put("TMPDIR", directory.resolve("tmp").toString());
     builder
         .environment()
@@ -351,5 +353,19 @@ final class TrainingScriptTest {
 
     assertThat(shell("CUSINART_CACHE=cache cusinart status")).contains(CACHE + "cache/");
     assertThat(directory.resolve("cache/other")).exists();
+  }
+
+  @Test
+  void jvmThatWouldRefuseTheCacheKeepsItsHeapAndIsNotGivenIt() throws Exception {
+    assertThat(trains()).isTrue();
+
+    for (String option : List.of("-XX:MaxRAM=48g", "-Xmx31g")) {
+      assertThat(shell("CUSINART_OPTS=" + option + " cusinart node")).contains(CACHE);
+    }
+    for (String option : List.of("-XX:MaxRAM=64g", "-Xmx32g", "-XX:+UseZGC")) {
+      assertThat(shell("CUSINART_OPTS=" + option + " cusinart node"))
+          .contains("-XX:MaxRAMPercentage=60", "status 0")
+          .doesNotContain(CACHE);
+    }
   }
 }

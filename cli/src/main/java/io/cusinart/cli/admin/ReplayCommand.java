@@ -5,6 +5,7 @@ import io.cusinart.api.TaskId;
 import io.cusinart.cli.logging.ProgramLogging;
 import io.cusinart.cli.options.ClassPathOption;
 import io.cusinart.cli.options.CommandJvm;
+import io.cusinart.cli.options.JvmTuning;
 import io.cusinart.cli.options.ProgramFailure;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
@@ -197,9 +198,8 @@ public final class ReplayCommand implements Callable<Integer> {
     JavaCommand command =
         CommandJvm.create()
             .unwatched()
+            .plusJvmArgs(JvmTuning.permissions())
             .plusJvmArgs(
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
                 "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:" + port)
             .withArgs(arguments);
     Process child = new ProcessBuilder(command.commandLine()).inheritIO().start();

@@ -12,8 +12,6 @@ public final class JvmTuning {
 
   private static final List<String> COMMON =
       List.of(
-          "--enable-native-access=ALL-UNNAMED",
-          "--sun-misc-unsafe-memory-access=allow",
           // The profiles in an AOT cache are those of a start, and would mislead the compiler.
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-AOTReplayTraining",
@@ -39,7 +37,25 @@ public final class JvmTuning {
       Pattern.compile(
           "(-Xm[sn]|-XX:((Min|Initial)(HeapSize|RAM)|NewSize|VMOptionsFile=|Flags=)|@).*");
 
+  private static final int FIRST_JAVA_WITH_FINAL_FIELD_CHECK = 26;
+
   private JvmTuning() {}
+
+  /** Returns the options that allow native access, Unsafe, and the mutation of final fields. */
+  public static List<String> permissions() {
+    return permissionsOn(Runtime.version().feature());
+  }
+
+  /** Returns {@link #permissions} for a feature version of Java, which refuses later options. */
+  public static List<String> permissionsOn(int java) {
+    var options =
+        new ArrayList<>(
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+    if (java >= FIRST_JAVA_WITH_FINAL_FIELD_CHECK) {
+      options.add("--enable-final-field-mutation=ALL-UNNAMED");
+    }
+    return List.copyOf(options);
+  }
 
   /**
    * Returns the options of a node. Its heap starts small unless the user has chosen otherwise,
@@ -50,7 +66,8 @@ public final class JvmTuning {
    * @param arguments the arguments of {@code cusinart node}
    */
   public static List<String> forNode(List<String> others, List<String> arguments) {
-    var options = new ArrayList<>(COMMON);
+    var options = new ArrayList<>(permissions());
+    options.addAll(COMMON);
     options.addAll(NODE);
     if (arguments.stream().noneMatch(each -> each.startsWith("--service"))
         && others.stream().noneMatch(INITIAL_HEAP.asMatchPredicate())) {
@@ -61,7 +78,8 @@ public final class JvmTuning {
 
   /** Returns the options of a program that runs on a worker's machine. */
   public static List<String> forDriver() {
-    var options = new ArrayList<>(COMMON);
+    var options = new ArrayList<>(permissions());
+    options.addAll(COMMON);
     options.addAll(DRIVER);
     return List.copyOf(options);
   }

@@ -15,6 +15,7 @@ final class CollectorPolicy {
 
   private static final int MIN_PROCESSORS = 2;
   private static final double MIN_HEAP_BYTES = 1 << 30;
+  private static final double UNCOMPRESSED_HEAP_BYTES = 32L << 30;
   private static final Pattern COLLECTOR = Pattern.compile("-XX:\\+Use\\w+GC");
   private static final Pattern HEAP =
       Pattern.compile("(?:-Xmx|-XX:MaxHeapSize=)([0-9]+)([kKmMgGtT]?)");
@@ -37,6 +38,17 @@ final class CollectorPolicy {
     return processors < MIN_PROCESSORS || heapBytes(options) < MIN_HEAP_BYTES
         ? List.of("-XX:+UseSerialGC")
         : List.of();
+  }
+
+  /**
+   * Tests if these options rule out compressed pointers, without which the JVM refuses the AOT
+   * cache and then shares no classes at all.
+   */
+  static boolean needsFullPointers(List<String> options) {
+    double heap = heapBytes(options);
+    return (Double.isFinite(heap) && heap >= UNCOMPRESSED_HEAP_BYTES)
+        || options.contains("-XX:+UseZGC")
+        || options.contains("-XX:-UseCompressedOops");
   }
 
   /** Returns the heap limit that the options set; infinite if they set none. */

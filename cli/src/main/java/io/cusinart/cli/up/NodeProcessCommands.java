@@ -134,13 +134,14 @@ public final class NodeProcessCommands implements NodeCommandFactory {
 
   private JavaCommand jvm(JavaCommand main, List<String> heap, boolean restart) {
     List<String> jvmArgs = Stream.concat(heap.stream(), moreJvmArgs.stream()).toList();
+    List<String> options = JvmOptions.inEffect(jvmArgs, System.getenv());
     JavaCommand plain =
         main.plusJvmArgs(CollectorPolicy.arguments(jvmArgs, System.getenv(), processorsPerNode))
-            .plusJvmArgs(JvmTuning.forNode(JvmOptions.inEffect(jvmArgs, System.getenv()), moreArgs))
+            .plusJvmArgs(JvmTuning.forNode(options, moreArgs))
             // Keeps machine code for one CPU model out of AOT caches; see the launcher.
             .plusJvmArgs("-XX:-AOTAdapterCaching");
     boolean ownCache = jvmArgs.stream().anyMatch(CLASS_CACHE.asMatchPredicate());
-    return (ownCache ? plain : plain.withAotCache())
+    return (ownCache || CollectorPolicy.needsFullPointers(options) ? plain : plain.withAotCache())
         .plusJvmArgs(
             restart
                 ? List.of(

@@ -44,4 +44,10 @@ final class CollectorPolicyTest {
     assertThat(commands.forNodes(most).plusArgs(List.of()).command(spec).jvmArgs().contains(SERIAL))
         .isEqualTo(processors < 2);
   }
+
+  @ParameterizedTest
+  @CsvSource({"-Xss1m, false", "-Xmx31g, false", "-Xmx32768m, true", "-XX:+UseZGC, true"})
+  void largeHeapsAndZgcNeedFullPointers(String option, boolean full) {
+    assertThat(CollectorPolicy.needsFullPointers(List.of(option))).isEqualTo(full);
+  }
 }
