@@ -86,6 +86,15 @@ share_home() { # HOST OWNER
   boot "$1"
 }
 
+# The option takes precedence over earlier ones.
+set_sshd_option() { # HOST OPTION
+  power_off "$1"
+  sed -i "1i $2" "$lab/$1.sshd_config"
+  boot "$1"
+}
+
+count_logins() { grep -c '^Accepted' "$lab/$1.sshd.log"; } # HOST
+
 inside() { nsenter -t "$(cat "$lab/$1.pid")" -m -n "${@:2}"; } # HOST COMMAND...
 
 hide_java() {
@@ -104,6 +113,7 @@ block_port() { # HOST PORT
   on "$1" nft "add table ip wall; add chain ip wall input { type filter hook input priority 0; };
     add rule ip wall input iifname eth0 tcp dport $2 drop"
 }
+allow_only_ports() { block_port "$1" "!= { $2 } tcp flags == syn"; } # HOST PORT,...
 open_ports() { on "$1" nft delete table ip wall; }
 
 disconnect_laptop() { on router nft 'add rule ip router outage iifname wifi drop; add rule ip router outage oifname wifi drop'; }
