@@ -71,7 +71,8 @@ public final class ConnectMeasurement {
    * Measures. Blocks.
    *
    * @param home the project's directory
-   * @param rounds the number of runs of each program, after one that is not counted
+   * @param rounds the number of runs of each program, after one that is not counted, and the number
+   *     of new clusters for the first runs
    */
   public static void run(Path home, int rounds, ClientsReport report, Consumer<String> progress)
       throws IOException, InterruptedException {
@@ -82,6 +83,7 @@ public final class ConnectMeasurement {
       try {
         measurement.measureStarts();
         measurement.measurePrograms(rounds);
+        measurement.measureFirstRuns(rounds);
       } finally {
         measurement.stopClusters();
       }
@@ -147,7 +149,7 @@ public final class ConnectMeasurement {
   }
 
   private void measurePrograms(int rounds) {
-    String member = MemberAddress.HOST + ":" + hazelcastPorts.get(1);
+    String member = firstHazelcastMember();
     JavaCommand compiled = Launcher.isolate(compiled(own, coreJars), jvms.directory());
     JavaCommand submitted = cusinart("submit", own.source().toString());
     JavaCommand rivalCompiled = compiled(rival, hazelcastJars).withArgs(member);
@@ -167,6 +169,26 @@ public final class ConnectMeasurement {
           "a Hazelcast client run from source",
           time(rivalSource));
     }
+  }
+
+  /** Runs each compiled program as soon as its new cluster is ready, while the other is stopped. */
+  private void measureFirstRuns(int rounds) {
+    for (int round = 0; round < rounds; round++) {
+      stopClusters();
+      startHazelcast();
+      double hazelcast = time(compiled(rival, hazelcastJars).withArgs(firstHazelcastMember()));
+      stopClusters();
+      startUp(jvms.directory().resolve("new-" + round).toString());
+      report.compare(
+          "the first run of the compiled program against new nodes, s",
+          time(Launcher.isolate(compiled(own, coreJars), jvms.directory())),
+          "a Hazelcast client",
+          hazelcast);
+    }
+  }
+
+  private String firstHazelcastMember() {
+    return MemberAddress.HOST + ":" + hazelcastPorts.get(1);
   }
 
   private static JavaCommand compiled(HelloProgram program, String jars) {
