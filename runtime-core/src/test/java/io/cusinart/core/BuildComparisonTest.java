@@ -128,6 +128,28 @@ final class BuildComparisonTest {
   }
 
   @Test
+  void aClassForALaterJavaIsRejectedWithBothVersions(@TempDir Path directory) throws Exception {
+    TestBuild old = TestBuild.compile(directory, 1);
+    TestBuild newer = TestBuild.compile(directory, 2);
+    var _ = newer.computation();
+    Path loaded = newer.classes().resolve("app/App.class");
+    byte[] classFile = Files.readAllBytes(loaded);
+    classFile[7]++;
+    Files.write(loaded, classFile);
+    int java = Runtime.version().feature();
+
+    try (Cusinart worker = startWorker(old, NodeSettings.defaults(), SHIPPING);
+        Cusinart client = old.asProgram(() -> Cusinart.connect(worker.self().address()))) {
+      String expected =
+          "class app.App is compiled for Java %s, but this node runs Java %s; compile it with --release"
+              .formatted(java + 1, java);
+      assertThatThrownBy(() -> run(client, newer)).hasMessageContaining(expected);
+      assertThatThrownBy(() -> client.engine().mapAll(newer.computation(), List.of(1, 2, 3)))
+          .hasMessageContaining(expected);
+    }
+  }
+
+  @Test
   void workersWithDifferentBuildsWarnAboutEachOther(@TempDir Path directory) throws Exception {
     TestBuild old = TestBuild.compile(directory, 1);
     TestBuild edited = TestBuild.compile(directory, 2);

@@ -300,6 +300,9 @@ final class AttemptBody {
   }
 
   private Reply incompatible(IncompatibleClassException foreign) {
+    if (foreign.needsOtherJava()) {
+      return refused(Outcome.Reason.NO_ELIGIBLE_NODE, String.valueOf(foreign.getMessage()));
+    }
     String advice = scope.missingClassAdvice();
     return advice.isEmpty()
         ? new Reply.Foreign(

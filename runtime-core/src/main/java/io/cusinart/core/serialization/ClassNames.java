@@ -139,6 +139,7 @@ final class ClassNames {
     }
     Name here = of(type);
     if (fingerprint != here.fingerprint && !schemas.resolve(fingerprint, type)) {
+      ApplicationClasses.requireSupportedMembers(type);
       throw new IncompatibleClassException(
           fingerprint,
           "class %s is from another build than the sender's; run one version on every node"
