@@ -9,6 +9,8 @@ import io.cusinart.api.TaskContext;
 import io.cusinart.chat.ChatServer;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.code.LookupsByName;
+import io.cusinart.core.internal.code.SourceTree;
 import io.cusinart.dataflow.Dataset;
 import io.cusinart.files.ObjectStore;
 import io.cusinart.healing.SelfHealingCluster;
@@ -22,11 +24,11 @@ import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -37,6 +39,9 @@ import org.slf4j.Logger;
 /**
  * Compiles a source file and the sources that it needs in this JVM, against the API and the user's
  * libraries. Not thread-safe.
+ *
+ * <p>It compiles for the oldest release of Java that has all that the program uses. So the classes
+ * load on every worker that can run the program at all, including one that joins later.
  */
 final class SourceCompiler {
   /** One class of each jar whose packages a shipped build shares with the node. */
@@ -59,6 +64,9 @@ final class SourceCompiler {
   private static final List<String> OPTIONS =
       List.of("-g", "-parameters", "-proc:none", "-Xlint:-options", "-Xprefer:source");
 
+  /** The oldest Java on which a worker can run. */
+  private static final int OLDEST_RELEASE = 25;
+
   /** The outcome of one run of the compiler. */
   private record Compilation(boolean succeeded, SourceFiles files, String messages) {}
 
@@ -67,6 +75,7 @@ final class SourceCompiler {
   private final List<Path> libraries;
   private final Path classes;
   private final PrintWriter err;
+  private final int oldestRelease;
 
   /**
    * Creates a compiler that writes classes and resources to an empty directory.
@@ -74,6 +83,11 @@ final class SourceCompiler {
    * @throws RuntimeFailure.Invalid if this Java has no compiler
    */
   SourceCompiler(Path source, List<Path> libraries, Path classes, PrintWriter err) {
+    this(source, libraries, classes, err, OLDEST_RELEASE);
+  }
+
+  SourceCompiler(
+      Path source, List<Path> libraries, Path classes, PrintWriter err, int oldestRelease) {
     JavaCompiler system = ToolProvider.getSystemJavaCompiler();
     if (system == null) {
       throw new RuntimeFailure.Invalid(
@@ -84,6 +98,7 @@ final class SourceCompiler {
     this.libraries = libraries;
     this.classes = classes;
     this.err = err;
+    this.oldestRelease = oldestRelease;
   }
 
   /**
@@ -134,9 +149,8 @@ final class SourceCompiler {
   /** Copies the resources that the program names, and warns of names that cannot be known yet. */
   private void addLookups(LookupsByName lookups, SourceTree tree, List<Path> compiled)
       throws IOException {
-    Predicate<Path> isSource = file -> file.toString().endsWith(".java");
-    if (lookups.computesClassNames()
-        && tree.mayContain(isSource.and(file -> !compiled.contains(file)))) {
+
+    if (lookups.computesClassNames() && tree.mayHaveSourcesBeside(compiled)) {
       err.printf(
           "cusinart submit: unlike under java, a source file in %s is not compiled when its class is loaded by a computed name; refer to the class in the code, as in Name.class%n",
           tree.root());
@@ -145,9 +159,7 @@ final class SourceCompiler {
       return;
     }
     tree.copyResources(lookups.resources(), classes);
-    if (lookups.computesResourceNames()
-        && tree.mayContain(
-            file -> !isSource.test(file) && libraries.stream().noneMatch(file::startsWith))) {
+    if (lookups.computesResourceNames() && tree.mayHaveResourcesBeside(libraries)) {
       err.printf(
           "cusinart submit: unlike under java, a resource beside %s is not found by a computed name; if the program needs one, add --lib %s%n",
           source, tree.root());
@@ -155,6 +167,23 @@ final class SourceCompiler {
   }
 
   private Compilation runCompiler(boolean searchesTree, Set<Path> further) throws IOException {
+    for (int release = oldestRelease; release < Runtime.version().feature(); release++) {
+      var options = new ArrayList<>(OPTIONS);
+      options.add("--release=" + release);
+      try {
+        Compilation compilation = runCompiler(options, searchesTree, further);
+        if (compilation.succeeded()) {
+          return compilation;
+        }
+      } catch (IllegalArgumentException _) {
+        // This JDK cannot compile for that release.
+      }
+    }
+    return runCompiler(OPTIONS, searchesTree, further);
+  }
+
+  private Compilation runCompiler(List<String> options, boolean searchesTree, Set<Path> further)
+      throws IOException {
     TemporaryDirectory.delete(classes);
     Files.createDirectories(classes);
     try (StandardJavaFileManager standard = compiler.getStandardFileManager(null, null, UTF_8)) {
@@ -166,7 +195,7 @@ final class SourceCompiler {
       var files = new SourceFiles(standard, source, searchesTree);
       var messages = new StringWriter();
       JavaCompiler.CompilationTask task =
-          compiler.getTask(messages, files, null, OPTIONS, null, files.units(further));
+          compiler.getTask(messages, files, null, options, null, files.units(further));
       files.findRootWith(task);
       boolean succeeded = task.call();
       return new Compilation(succeeded, files, messages.toString());

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.classfile.ClassFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SourceCompilerTest {
   private final StringWriter messages = new StringWriter();
@@ -88,6 +91,23 @@ final class SourceCompilerTest {
 
     assertThat(compile(main)).isPresent();
     assertThat(messages.toString()).hasLineCount(2).contains("Name.class", "add --lib " + sources);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"int named, 21", "int _, 22"})
+  void compilesForTheOldestReleaseThatHasWhatTheProgramUses(String variable, int release)
+      throws IOException {
+    write("Helper.java", "class Helper { void f() { %s = 1; } }".formatted(variable));
+    Path main =
+        write("Main.java", "class Main { Helper helper; io.cusinart.api.TaskContext task; }");
+
+    assertThat(
+            new SourceCompiler(main, List.of(), classes, new PrintWriter(messages), 21).compile())
+        .contains(List.of("Main"));
+
+    assertThat(ClassFile.of().parse(classes.resolve("Main.class")).majorVersion())
+        .isEqualTo(ClassFile.JAVA_21_VERSION + release - 21);
+    assertThat(messages.toString()).isEmpty();
   }
 
   @Test

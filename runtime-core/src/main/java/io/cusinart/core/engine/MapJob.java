@@ -144,7 +144,8 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
           }
           sink.accept(shaped);
         };
-    return new JobTask<>(submitter, task.withOrigin(origin), work.encoded(), holders, convert)
+    Origin latest = submitter.engine().submitters.withLatestBuild(origin);
+    return new JobTask<>(submitter, task.withOrigin(latest), work.encoded(), holders, convert)
         .submit();
   }
 

@@ -78,7 +78,8 @@ final class ResultSubmitter {
     try {
       for (I input : inputs) {
         EncodedTask task = engine.encoder.encode(sharing, encoded, input, options.tasks());
-        results.add(submit(task.withOrigin(origin), LocatedInputs.holdersOf(input), group));
+        Origin latest = engine.submitters.withLatestBuild(origin);
+        results.add(submit(task.withOrigin(latest), LocatedInputs.holdersOf(input), group));
         var _ = results.getLast().task().outcome().thenAccept(job::count);
       }
     } catch (RuntimeException failed) {

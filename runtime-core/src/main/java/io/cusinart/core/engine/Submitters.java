@@ -22,6 +22,7 @@ public final class Submitters {
   private final Propagators propagators;
   private final List<String> exceptions;
   private volatile Program program;
+  private volatile long extendedBuild;
 
   /**
    * Creates the selector of a node whose tasks have no build, as those of a worker.
@@ -39,6 +40,22 @@ public final class Submitters {
   /** Sets the codec and the origin of the tasks that the program submits from now on. */
   public void setProgram(UserObjectCodec codec, Origin origin) {
     program = new Program(new TaskCodecs(codec), origin.withExceptions(exceptions));
+    extendedBuild = 0;
+  }
+
+  /** Gives the program's further tasks, also those of running jobs, a build with more classes. */
+  public void extendBuild(long stamp) {
+    extendedBuild = stamp;
+    Program before = program;
+    program = new Program(before.codecs(), withLatestBuild(before.origin()));
+  }
+
+  /** Updates the origin of a job, because encoding an input may have extended the build. */
+  @Nullable Origin withLatestBuild(@Nullable Origin origin) {
+    long stamp = extendedBuild;
+    return stamp == 0 || origin == null || origin.build() == stamp
+        ? origin
+        : origin.withBuild(stamp);
   }
 
   /** Returns the codecs of a body, or those of the program for null. */

@@ -65,6 +65,11 @@ public record Origin(
         program, build, output, parent, locations, recomputation, headers, exceptions);
   }
 
+  /** Returns this origin with the stamp of another build. */
+  public Origin withBuild(long stamp) {
+    return new Origin(program, stamp, output, parent, inputs, recomputation, headers, exceptions);
+  }
+
   /** Returns the origin of a task that computes the result of this one again. */
   public Origin asRecomputation() {
     return new Origin(program, build, output, parent, inputs, true, headers, exceptions);

@@ -72,7 +72,7 @@ record BuildNegotiation(
 
   /** Looking for a few files first usually spares both sides reading their whole class paths. */
   private boolean hasBuild(LocalBuild own) {
-    CodeMessage reply = call(new CodeMessage.GetDigest(stamp, true), CodeMessage.class);
+    CodeMessage reply = call(new CodeMessage.GetDigest(stamp, true, 0), CodeMessage.class);
     if (reply instanceof CodeMessage.Samples(List<String> classes)) {
       return classes.stream().allMatch(worker.loader()::hasOwnFile) && contains(own, askDigest());
     }

@@ -56,6 +56,7 @@ public final class BuildSelector {
 
   private final Parts parts;
   private final LocalBuild own;
+  private final long ownSource;
   private final BuildRelay relay;
   private final PeerClient<CodeMessage, CodeMessage> peers;
   private final Map<Key, CompletableFuture<BuildChoice>> choices = new ConcurrentHashMap<>();
@@ -66,6 +67,7 @@ public final class BuildSelector {
     this.own =
         new LocalBuild(
             classPath, Math.max(parts.settings().maxBuildBytes(), MIN_OWN_FOLDER_LIMIT), false);
+    this.ownSource = SourceProgram.of(classPath.loader()).map(SourceProgram::stamp).orElse(0L);
     this.relay = new BuildRelay(parts.loader());
     this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onRequest);
     parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isRetired));
@@ -88,7 +90,13 @@ public final class BuildSelector {
     if (request instanceof CodeMessage.Read read) {
       return relay.answer(read);
     }
-    if (request instanceof CodeMessage.GetDigest(long stamp, _)) {
+    if (request instanceof CodeMessage.GetDigest(long stamp, _, long source) && source != 0) {
+      return CompletableFuture.completedStage(
+          stamp == own.stamp() && source == ownSource
+              ? new CodeMessage.Done()
+              : new CodeMessage.Digest(Map.of(), ""));
+    }
+    if (request instanceof CodeMessage.GetDigest(long stamp, _, _)) {
       return CompletableFuture.supplyAsync(
           () -> PeerBuilds.answer(own, stamp), parts.kernel().scheduler()::execute);
     }

@@ -6,7 +6,9 @@ import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +28,9 @@ public final class BuildServer {
   private final AtomicLong relay = new AtomicLong();
   private volatile LocalBuild build;
 
+  /** The builds that extend {@link #build}, by stamp; at most one for each class of the program. */
+  private final Map<Long, LocalBuild> extensions = new ConcurrentHashMap<>();
+
   /** Starts to serve the build on a class path. */
   public BuildServer(KernelServices kernel, CodeSettings settings, ClassPath classPath) {
     this.settings = settings;
@@ -38,7 +43,14 @@ public final class BuildServer {
   /** Serves another build in place of the previous one. */
   public void replace(ClassPath classPath) {
     build = new LocalBuild(classPath, settings.maxBuildBytes(), true);
+    extensions.clear();
     relay.set(0);
+  }
+
+  /** Serves a further build, and asks the workers to load it. Earlier tasks keep their builds. */
+  void extend(ClassPath classPath) {
+    extensions.put(classPath.stamp(), new LocalBuild(classPath, settings.maxBuildBytes(), true));
+    var _ = workers.broadcast(new CodeMessage.Announce(classPath.stamp()));
   }
 
   /**
@@ -48,21 +60,32 @@ public final class BuildServer {
     var _ = workers.broadcast(new CodeMessage.Announce(build.stamp()));
   }
 
-  /** Completes with whether all workers have the stamp of this build, and so use the same files. */
-  CompletableFuture<Boolean> sharesFilesWithWorkers() {
-    return workers.broadcast(new CodeMessage.GetDigest(build.stamp())).values().stream()
-        .map(each ->
-            each.toCompletableFuture().handle((reply, _) -> reply instanceof CodeMessage.Done))
-        .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
-        .orElseGet(() -> CompletableFuture.completedFuture(false))
-        .completeOnTimeout(false, COMPARISON_SECONDS, TimeUnit.SECONDS);
+  /**
+   * Completes with whether all workers have the stamp of this build, and so use the same files.
+   *
+   * @param source the stamp of the {@link SourceProgram}, or 0
+   */
+  CompletableFuture<Boolean> sharesFilesWithWorkers(long source) {
+    var replies =
+        workers.broadcast(new CodeMessage.GetDigest(build.stamp(), false, source)).values();
+    var same = new CompletableFuture<Boolean>();
+    // The first difference decides, so that a silent worker causes no delay.
+    CompletableFuture<?>[] compared =
+        replies.stream()
+            .map(each ->
+                each.toCompletableFuture()
+                    .handle(
+                        (reply, _) -> reply instanceof CodeMessage.Done || same.complete(false)))
+            .toArray(CompletableFuture[]::new);
+    var _ = CompletableFuture.allOf(compared).thenRun(() -> same.complete(!replies.isEmpty()));
+    return same.completeOnTimeout(false, COMPARISON_SECONDS, TimeUnit.SECONDS);
   }
 
   private CodeMessage answer(PeerId from, CodeMessage request) {
     return switch (request) {
       case CodeMessage.GetDigest asked when asked.samplesSuffice() ->
           new CodeMessage.Samples(buildOf(asked.build()).sampleClasses());
-      case CodeMessage.GetDigest(long stamp, _) ->
+      case CodeMessage.GetDigest(long stamp, _, _) ->
           new CodeMessage.Digest(buildOf(stamp).digest().sums(), buildOf(stamp).sample());
       case CodeMessage.ListFiles(long stamp) ->
           new CodeMessage.FileList(buildOf(stamp).files(), relayFor(from));
@@ -89,7 +112,7 @@ public final class BuildServer {
   }
 
   private LocalBuild buildOf(long stamp) {
-    LocalBuild current = build;
+    LocalBuild current = extensions.getOrDefault(stamp, build);
     if (current.stamp() != stamp) {
       throw new RuntimeFailure.Invalid("the program has replaced this build");
     }

@@ -36,18 +36,35 @@ import org.jspecify.annotations.Nullable;
  * @param folders the {@link FolderStamp} of each folder when the entries were listed
  */
 public record ClassPath(
-    String host, List<Path> entries, String problem, long stamp, Map<Path, Long> folders) {
+    ClassLoader loader,
+    String host,
+    List<Path> entries,
+    String problem,
+    long stamp,
+    Map<Path, Long> folders) {
 
   /** Lists the entries of a class loader, without reading their contents. Blocks. */
   public static ClassPath of(ClassLoader loader, String host) {
     var entries = new ArrayList<Path>();
     chainOf(loader).forEach(each -> entries.addAll(0, entriesOf(each).orElse(List.of())));
+    return of(loader, host, entries);
+  }
+
+  /** Returns this class path with a folder before its entries, which are listed again. */
+  ClassPath withFirst(Path folder) {
+    var all = new ArrayList<>(entries);
+    all.addFirst(folder);
+    return of(loader, host, all);
+  }
+
+  private static ClassPath of(ClassLoader loader, String host, List<Path> entries) {
     String problem = findProblem(loader).orElse("");
     var folders = new HashMap<Path, Long>();
     entries.stream()
         .filter(Files::isDirectory)
         .forEach(each -> folders.put(each, FolderStamp.of(each)));
     return new ClassPath(
+        loader,
         host,
         List.copyOf(entries),
         problem,
@@ -66,7 +83,7 @@ public record ClassPath(
   }
 
   /** Returns a class loader and its parents, without those of the JDK. */
-  private static List<ClassLoader> chainOf(@Nullable ClassLoader loader) {
+  static List<ClassLoader> chainOf(@Nullable ClassLoader loader) {
     var chain = new ArrayList<ClassLoader>();
     ClassLoader platform = ClassLoader.getPlatformClassLoader();
     for (ClassLoader each = loader;
@@ -100,7 +117,7 @@ public record ClassPath(
     return Optional.of(Stream.concat(modules, listed).toList());
   }
 
-  private static Optional<Path> pathOf(URL url) {
+  static Optional<Path> pathOf(URL url) {
     try {
       return url.getProtocol().equals("file")
           ? Optional.of(Path.of(url.toURI()))
@@ -110,7 +127,7 @@ public record ClassPath(
     }
   }
 
-  private static long stampOf(String prefix, List<Path> entries, Map<Path, Long> folders) {
+  static long stampOf(String prefix, List<Path> entries, Map<Path, Long> folders) {
     var text = new StringBuilder(prefix);
     for (Path entry : entries) {
       File file = NestedEntry.at(entry).map(NestedEntry::archive).orElse(entry).toFile();

@@ -35,6 +35,8 @@ public final class ClientSupport {
   private final SharedValues shared;
   private final BooleanSupplier allWorkersShip;
   private final String host;
+  private final boolean hasWholeBuild;
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final CodeSettings settings;
   private final BuildServer server;
   private final ReceivedWarnings warnings = new ReceivedWarnings();
@@ -52,6 +54,8 @@ public final class ClientSupport {
     this.shared = shared;
     this.allWorkersShip = allWorkersShip;
     this.host = classPath.host();
+    this.hasWholeBuild = classPath.problem().isEmpty();
+
     this.settings = CodeSettings.from(kernel.config());
     this.server = new BuildServer(kernel, settings, classPath);
     this.workers = kernel.peers().register(ProgramMessage.PROTOCOL, this::onRequest);
@@ -88,6 +92,7 @@ public final class ClientSupport {
    * that misses this learns it from the membership.
    */
   public void announceEnd() {
+    ended.complete(true);
     CompletableFuture<?>[] replies =
         workers.broadcast(new ProgramMessage.Ended()).values().stream()
             .map(CompletionStage::toCompletableFuture)
@@ -101,11 +106,12 @@ public final class ClientSupport {
 
   /** Returns the codec for tasks. State and other data may have any class of the program. */
   private UserObjectCodec restrictTo(ClassPath classPath, UserObjectCodec ofProgram) {
-    if (classPath.problem().isEmpty()) {
+    if (!UnshippedClasses.mayExistBeside(classPath)) {
       return ofProgram;
     }
-    UserObjectCodec restricted =
-        ofProgram.withRestriction(new UnshippedClasses(server, allWorkersShip)::findRefusal);
+    var unshipped =
+        new UnshippedClasses(server, classPath, allWorkersShip, submitters::extendBuild, ended);
+    UserObjectCodec restricted = ofProgram.withRestriction(unshipped::findRefusal);
     restricted.useStore(shared.storeOf(ofProgram));
     return restricted;
   }
@@ -116,7 +122,10 @@ public final class ClientSupport {
 
   /** Asks the workers to compare their builds with this client's now. Does not block. */
   public void announceBuild() {
-    server.announce();
+    // The first task of a source file usually brings another build.
+    if (hasWholeBuild || !allWorkersShip.getAsBoolean()) {
+      server.announce();
+    }
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.cusinart.cli.submit;
+package io.cusinart.core.internal.code;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,18 +8,19 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The directory tree around a submitted source file. It may be a home directory, so only the files
- * that a program names become part of its build. Immutable.
+ * The directory tree around the source file of a program. It may be a home directory, so only the
+ * files that a program names become part of its build. Immutable.
  *
  * @param root the absolute directory of the unnamed package
  */
-record SourceTree(Path root) {
+public record SourceTree(Path root) {
   private static final String SERVICES = "META-INF/services";
 
   /** Resources that the JDK and the libraries of the API load without the program naming them. */
@@ -35,22 +36,27 @@ record SourceTree(Path root) {
   private static final int MAX_SEARCHED_FILES = 2_000;
 
   /** Returns the source files of these classes, and of the tree's service providers. */
-  List<Path> sourcesOf(List<String> classNames) throws IOException {
-    var names = new ArrayList<>(classNames);
-    for (Path services : filesAt(SERVICES)) {
-      new String(Files.readAllBytes(services), UTF_8)
-          .lines()
-          .forEach(line -> names.add(line.replaceFirst("#.*", "").strip()));
-    }
-    return names.stream()
+  public List<Path> sourcesOf(List<String> classNames) throws IOException {
+    return Stream.concat(classNames.stream(), providers().stream())
         .map(name -> name.replaceFirst("\\$.*", "").replace('.', '/') + ".java")
         .flatMap(name -> resolve(name).stream())
         .filter(Files::isRegularFile)
         .toList();
   }
 
+  /** Returns the names of the classes that the tree lists as service providers. */
+  List<String> providers() throws IOException {
+    var names = new ArrayList<String>();
+    for (Path services : filesAt(SERVICES)) {
+      new String(Files.readAllBytes(services), UTF_8)
+          .lines()
+          .forEach(line -> names.add(line.replaceFirst("#.*", "").strip()));
+    }
+    return names;
+  }
+
   /** Copies those of these resources and of the implicit ones that exist to a class folder. */
-  void copyResources(List<String> names, Path classes) throws IOException {
+  public void copyResources(List<String> names, Path classes) throws IOException {
     for (String name : Stream.concat(names.stream(), IMPLICIT_RESOURCES.stream()).toList()) {
       for (Path file : filesAt(name)) {
         Path copy = classes.resolve(root.relativize(file));
@@ -82,8 +88,22 @@ record SourceTree(Path root) {
     }
   }
 
+  /** Tests if there may be further source files than these. */
+  public boolean mayHaveSourcesBeside(Collection<Path> compiled) {
+    return mayContain(file -> isSource(file) && !compiled.contains(file));
+  }
+
+  /** Tests if there may be resources outside these jars and folders. */
+  public boolean mayHaveResourcesBeside(List<Path> libraries) {
+    return mayContain(file -> !isSource(file) && libraries.stream().noneMatch(file::startsWith));
+  }
+
+  private static boolean isSource(Path file) {
+    return file.toString().endsWith(".java");
+  }
+
   /** Tests if a file may satisfy the condition; true if the tree is too large to search. */
-  boolean mayContain(Predicate<Path> condition) {
+  private boolean mayContain(Predicate<Path> condition) {
     try (Stream<Path> walk = Files.walk(root)) {
       List<Path> files = walk.limit(MAX_SEARCHED_FILES).toList();
       return files.size() == MAX_SEARCHED_FILES

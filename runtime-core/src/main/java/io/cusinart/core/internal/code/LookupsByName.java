@@ -1,4 +1,4 @@
-package io.cusinart.cli.submit;
+package io.cusinart.core.internal.code;
 
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * source tree while the program runs, but a build must be complete before it is shipped. Not
  * thread-safe.
  */
-final class LookupsByName {
+public final class LookupsByName {
   private static final Set<String> CLASS_METHODS =
       Set.of(
           "java/lang/Class.forName",
@@ -50,7 +50,7 @@ final class LookupsByName {
   private LookupsByName() {}
 
   /** Reads the class files in a folder. */
-  static LookupsByName in(Path folder) throws IOException {
+  public static LookupsByName in(Path folder) throws IOException {
     var lookups = new LookupsByName();
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
@@ -101,20 +101,22 @@ final class LookupsByName {
   }
 
   /** Returns the binary names of the classes whose names are constants. */
-  List<String> classes() {
+  public List<String> classes() {
     return List.copyOf(classes);
   }
 
   /** Returns the resources whose names are constants, relative to the root of the class path. */
-  List<String> resources() {
+  public List<String> resources() {
     return List.copyOf(resources);
   }
 
-  boolean computesClassNames() {
+  /** Tests if the name of some class is not a constant. */
+  public boolean computesClassNames() {
     return computesClassNames;
   }
 
-  boolean computesResourceNames() {
+  /** Tests if the name of some resource is not a constant. */
+  public boolean computesResourceNames() {
     return computesResourceNames;
   }
 }
