@@ -47,6 +47,7 @@ public final class BuildLoader {
       Optional<Path> directory) {}
 
   private final Worker worker;
+  private final OwnJars ownJars;
   private final CodeStore store;
   private final LoadedBuilds builds = new LoadedBuilds();
 
@@ -58,17 +59,23 @@ public final class BuildLoader {
   /** Creates a loader without builds, for a worker with this class path. */
   public BuildLoader(Worker worker, CodeSettings settings, ClassPath classPath) {
     this.worker = worker;
+    this.ownJars = new OwnJars(classPath.entries());
     this.store =
         new CodeStore(
             worker.directory(),
             settings.maxStoreBytes(),
             ServiceReserve.from(worker.kernel().config(), worker.directory().map(Path::getParent)),
-            new OwnJars(classPath.entries()));
+            ownJars);
   }
 
   /** Tests if the worker's own class path has a file of this name. */
   boolean hasOwnFile(String name) {
     return worker.loader().getResource(name) != null;
+  }
+
+  /** Returns the hashes of the worker's own jars that earlier builds had, by their checksums. */
+  Map<String, String> hashesOfOwnJars() {
+    return ownJars.hashesByChecksum();
   }
 
   /** Sets the action that runs after a build was unloaded, to drop references to it. */

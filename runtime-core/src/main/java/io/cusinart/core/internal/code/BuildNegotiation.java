@@ -143,7 +143,10 @@ record BuildNegotiation(
     // Begins before the client can name this worker to the others.
     Runnable endDownload = relay.beginDownload(stamp);
     try {
-      var list = call(new CodeMessage.ListFiles(stamp), CodeMessage.FileList.class);
+      var list =
+          call(
+              new CodeMessage.ListFiles(stamp, worker.loader().hashesOfOwnJars()),
+              CodeMessage.FileList.class);
       MembershipView view = worker.kernel().membership().now();
       Optional<PeerId> other = view.member(list.relay()).filter(each -> !each.equals(view.self()));
       if (other.isEmpty()) {

@@ -7,6 +7,7 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -87,8 +88,9 @@ public final class BuildServer {
           new CodeMessage.Samples(buildOf(asked.build()).sampleClasses());
       case CodeMessage.GetDigest(long stamp, _, _) ->
           new CodeMessage.Digest(buildOf(stamp).digest().sums(), buildOf(stamp).sample());
-      case CodeMessage.ListFiles(long stamp) ->
-          new CodeMessage.FileList(buildOf(stamp).files(), relayFor(from));
+      case CodeMessage.ListFiles(long stamp, var known) ->
+          new CodeMessage.FileList(
+              buildOf(stamp).files(known == null ? Map.of() : known), relayFor(from));
       case CodeMessage.Read(long stamp, String hash, long offset) ->
           new CodeMessage.Chunk(read(buildOf(stamp), hash, offset));
       case CodeMessage.NotShipped notice -> warnOnce(from, notice);
@@ -103,9 +105,8 @@ public final class BuildServer {
   }
 
   private byte[] read(LocalBuild from, String hash, long offset) {
-    from.files().stream()
-        .filter(file -> file.hash().equals(hash) && file.size() > CodeFile.CHUNK_BYTES)
-        .findFirst()
+    Optional.of(from.fileOf(hash))
+        .filter(file -> file.size() > CodeFile.CHUNK_BYTES)
         .flatMap(file -> progress.onChunk(file, offset, System.nanoTime()))
         .ifPresent(sent -> LOG.warn("Tasks wait for the upload of the program: {}", sent));
     return from.readChunk(hash, offset);

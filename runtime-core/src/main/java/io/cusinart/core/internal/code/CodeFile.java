@@ -13,6 +13,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * A jar or a packed class folder of a build. Immutable.
@@ -23,6 +24,8 @@ import java.util.List;
 public record CodeFile(String name, String hash, long size) {
   /** Maximum number of bytes in one message. */
   public static final int CHUNK_BYTES = 1 << 20;
+
+  private static final int CHECKSUM_BUFFER_BYTES = 1 << 16;
 
   /** Checks the hash, which becomes a file name, and the size. */
   public CodeFile {
@@ -55,6 +58,21 @@ public record CodeFile(String name, String hash, long size) {
     MessageDigest digest = newDigest();
     content.transferTo(new DigestOutputStream(target, digest));
     return HexFormat.of().formatHex(digest.digest());
+  }
+
+  /**
+   * Returns the size and CRC-32C of a file. Unlike SHA-256, that is fast in a JVM that has just
+   * started. Blocks.
+   */
+  static String checksumOf(Path file) throws IOException {
+    var crc = new CRC32C();
+    byte[] buffer = new byte[CHECKSUM_BUFFER_BYTES];
+    try (InputStream in = Files.newInputStream(file)) {
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        crc.update(buffer, 0, count);
+      }
+    }
+    return Files.size(file) + "-" + Long.toHexString(crc.getValue());
   }
 
   static MessageDigest newDigest() {

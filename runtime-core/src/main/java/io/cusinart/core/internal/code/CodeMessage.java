@@ -5,6 +5,7 @@ import io.cusinart.core.services.RecordCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** A message of the protocol for code shipping. Immutable. */
 sealed interface CodeMessage {
@@ -39,8 +40,13 @@ sealed interface CodeMessage {
   /** The checksums of a build, and the name of one of its files, or an empty one. */
   record Digest(Map<String, Long> sums, String sample) implements CodeMessage {}
 
-  /** Asks a client for the {@link FileList} of its build. */
-  record ListFiles(long build) implements CodeMessage {}
+  /**
+   * Asks a client for the {@link FileList} of its build.
+   *
+   * @param known hashes that the client need not compute, by {@link CodeFile#checksumOf}; null from
+   *     an earlier release
+   */
+  record ListFiles(long build, @Nullable Map<String, String> known) implements CodeMessage {}
 
   /**
    * The files of a build.

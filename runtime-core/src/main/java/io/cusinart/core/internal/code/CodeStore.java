@@ -78,6 +78,7 @@ final class CodeStore {
           fetch(store, file, source);
         }
         store.recordUse(file);
+        ownJars.recordHash(file, store.pathOf(file));
         paths.add(Files.setLastModifiedTime(store.pathOf(file), FileTime.from(Instant.now())));
       }
       complete = true;

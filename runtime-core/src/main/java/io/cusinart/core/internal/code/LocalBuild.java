@@ -27,11 +27,12 @@ final class LocalBuild {
   private final ClassPath classPath;
   private final long maxFolderBytes;
   private final boolean mayBeShipped;
-  private final Map<String, Path> entriesByHash = new HashMap<>();
+  private final Map<Path, CodeFile> hashed = new HashMap<>();
+  private final Map<Path, String> checksums = new HashMap<>();
   private @Nullable BuildScan outline;
   private @Nullable BuildScan scan;
   private Set<Path> recompiled = Set.of();
-  private @Nullable List<CodeFile> files;
+  private boolean listed;
 
   /**
    * Creates a build without reading it.
@@ -134,28 +135,60 @@ final class LocalBuild {
   }
 
   /** Returns the files to ship, in the order of the class path, without the runtime's own jars. */
-  synchronized List<CodeFile> files() {
-    if (files == null) {
-      var hashed = new ArrayList<CodeFile>();
-      outline()
-          .entries()
-          .forEach((entry, packed) -> {
-            CodeFile file = hash(entry, packed);
-            entriesByHash.put(file.hash(), entry);
-            hashed.add(file);
-          });
-      // A jar that was replaced after the scan would be shipped as if the program had loaded it.
-      if (classPath.hasChanged()) {
-        throw changed();
-      }
-      files = List.copyOf(hashed);
-      if (!outline().secrets().isEmpty()) {
-        LOG.warn(
-            "Private keys on the class path are not shipped, so tasks cannot read them, nor invitations, authorities and profiles: {}",
-            outline().secrets());
-      }
+  List<CodeFile> files() {
+    return files(Map.of());
+  }
+
+  /**
+   * Like {@link #files()}, for a worker that knows the hashes of some jars. These are used only for
+   * this list, so a wrong one affects no other worker.
+   */
+  synchronized List<CodeFile> files(Map<String, String> hashesByChecksum) {
+    var files = new ArrayList<CodeFile>();
+    var fresh = new HashMap<Path, CodeFile>();
+    outline()
+        .entries()
+        .forEach((entry, packed) -> {
+          Optional<CodeFile> known = Optional.ofNullable(hashed.get(entry));
+          if (known.isEmpty() && packed.isEmpty()) {
+            known = lookUp(entry, hashesByChecksum);
+          }
+          files.add(known.orElseGet(() -> fresh.computeIfAbsent(entry, _ -> hash(entry, packed))));
+        });
+    // A jar that was replaced after the scan would be shipped as if the program had loaded it.
+    if (listed ? !areUnchanged(fresh.keySet()) : classPath.hasChanged()) {
+      throw changed();
     }
-    return files;
+    hashed.putAll(fresh);
+    if (!listed && !outline().secrets().isEmpty()) {
+      LOG.warn(
+          "Private keys on the class path are not shipped, so tasks cannot read them, nor invitations, authorities and profiles: {}",
+          outline().secrets());
+    }
+    listed = true;
+    return List.copyOf(files);
+  }
+
+  private Optional<CodeFile> lookUp(Path jar, Map<String, String> hashesByChecksum) {
+    if (hashesByChecksum.isEmpty() || !Files.isRegularFile(jar)) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(
+            hashesByChecksum.get(checksums.computeIfAbsent(jar, LocalBuild::checksumOf)))
+        .map(hash -> new CodeFile(String.valueOf(jar.getFileName()), hash, jar.toFile().length()));
+  }
+
+  /** Checks jars that an earlier list had with a known hash. Others may have been rebuilt since. */
+  private boolean areUnchanged(Set<Path> jars) {
+    return jars.stream().allMatch(jar -> checksumOf(jar).equals(checksums.get(jar)));
+  }
+
+  private static String checksumOf(Path jar) {
+    try {
+      return CodeFile.checksumOf(jar);
+    } catch (IOException failed) {
+      throw unreadable(failed);
+    }
   }
 
   private static CodeFile hash(Path entry, Optional<Payload> packed) {
@@ -177,7 +210,7 @@ final class LocalBuild {
 
   /** Returns the next chunk of one of the {@link #files}, which is empty at its end. */
   byte[] readChunk(String hash, long offset) {
-    Path entry = entryOf(hash);
+    Path entry = entryOf(hash).getKey();
     Optional<Payload> packed = outline().entries().getOrDefault(entry, Optional.empty());
     if (packed.isPresent()) {
       byte[] jar = packed.get().bytes();
@@ -194,11 +227,24 @@ final class LocalBuild {
     }
   }
 
-  private synchronized Path entryOf(String hash) {
-    Path entry = entriesByHash.get(hash);
-    if (entry == null) {
-      throw new RuntimeFailure.Invalid("its build has no file with the requested hash");
+  /** Returns the one of the {@link #files} that has this hash. */
+  CodeFile fileOf(String hash) {
+    return entryOf(hash).getValue();
+  }
+
+  private synchronized Map.Entry<Path, CodeFile> entryOf(String hash) {
+    if (findHashed(hash).isEmpty()) {
+      // A worker may have lost a jar whose hash it knew.
+      var _ = files();
     }
-    return entry;
+    return findHashed(hash)
+        .orElseThrow(
+            () -> new RuntimeFailure.Invalid("its build has no file with the requested hash"));
+  }
+
+  private Optional<Map.Entry<Path, CodeFile>> findHashed(String hash) {
+    return hashed.entrySet().stream()
+        .filter(each -> each.getValue().hash().equals(hash))
+        .findFirst();
   }
 }

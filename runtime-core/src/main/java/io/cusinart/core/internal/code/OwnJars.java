@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnJars {
 
   private final List<Path> classPath;
+  private final Map<String, String> hashes = new ConcurrentHashMap<>();
   private @Nullable Map<Long, List<Path>> bySize;
 
   OwnJars(List<Path> classPath) {
@@ -35,6 +37,28 @@ final class OwnJars {
       }
     }
     return false;
+  }
+
+  /** Remembers the hash of a stored and verified file if it has the checksum of a plain jar. */
+  void recordHash(CodeFile file, Path stored) {
+    if (hashes.containsValue(file.hash())) {
+      return;
+    }
+    for (Path jar : bySize().getOrDefault(file.size(), List.of())) {
+      try {
+        String checksum = CodeFile.checksumOf(jar);
+        if (checksum.equals(CodeFile.checksumOf(stored))) {
+          hashes.put(checksum, file.hash());
+        }
+      } catch (IOException _) {
+        // Clients go on hashing this jar.
+      }
+    }
+  }
+
+  /** Returns the known hashes by {@link CodeFile#checksumOf}. Does not block. */
+  Map<String, String> hashesByChecksum() {
+    return Map.copyOf(hashes);
   }
 
   private static <T> T read(Path jar, NestedEntry.StreamReader<T> reader) throws IOException {

@@ -25,9 +25,9 @@ final class CodeStoreTest {
   private final Map<String, byte[]> contents = new HashMap<>();
   private final List<String> fetched = new ArrayList<>();
 
-  private static CodeStore open(Path directory, long maxBytes, Path... ownJars) {
+  private static CodeStore open(Path directory, long maxBytes) {
     return new CodeStore(
-        Optional.of(directory), maxBytes, ServiceReserve.DEFAULT, new OwnJars(List.of(ownJars)));
+        Optional.of(directory), maxBytes, ServiceReserve.DEFAULT, new OwnJars(List.of()));
   }
 
   private CodeFile file(String name, int size) {
@@ -168,11 +168,15 @@ final class CodeStoreTest {
     CodeFile replaced = jar(lib.resolve("b"), "b");
     assertThat(jar(lib.resolve("b"), "c").size()).isEqualTo(replaced.size());
 
+    var own = new OwnJars(List.of(lib.resolve("b"), lib.resolve("renamed.jar"), lib));
+
     List<Path> paths =
-        open(directory, 1_000, lib.resolve("b"), lib.resolve("renamed.jar"), lib)
+        new CodeStore(Optional.of(directory), 1_000, ServiceReserve.DEFAULT, own)
             .acquire(List.of(same, replaced), this::read);
 
     assertThat(fetched).containsExactly("b");
+    assertThat(own.hashesByChecksum())
+        .isEqualTo(Map.of(CodeFile.checksumOf(paths.getFirst()), same.hash()));
     assertThat(paths.getFirst()).hasBinaryContent(contents.get("a"));
     assertThat(paths.getLast()).hasBinaryContent(contents.get("b"));
     assertThat(directory.toFile().list()).hasSize(2);

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,24 @@ final class LocalBuildTest {
     Files.writeString(classes.resolve("app/B.class"), "compiled again");
 
     assertThat(build.digest()).isEqualTo(whole);
+  }
+
+  @Test
+  void aHashThatAWorkerKnowsIsUsedForThatWorkerAlone(@TempDir Path directory) throws IOException {
+    Path app = jar(directory, "app/A.class=1");
+    Path library = jar(directory, "lib/B.class=2");
+    String ofApp = CodeFile.hashOf(app);
+    String ofLibrary = CodeFile.hashOf(library);
+    String claimed = "0".repeat(64);
+    LocalBuild build = buildOf(app, library);
+
+    assertThat(build.files(Map.of(CodeFile.checksumOf(library), claimed)))
+        .extracting(CodeFile::hash)
+        .containsExactly(ofApp, claimed);
+    Files.writeString(app, "built again");
+
+    assertThat(library).hasBinaryContent(build.readChunk(ofLibrary, 0));
+    assertThat(build.files()).extracting(CodeFile::hash).containsExactly(ofApp, ofLibrary);
   }
 
   @Test
