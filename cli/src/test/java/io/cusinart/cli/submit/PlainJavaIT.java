@@ -72,8 +72,7 @@ final class PlainJavaIT {
     }
   }
 
-  @Test
-  void aSourceFileShipsWhatItsTasksUseWithoutWarningsOfTheJvm() throws Exception {
+  private void writeSourceTree() throws IOException {
     write(
         "src/a/b/App.java",
         """
@@ -113,16 +112,24 @@ final class PlainJavaIT {
     write("src/c/Late.java", "package c; public record Late() {}");
     write("src/c/Unused.java", "does not compile");
     write("src/c/word.txt", "word");
+  }
+
+  @Test
+  void aSourceFileShipsWhatItsTasksUseWithoutWarningsOfTheJvm() throws Exception {
+    writeSourceTree();
 
     assertThat(
             run(
                 "java",
                 "-XX:TieredStopAtLevel=1",
+                "-Xlog:class+load:file=classes.log",
                 "-Dfile.encoding=ISO-8859-1",
                 "./src/a/b/App.java",
                 "c.Late"))
         .contains("1 233 c.Plugin @c.Mark() word 0", "length 200000", "[Late[] 233")
         .doesNotContain("WARNING:");
+    assertThat(Files.readAllLines(directory.resolve("classes.log")))
+        .noneMatch(line -> line.contains("databind.ObjectMapper "));
   }
 
   @Test

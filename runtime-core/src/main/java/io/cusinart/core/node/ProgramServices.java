@@ -92,9 +92,14 @@ final class ProgramServices {
     if (!state.settings().worker()) {
       var role = new ShippingRole(state.nodes());
       codec.allowBuildClassesWhen(role::wasSeen);
-      var _ = services.beforeLeaving(() -> Stages.join(traces.handOver()));
+
       var client = new ClientSupport(services, classPath, submitters, shared, role::isOnAllWorkers);
-      var _ = services.beforeLeaving(client::announceEnd);
+      var _ =
+          services.beforeLeaving(() -> {
+            CompletableFuture<?> handed = traces.handOver();
+            client.announceEnd();
+            var _ = Stages.join(handed);
+          });
       state.services().provideBuiltIn(ClientSupport.class, client);
       return;
     }

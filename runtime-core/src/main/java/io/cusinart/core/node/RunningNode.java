@@ -114,6 +114,7 @@ public final class RunningNode implements AutoCloseable {
    * like {@link #start(NodeSettings, Extensions)}.
    */
   public static RunningNode connect(NodeSettings settings, Extensions extensions, NodeHooks hooks) {
+    ClientPreloading.start(settings.kernel().serialization());
     ClientSettings client = ClientSettings.locate(settings);
     try {
       RunningNode node = start(NodeSetup.ofClient(client, extensions, hooks));

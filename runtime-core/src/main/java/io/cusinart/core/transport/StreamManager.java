@@ -127,7 +127,13 @@ public final class StreamManager implements AutoCloseable {
   /** Starts the manager of a client, which avoids native libraries if the JVM warns of them. */
   public static StreamManager startForClient(
       TransportSettings settings, String host, int port, Optional<TlsIdentity> identity) {
+    loadNetty();
     return new StreamManager(settings, Optional.of(host), port, identity, false);
+  }
+
+  /** Initializes Netty ahead of a client's start, which waits for that. Blocks. */
+  public static void loadNetty() {
+    NettyClasses.initialize();
   }
 
   /** Starts a manager that listens at a free port, without TLS. */
@@ -143,6 +149,7 @@ public final class StreamManager implements AutoCloseable {
   /** Creates a manager that opens streams but does not listen, for command-line tools. */
   public static StreamManager clientOnly(
       TransportSettings settings, Optional<TlsIdentity> identity) {
+    loadNetty();
     return new StreamManager(settings, Optional.empty(), 0, identity, false);
   }
 
