@@ -6,12 +6,13 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.cusinart.core.internal.libraries.PortableCborFactory;
 
 /** Holds Jackson's mapper, which is slow to create and is needed only for some leaves. */
 final class CborMapper {
 
   static final ObjectMapper INSTANCE =
-      CBORMapper.builder()
+      CBORMapper.builder(new PortableCborFactory())
           .addModules(new JavaTimeModule(), new Jdk8Module())
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
