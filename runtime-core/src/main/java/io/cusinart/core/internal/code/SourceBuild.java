@@ -58,8 +58,12 @@ final class SourceBuild {
     if (shipped.contains(name)) {
       return;
     }
+    if (libraries.hasChanged() || !libraries.findRecompiledFolders().isEmpty()) {
+      throw new IOException(
+          "a jar or class on the class path has changed; start the program again");
+    }
     roots.add(name);
-    Path directory = TemporaryDirectory.create();
+    Path directory = createDirectory();
     var _ = ended.thenRun(() -> TemporaryDirectory.delete(directory));
     Path classes = Files.createDirectory(directory.resolve("classes"));
     Set<String> written = program.writeTo(classes, roots, libraries.entries());
@@ -69,5 +73,16 @@ final class SourceBuild {
     }
     onExtended.accept(libraries.withFirst(classes));
     shipped = Set.copyOf(written);
+  }
+
+  private static Path createDirectory() throws IOException {
+    try {
+      return TemporaryDirectory.create();
+    } catch (IOException failed) {
+      throw new IOException(
+          "no temporary directory can be created (%s); start Java with -Djava.io.tmpdir=DIRECTORY"
+              .formatted(failed),
+          failed);
+    }
   }
 }

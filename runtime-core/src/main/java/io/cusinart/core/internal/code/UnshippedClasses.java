@@ -108,7 +108,8 @@ public final class UnshippedClasses {
       sources.get().include(type.getName());
       return Optional.empty();
     } catch (IOException | InvalidPathException failed) {
-      return Optional.of("class %s is not shipped: %s".formatted(type.getName(), failed));
+      return Optional.of(
+          "class %s is not shipped: %s".formatted(type.getName(), failed.getMessage()));
     }
   }
 
