@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -35,12 +36,19 @@ final class HostedProgram {
   private static final String JARS = "jars";
   private static final String WORK = "work";
 
+  /** The exit status of a JVM after SIGTERM. */
+  private static final int TERMINATED = 143;
+
+  /** The time in which a worker notices a SIGTERM that has reached it together with its drivers. */
+  private static final Duration SIGNAL_DELAY = Duration.ofSeconds(3);
+
   private final Path directory;
   private final WorkFiles work;
   private final DriverOutput output;
   private final UploadStore uploads;
   private final LongSupplier clock;
   private final CompletableFuture<ProgramStatus> ended = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> stopRequested = new CompletableFuture<>();
 
   /** Orders the writes of the record. Readers of the status must not wait for a disk. */
   private final Object recordLock = new Object();
@@ -150,6 +158,10 @@ final class HostedProgram {
   }
 
   private void onExit(int exitStatus) {
+    if (exitStatus == TERMINATED && status().attempt() != null) {
+      var _ =
+          stopRequested.completeOnTimeout(false, SIGNAL_DELAY.toSeconds(), TimeUnit.SECONDS).join();
+    }
     boolean clusterFailure = failureFile().filter(Files::exists).isPresent();
     DriverProcess exited;
     ProgramStatus last;
@@ -363,6 +375,7 @@ final class HostedProgram {
     if (process != null && status.runs() && stopped == null) {
       stopped = outcome;
       process.stop(grace);
+      stopRequested.complete(true);
     }
   }
 
