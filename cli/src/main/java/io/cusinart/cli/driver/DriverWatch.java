@@ -1,5 +1,6 @@
 package io.cusinart.cli.driver;
 
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -15,8 +16,12 @@ public final class DriverWatch {
   private DriverWatch() {}
 
   /** Begins to watch the lease on the standard input, which is empty afterwards. */
-  public static void start() {
+  public static void start(PrintWriter err) {
     var pipe = new LeasePipe();
+    if (pipe.readEndMillis() == 0) {
+      err.println(
+          "cusinart submit: the worker has sent no lease or has ended it; restart the worker if its jars have been replaced");
+    }
     haltIfOver(pipe);
     Thread.ofPlatform().daemon().name("cusinart-lease-watch").start(() -> watch(pipe));
   }

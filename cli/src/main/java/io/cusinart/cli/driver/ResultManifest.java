@@ -135,14 +135,15 @@ record ResultManifest(Map<String, Entry> files) {
   Optional<String> findDamage(ResultFile.Part part, long offset) {
     Entry recorded = files.get(part.file().path());
     long size = part.file().size();
-    // A process that has outlived the program may append to a file, which is no damage.
-    if (recorded == null || size > recorded.size()) {
+    if (recorded == null) {
       return Optional.empty();
     }
     if (size < recorded.size()) {
       return Optional.of("it has %s of its %s bytes".formatted(size, recorded.size()));
     }
-    return offset < size
+    // A process that has outlived the program may append to a file, which is no damage.
+    return part.bytes().hasRemaining()
+            && offset + part.bytes().remaining() <= recorded.size()
             && offset % PART_BYTES == 0
             && checksumOf(part.bytes()) != recorded.checksums().get((int) (offset / PART_BYTES))
         ? Optional.of("the part at byte %s does not match its checksum".formatted(offset))

@@ -116,7 +116,7 @@ public final class SubmitCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     if (isDriver()) {
-      DriverWatch.start();
+      DriverWatch.start(spec.commandLine().getErr());
       Optional.ofNullable(System.clearProperty(DriverProtocol.OPTIONS_FILE))
           .map(Path::of)
           .ifPresent(TemporaryDirectory::delete);

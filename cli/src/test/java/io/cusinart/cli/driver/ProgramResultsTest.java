@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,8 @@ final class ProgramResultsTest {
     Files.delete(work.resolve("deleted"));
     bytes[CodeFile.CHUNK_BYTES] = 1;
     Files.write(work.resolve("flipped"), bytes);
-    Files.write(work.resolve("grown"), new byte[bytes.length + 1]);
+    bytes[0] = 1;
+    Files.write(work.resolve("grown"), Arrays.copyOf(bytes, bytes.length + 1));
     ProgramResults checked = withStoredManifest();
 
     assertThat(checked.list(0).files())
@@ -83,6 +85,7 @@ final class ProgramResultsTest {
     assertThat(checked.read("flipped", 0).bytes().remaining()).isEqualTo(CodeFile.CHUNK_BYTES);
     assertThatThrownBy(() -> checked.read("flipped", CodeFile.CHUNK_BYTES))
         .hasMessageContaining("does not match its checksum");
+    assertThatThrownBy(() -> checked.read("grown", 0)).hasMessageContaining("checksum");
     assertThat(checked.read("grown", CodeFile.CHUNK_BYTES).bytes().remaining()).isEqualTo(2);
   }
 
