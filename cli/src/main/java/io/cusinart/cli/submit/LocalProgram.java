@@ -104,6 +104,10 @@ record LocalProgram(MainMethod main, List<Path> classPath, ClassLoader loader) {
         if (main.isPresent()) {
           return main.get();
         }
+      } catch (UnsupportedClassVersionError version) {
+        throw new RuntimeFailure.Invalid(
+            "the class %1$s cannot be loaded by Java %2$s (%3$s); compile it with --release %2$s"
+                .formatted(name, Runtime.version().feature(), version.getMessage()));
       } catch (ClassNotFoundException | LinkageError missing) {
         throw new RuntimeFailure.Invalid(
             "the class %s cannot be loaded (%s); check --main, and pass dependencies with --lib"
