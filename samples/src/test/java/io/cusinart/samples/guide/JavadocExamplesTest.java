@@ -120,12 +120,12 @@ final class JavadocExamplesTest {
 
   @Test
   void aProgramReadsTheStateThatItsTaskHasWritten() {
-    Cusinart node = CLUSTER.nodes().getFirst();
+    Cusinart cluster = CLUSTER.nodes().getFirst();
     // tag::state
     DistributedComputation<String, Long> visit =
         (page, task) -> task.state().pnCounter(page).blocking().increment(1);
-    node.engine().submit(visit, "home").join();
-    StateManager state = node.services().service(StateManager.class);
+    cluster.engine().submit(visit, "home").join();
+    StateManager state = cluster.services().service(StateManager.class);
     long visits = state.pnCounter("home").blocking().get();
     // end::state
 
