@@ -1,13 +1,17 @@
 package io.cusinart.core.serialization;
 
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Recognizes the classes of Spring and Hibernate by their names. Stateless. */
 final class FrameworkClasses {
 
   private static final String COMPONENT = "org.springframework.stereotype.Component";
+  private static final String HIBERNATE_PROXY = "org.hibernate.proxy.HibernateProxy";
 
   /**
    * The classes in which the frameworks return an application's data. Any peer can make a node
@@ -23,7 +27,7 @@ final class FrameworkClasses {
           "org.hibernate.collection.spi.PersistentSet",
           "org.hibernate.collection.spi.PersistentSortedMap",
           "org.hibernate.collection.spi.PersistentSortedSet",
-          "org.hibernate.proxy.HibernateProxy",
+          HIBERNATE_PROXY,
           "org.hibernate.proxy.pojo.bytebuddy.SerializableProxy",
           "org.springframework.data.domain.PageImpl",
           "org.springframework.data.domain.PageRequest",
@@ -50,6 +54,23 @@ final class FrameworkClasses {
 
   static boolean isValue(Class<?> type) {
     return VALUES.contains(type.getName());
+  }
+
+  /**
+   * Returns the value that a field of a received object gets. A peer must not make Hibernate query
+   * the database, or generate a proxy class for each combination of interfaces.
+   */
+  static @Nullable Object restrict(Field field, @Nullable Object received) {
+    if (!field.getDeclaringClass().getName().startsWith("org.hibernate.")) {
+      return received;
+    }
+    if (field.getName().equals("interfaces") && received instanceof Class<?>[] interfaces) {
+      return Arrays.stream(interfaces)
+          .filter(each -> each != null && each.getName().equals(HIBERNATE_PROXY))
+          .limit(1)
+          .toArray(Class<?>[]::new);
+    }
+    return field.getName().equals("allowLoadOutsideTransaction") ? false : received;
   }
 
   /** Tests if a class wraps a JDK collection, and throws on access if that was not loaded. */

@@ -66,10 +66,6 @@ final class GraphCodec {
     kryo.register(Class.class, new ClassSerializer(), CLASS_ID);
   }
 
-  boolean isForShippedBuild() {
-    return policy.isForShippedBuild();
-  }
-
   WireClasses classes() {
     return classes;
   }

@@ -230,7 +230,7 @@ final class KryoSession {
   void refreshPolicy() {
     if (graphs != null
         && policy.hasApplicationClasses()
-        && graphs.isForShippedBuild() != allowsBuild.getAsBoolean()) {
+        && graphs.classes().isForShippedBuild() != allowsBuild.getAsBoolean()) {
       graphs = null;
       wroteGraph = false;
     }

@@ -32,6 +32,7 @@ final class ObjectSerializer extends Serializer<Object> {
 
   private final WireClasses classes;
   private final boolean callsMethods;
+  private final boolean restricted;
   private final Class<?> type;
   private final ObjectPath path;
   private final @Nullable SerialMethods methods;
@@ -58,6 +59,7 @@ final class ObjectSerializer extends Serializer<Object> {
       WireClasses classes, ObjectPath path, Class<?> type, boolean listed, boolean callsMethods) {
     this.classes = classes;
     this.callsMethods = callsMethods;
+    this.restricted = !classes.isForShippedBuild() && FrameworkClasses.isValue(type);
     this.type = type;
     this.path = path;
     this.methods = callsMethods ? SerialMethods.of(type).orElse(null) : null;
@@ -272,7 +274,10 @@ final class ObjectSerializer extends Serializer<Object> {
       Field field = fields.get(i);
       path.enter(field.getName());
       GraphReader.assign(
-          components.get(i).read(kryo, input), part -> FieldsSerializer.set(field, target, part));
+          components.get(i).read(kryo, input),
+          part ->
+              FieldsSerializer.set(
+                  field, target, restricted ? FrameworkClasses.restrict(field, part) : part));
       path.leave();
     }
     return readResolve == null ? target : SerialReflection.invoke(readResolve, target, null);

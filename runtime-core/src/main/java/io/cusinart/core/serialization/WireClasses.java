@@ -145,6 +145,10 @@ final class WireClasses implements ClassResolver {
     return id >= 0 && id < IDS ? byId[id] : null;
   }
 
+  boolean isForShippedBuild() {
+    return policy.isForShippedBuild();
+  }
+
   /** Returns the serializer for a component or field with this name and declared type. */
   @SuppressWarnings("unchecked") // Kryo's own serializers of primitives take their boxes
   ComponentSerializer componentSerializer(String name, Class<?> type) {

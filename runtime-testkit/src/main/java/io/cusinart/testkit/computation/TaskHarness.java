@@ -1,6 +1,5 @@
 package io.cusinart.testkit.computation;
 
-import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.RuntimeFailure;
@@ -156,7 +155,7 @@ public final class TaskHarness<I, O> {
   private TaskRun<O> run(I input, HarnessServices ofRun) throws Exception {
     var codec =
         UserObjectCodec.create(serialization, Thread.currentThread().getContextClassLoader())
-            .withApplicationClasses(ConfigFactory.load());
+            .withApplicationClasses(ReferenceConf.load("cusinart"));
     codec.allowBuildClassesWhen(() -> CodeSettings.from(ReferenceConf.load("cusinart")).shipping());
     byte[] body = codec.encode(computation);
     byte[] encodedInput = codec.encode(input);

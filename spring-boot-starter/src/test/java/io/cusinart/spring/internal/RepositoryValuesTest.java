@@ -12,6 +12,7 @@ import io.cusinart.api.TaskContext;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.List;
 import java.util.Map;
+import org.hibernate.Hibernate;
 import org.hibernate.LazyInitializationException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -71,7 +72,12 @@ final class RepositoryValuesTest {
       factory.setDataSource(database);
       factory.setManagedTypes(types);
       factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-      factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create-only"));
+      factory.setJpaPropertyMap(
+          Map.of(
+              "hibernate.hbm2ddl.auto",
+              "create-only",
+              "hibernate.enable_lazy_load_no_trans",
+              true));
       return factory;
     }
   }
@@ -116,6 +122,22 @@ final class RepositoryValuesTest {
                 (Patient each, TaskContext _) -> requireNonNull(each.mother).getId(),
                 List.of(patient, patient)))
         .containsExactly(1L, 1L);
+  }
+
+  @Test
+  void lazyReferencesShareOneProxyClassAndNeverQueryTheDatabase() {
+    List<Patient> mothers =
+        engine
+            .mapAll(
+                RepositoryValuesTest::query,
+                List.of("from Patient where id = 2", "from Patient where id = 3"))
+            .stream()
+            .map(page -> requireNonNull(page.getContent().getFirst().mother))
+            .toList();
+
+    assertThat(mothers.getFirst().getClass()).isSameAs(mothers.getLast().getClass());
+    assertThatThrownBy(() -> Hibernate.initialize(mothers.getFirst()))
+        .isInstanceOf(LazyInitializationException.class);
   }
 
   @Test
