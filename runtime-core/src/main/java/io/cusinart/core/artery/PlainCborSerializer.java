@@ -1,6 +1,6 @@
 package io.cusinart.core.artery;
 
-import io.cusinart.core.internal.libraries.PortableCborFactory;
+import io.cusinart.core.internal.libraries.CborFactories;
 import java.util.Optional;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
@@ -21,7 +21,7 @@ public final class PlainCborSerializer extends JacksonSerializer {
         system,
         bindingName,
         JacksonObjectMapperProvider.get(system)
-            .getOrCreate(bindingName, Optional.of(new PortableCborFactory())));
+            .getOrCreate(bindingName, Optional.of(CborFactories.create())));
   }
 
   /**

@@ -6,11 +6,10 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.cusinart.core.internal.libraries.PortableCborFactory;
+import io.cusinart.core.internal.libraries.CborFactories;
 import io.cusinart.core.services.ProtocolFailure;
 import java.io.IOException;
 import java.util.Map;
@@ -58,11 +57,10 @@ final class OperatorMessage {
   private static final int DEEPEST = 32;
 
   private static final ObjectMapper CBOR =
-      CBORMapper.builder(
-              new PortableCborFactory(
-                  CBORFactory.builder()
-                      .streamReadConstraints(
-                          StreamReadConstraints.builder().maxNestingDepth(DEEPEST).build())))
+      JsonMapper.builder(
+              CborFactories.create()
+                  .setStreamReadConstraints(
+                      StreamReadConstraints.builder().maxNestingDepth(DEEPEST).build()))
           // The modules are named explicitly. A search of the class path would also load Scala's
           // module, which takes a sixth of the run time of `cusinart status`.
           .addModules(new JavaTimeModule(), new Jdk8Module())

@@ -1,6 +1,5 @@
 package io.cusinart.core.internal.libraries;
 
-import com.fasterxml.jackson.core.json.PackageVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.Attributes;
@@ -13,9 +12,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOPLogger;
 
 /**
- * Finds libraries that cannot work beside the runtime's Kryo, Netty and CBOR. They cause only
- * warnings, because an application may never call the code that fails. Class files are examined,
- * which unlike manifests survive in a fat jar. Stateless.
+ * Finds libraries that cannot work beside the runtime's Kryo and Netty. They cause only warnings,
+ * because an application may never call the code that fails. Class files are examined, which unlike
+ * manifests survive in a fat jar. Stateless.
  */
 public final class LibraryConflicts {
 
@@ -27,7 +26,6 @@ public final class LibraryConflicts {
 
   private static final String GRPC_CONSTANTS = "io/grpc/internal/GrpcUtil.class";
   private static final String GRPC_FLOOR = "1.65.1";
-  private static final int JACKSON_FLOOR = 18;
 
   private LibraryConflicts() {}
 
@@ -36,7 +34,6 @@ public final class LibraryConflicts {
     ClassLoader loader = LibraryConflicts.class.getClassLoader();
     warn(ofKryo(loader));
     warn(ofGrpc(loader));
-    warn(ofJackson(PackageVersion.VERSION.getMinorVersion()));
   }
 
   private static void warn(Optional<String> conflict) {
@@ -61,14 +58,6 @@ public final class LibraryConflicts {
     return Optional.of(
         "Kryo in [%s] is older than the Kryo 5 that Cusinart needs and has the same class names, so either tasks or the library that uses it will fail; upgrade or exclude it, or relocate it together with that library"
             .formatted(old.getPath().replace(OLD_KRYO, "").replaceFirst("!?/$", "")));
-  }
-
-  private static Optional<String> ofJackson(int minor) {
-    return minor >= JACKSON_FLOOR
-        ? Optional.empty()
-        : Optional.of(
-            "jackson-core [2.%s] is older than 2.%s, so messages cannot be read; import io.cusinart:cusinart-bom before other BOMs, or upgrade jackson-core alone"
-                .formatted(minor, JACKSON_FLOOR));
   }
 
   static Optional<String> ofGrpc(ClassLoader loader) {

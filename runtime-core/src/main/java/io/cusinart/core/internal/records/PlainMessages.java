@@ -8,9 +8,8 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
-import io.cusinart.core.internal.libraries.PortableCborFactory;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.cusinart.core.internal.libraries.CborFactories;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +19,8 @@ public final class PlainMessages {
 
   /** The default pool is thread-local, and would allocate buffers for each virtual thread. */
   private static final ObjectMapper CBOR =
-      CBORMapper.builder(
-              new PortableCborFactory(
-                  CBORFactory.builder().recyclerPool(JsonRecyclerPools.newConcurrentDequePool())))
+      JsonMapper.builder(
+              CborFactories.create().setRecyclerPool(JsonRecyclerPools.newConcurrentDequePool()))
           .defaultPropertyInclusion(
               JsonInclude.Value.construct(
                   JsonInclude.Include.NON_DEFAULT, JsonInclude.Include.ALWAYS))
