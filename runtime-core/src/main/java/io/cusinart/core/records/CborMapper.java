@@ -3,16 +3,16 @@ package io.cusinart.core.records;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import io.cusinart.core.internal.libraries.PortableCborFactory;
+import io.cusinart.core.internal.libraries.CborFactories;
 
 /** Holds Jackson's mapper, which is slow to create and is needed only for some leaves. */
 final class CborMapper {
 
   static final ObjectMapper INSTANCE =
-      CBORMapper.builder(new PortableCborFactory())
+      JsonMapper.builder(CborFactories.create())
           .addModules(new JavaTimeModule(), new Jdk8Module())
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

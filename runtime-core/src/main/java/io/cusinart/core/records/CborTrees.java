@@ -5,7 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
-import io.cusinart.core.internal.libraries.PortableCborFactory;
+import io.cusinart.core.internal.libraries.CborFactories;
 import io.cusinart.core.internal.records.TreeParser;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CborTrees {
 
-  private static final JsonFactory CBOR = new PortableCborFactory();
+  private static final JsonFactory CBOR = CborFactories.create();
 
   private CborTrees() {}
 
