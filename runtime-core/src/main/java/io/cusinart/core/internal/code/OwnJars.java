@@ -39,16 +39,15 @@ final class OwnJars {
     return false;
   }
 
-  /** Remembers the hash of a stored and verified file if it has the checksum of a plain jar. */
+  /** Remembers the hash of a stored and verified file if it equals one of the plain jars. */
   void recordHash(CodeFile file, Path stored) {
     if (hashes.containsValue(file.hash())) {
       return;
     }
     for (Path jar : bySize().getOrDefault(file.size(), List.of())) {
       try {
-        String checksum = CodeFile.checksumOf(jar);
-        if (checksum.equals(CodeFile.checksumOf(stored))) {
-          hashes.put(checksum, file.hash());
+        if (Files.mismatch(jar, stored) < 0) {
+          hashes.put(CodeFile.checksumOf(stored), file.hash());
         }
       } catch (IOException _) {
         // Clients go on hashing this jar.
