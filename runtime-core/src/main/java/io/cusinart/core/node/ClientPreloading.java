@@ -1,22 +1,23 @@
 package io.cusinart.core.node;
 
-import io.cusinart.api.NodeId;
-import io.cusinart.api.NodeInfo;
-import io.cusinart.api.NodeState;
-import io.cusinart.core.records.RecordFormat;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.settings.SerializationSettings;
 import io.cusinart.core.transport.StreamManager;
-import java.lang.management.ManagementFactory;
 import java.util.List;
-import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Loads the libraries that a client needs on a second thread, while the first one finds the cluster
- * and builds the client. Most of the time of a JVM's first connection is spent on loading classes.
- * Stateless.
+ * Loads Netty and Kryo on a second thread, while the first one finds the cluster and builds the
+ * client. Most of the time of a JVM's first connection is spent on loading classes. Stateless.
+ *
+ * <p>Two threads can deadlock if they enter a cycle of class initializers at different classes. So
+ * the first thread waits for Netty before it uses it, and both reach Kryo by the same calls.
  */
 final class ClientPreloading {
+
+  /** Also initializes SLF4J on the first thread, before Netty asks it for loggers. */
+  private static final Logger LOG = LoggerFactory.getLogger(ClientPreloading.class);
 
   private ClientPreloading() {}
 
@@ -29,16 +30,14 @@ final class ClientPreloading {
   private static void run(SerializationSettings serialization) {
     try {
       StreamManager.loadNetty();
-      var _ = ManagementFactory.getOperatingSystemMXBean();
-      var _ =
-          new RecordFormat<>(NodeInfo.class)
-              .encode(new NodeInfo(new NodeId("client"), 1, "", Set.of(), false, NodeState.UP));
+
       // The platform's loader has no serializers of the application, whose code must not run here.
       var _ =
           UserObjectCodec.create(serialization, ClassLoader.getPlatformClassLoader())
               .encode(List.of(0));
-    } catch (LinkageError | RuntimeException _) {
+    } catch (LinkageError | RuntimeException failed) {
       // The client reports a conflicting library or a lack of resources when it meets them.
+      LOG.debug("The libraries of a client cannot be preloaded", failed);
     }
   }
 }
