@@ -316,6 +316,10 @@ sealed interface JoinDecision {
       return "the replicas at %s do not answer and may be a cluster; start them, or remove their addresses from the seed's name"
           .formatted(silent);
     }
+    if (first instanceof Introduced && first.seed().equals(input.names().get(first.seed()))) {
+      return "%s, the first of its seeds, %s; a name for several nodes must resolve to their own addresses, as that of a headless Service does, not to a load balancer"
+          .formatted(name, describe(first));
+    }
     return name.equals(first.seed())
         ? "%s, the first of its seeds, %s".formatted(name, describe(first))
         : "no address of %s, the first of its seeds, has a member or is this node's; %s %s"

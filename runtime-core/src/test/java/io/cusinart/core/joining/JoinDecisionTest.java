@@ -186,6 +186,21 @@ final class JoinDecisionTest {
     assertThat(at(ITSELF, claimant)).isInstanceOf(Wait.class);
   }
 
+  @Test
+  void nameWhoseOnlyAddressLeadsToAnotherSearchingNodeMayBeALoadBalancer() {
+    var input =
+        new JoinInput(
+            introduction(1, SELF, false),
+            List.of(met(2, 2, false)),
+            Map.of(at(2), at(2)),
+            List.of(),
+            FORM_AFTER,
+            FORM_AFTER,
+            false);
+
+    assertThat(JoinDecision.of(input)).asString().contains("not a member yet", "headless Service");
+  }
+
   /** Turns red when any node may form a cluster: two nodes that start together would form two. */
   @Test
   void nodeThatIsNotASeedNeverFormsACluster() {
