@@ -3,6 +3,7 @@ package io.cusinart.core.node;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -47,6 +48,14 @@ public interface ActorAccess {
 
   /** Keeps tasks away from a node that is still starting until a step has ended, for up to 20 s. */
   default void delayTasks(CompletionStage<?> step) {}
+
+  /**
+   * Keeps the services of a stopping node running while a condition holds, for up to 20 s after its
+   * tasks have ended. The condition must not block.
+   */
+  default Registration delayLeaving(BooleanSupplier needed) {
+    return () -> {};
+  }
 
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */
   Registration onIncarnation(IncarnationListener listener);

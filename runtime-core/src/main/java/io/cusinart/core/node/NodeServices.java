@@ -15,6 +15,7 @@ import io.cusinart.core.internal.memory.MemoryMonitor;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
+import io.cusinart.core.internal.seeds.AddressProbe;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.peers.NodePeers;
 import io.cusinart.core.security.PeerIdentity;
@@ -43,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -98,6 +100,8 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(NodeControl.class, control());
     rejoinState.identity().ifPresent(each -> registry.provideBuiltIn(TlsIdentity.class, each));
     registry.provideBuiltIn(NodeMemory.class, memory);
+    registry.provideBuiltIn(
+        AddressProbe.class, new NetworkProbe(rejoinState.settings(), rejoinState.streams()));
     MemoryMonitor.start(this);
   }
 
@@ -125,6 +129,11 @@ public final class NodeServices implements KernelServices, ActorAccess {
   @Override
   public void delayTasks(CompletionStage<?> step) {
     rejoinState.services().progress().extendBy(step);
+  }
+
+  @Override
+  public Registration delayLeaving(BooleanSupplier needed) {
+    return shutdown.delayLeaving(needed)::run;
   }
 
   /** Reloads the TLS certificate and key at intervals, if their files have changed. */

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,9 @@ final class NodeShutdown {
   private static final Duration HOOK_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
+  /** Time limit for all conditions of {@link #delayLeaving} together. */
+  private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(20);
+
   /** Time limit for all actions of {@link #beforeLeaving} together. */
   private static final Duration SERVICES_TIMEOUT = Duration.ofSeconds(10);
 
@@ -52,6 +56,7 @@ final class NodeShutdown {
   private final AtomicBoolean requested = new AtomicBoolean();
   private final CountDownLatch done = new CountDownLatch(1);
   private final List<Runnable> closeActions = new CopyOnWriteArrayList<>();
+  private final List<BooleanSupplier> delays = new CopyOnWriteArrayList<>();
   private final Thread hook = new Thread(this::onJvmEnd, "cusinart-exit-watch");
   private volatile Runnable beforeServices = () -> {};
   private boolean exitSeen;
@@ -116,6 +121,16 @@ final class NodeShutdown {
     return () -> closeActions.remove(added);
   }
 
+  /**
+   * Adds a condition that postpones the actions of {@link #beforeLeaving} while it holds.
+   *
+   * @return an action that removes the condition
+   */
+  Runnable delayLeaving(BooleanSupplier needed) {
+    delays.add(needed);
+    return () -> delays.remove(needed);
+  }
+
   /** Sets the action that precedes those of {@link #beforeLeaving}, and may still add some. */
   void beforeServices(Runnable action) {
     beforeServices = action;
@@ -155,7 +170,7 @@ final class NodeShutdown {
     }
     Duration work =
         components().settings().kernel().execution().drainTimeout().plus(ENGINE_TIMEOUT);
-    Duration rest = SERVICES_TIMEOUT.plus(LEAVE_TIMEOUT).plus(HOOK_TIMEOUT);
+    Duration rest = HANDOVER_TIMEOUT.plus(SERVICES_TIMEOUT).plus(LEAVE_TIMEOUT).plus(HOOK_TIMEOUT);
     // A signal may still arrive while a program that has called System.exit waits for its tasks.
     if (!awaitDone(done, work.plus(rest), this::abortIfSignalled)) {
       LOG.warn("Node [{}] could not leave its cluster before its JVM ended", name());
@@ -198,6 +213,7 @@ final class NodeShutdown {
         abortTasks();
       } else {
         finishTasks(components().settings().kernel().execution().drainTimeout());
+        awaitHandovers();
         runCloseActions();
       }
       leave(exitCalled ? EXIT_LEAVE_TIMEOUT : LEAVE_TIMEOUT);
@@ -215,6 +231,23 @@ final class NodeShutdown {
     components().pools().ifPresent(pools -> pools.drain(timeout));
     Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
     components().engine().close(left.compareTo(ENGINE_TIMEOUT) > 0 ? left : ENGINE_TIMEOUT);
+  }
+
+  private void awaitHandovers() {
+    var handedOver = new CountDownLatch(1);
+    Runnable check =
+        () -> {
+          if (delays.stream().noneMatch(BooleanSupplier::getAsBoolean)) {
+            handedOver.countDown();
+          }
+        };
+    check.run();
+    if (!awaitDone(handedOver, HANDOVER_TIMEOUT, check) && handedOver.getCount() > 0) {
+      LOG.warn(
+          "Node [{}] has not handed over its shards within [{}], and leaves anyway",
+          name(),
+          HANDOVER_TIMEOUT);
+    }
   }
 
   /**

@@ -7,6 +7,8 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Resolves the name of a seed to all its addresses. Stateless. The methods block during name
@@ -42,6 +44,13 @@ public final class SeedResolver {
     return all.size() < 2
         ? List.of(seed)
         : all.stream().map(each -> new HostPort(each.getHostAddress(), seed.port())).toList();
+  }
+
+  /** Returns the addresses of a seed as {@code IP:PORT}; empty if its name does not resolve. */
+  public static Set<String> numericAddressesOf(HostPort seed) {
+    return lookUp(seed.host()).stream()
+        .map(each -> new HostPort(each.getHostAddress(), seed.port()).toString())
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /**
