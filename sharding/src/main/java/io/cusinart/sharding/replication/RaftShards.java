@@ -172,6 +172,14 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
     return node.leaderOf(Objects.checkIndex(shard, count()));
   }
 
+  /**
+   * Tests if a shard has no leader and most of its replicas are down or suspected, as far as this
+   * node knows. Returns false before the shards have been created.
+   */
+  public boolean lacksQuorum(int shard) {
+    return node.lacksQuorum(Objects.checkIndex(shard, count()));
+  }
+
   /** Returns the node that should lead a shard in a calm cluster, if it is known. */
   public Optional<NodeId> firstOwnerOf(int shard) {
     return node.firstOwnerOf(Objects.checkIndex(shard, count()));

@@ -10,6 +10,7 @@ import io.cusinart.sharding.internal.directory.MemberCondition;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
 import io.cusinart.sharding.internal.directory.MemberReport.Availability;
 import io.cusinart.sharding.internal.directory.PartitionTable;
+import io.cusinart.sharding.internal.directory.TableAgreement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,9 @@ final class ShardAssignment {
 
   /** The voters that have been away for {@link ShardSettings#replaceAfter}. */
   private final Set<Long> overdue = new HashSet<>();
+
+  /** The voters without a disk that stop or have been removed, and are not expected back. */
+  private Set<Long> vanishing = Set.of();
 
   private PartitionTable table = PartitionTable.EMPTY;
   private Map<Long, MemberCondition> conditions = Map.of();
@@ -96,7 +101,7 @@ final class ShardAssignment {
   }
 
   private boolean isGone(long member) {
-    return isRemoving(member) || directory.isReplaced(member);
+    return vanishing.contains(member) || isRemoving(member) || directory.isReplaced(member);
   }
 
   private boolean isRemoving(long member) {
@@ -142,6 +147,7 @@ final class ShardAssignment {
     PartitionTable nowTable = directory.table();
     drained.removeIf(each -> nowServing.contains(each) || !nowTable.includes(each));
     nodes.keySet().removeIf(each -> !nowServing.contains(each) && !nowTable.includes(each));
+    vanishing = findVanishing(view, nowTable);
     Set<Long> nowAwaited = findAwaited(nowTable, nowServing, nowNanos);
     var nowConditions = new HashMap<Long, MemberCondition>();
     Stream.concat(Stream.of(directory.self()), directory.members().stream())
@@ -191,6 +197,16 @@ final class ShardAssignment {
     return members;
   }
 
+  private Set<Long> findVanishing(MembershipView view, PartitionTable now) {
+    List<String> others = view.others().stream().map(each -> each.id().value()).toList();
+    return now.rows().stream()
+        .flatMap(row -> row.members().voters().stream())
+        .distinct()
+        .filter(each -> each != directory.self() && TableAgreement.isVolatile(each))
+        .filter(each -> drained.contains(each) || !others.contains(directory.nodeOf(each)))
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
   private Set<Long> findAwaited(PartitionTable now, Set<Long> present, long nowNanos) {
     var away = new HashSet<Long>();
     now.rows().forEach(row -> away.addAll(row.members().voters()));
@@ -205,6 +221,7 @@ final class ShardAssignment {
     }
     away.removeIf(
         each -> drained.contains(each) || directory.isReplaced(each) || overdue.contains(each));
+    away.removeAll(vanishing);
     return away;
   }
 

@@ -1,9 +1,14 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
 import io.cusinart.core.services.Handover;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.internal.directory.MemberCondition;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.MemberReport;
 import io.cusinart.sharding.internal.directory.ShardTable;
 import io.cusinart.sharding.internal.directory.TableAgreement;
 import io.cusinart.sharding.internal.replica.ReplicaContext;
@@ -11,6 +16,7 @@ import io.cusinart.sharding.raft.GroupConfiguration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -61,6 +67,30 @@ final class ShardHandover implements Handover {
                 .anyMatch(each -> directory.nodeOf(each).equals(self)))
         .boxed()
         .toList();
+  }
+
+  /**
+   * Tests if this node, which stops without a disk, still has a replica and a worker to take it.
+   *
+   * @param startsOnDemand true if workers that have not opened the service are about to
+   */
+  boolean isPending(MembershipView view, boolean startsOnDemand) {
+    Set<PeerId> known = directory.census().states().keySet();
+    boolean expected =
+        view.nodes().stream()
+            .filter(NodeInfo::worker)
+            .filter(each -> each.state() != NodeState.DRAINING && each.state() != NodeState.DOWN)
+            .map(PeerId::of)
+            .filter(each -> !each.equals(view.self()))
+            .anyMatch(each -> known.contains(each) ? isServing(each) : startsOnDemand);
+    return view.joined()
+        && expected
+        && heldShards().stream().anyMatch(shard -> !inspector.lacksQuorum(shard));
+  }
+
+  private boolean isServing(PeerId worker) {
+    return directory.memberOf(worker).flatMap(directory::availabilityOf).orElse(null)
+        == MemberReport.Availability.SERVING;
   }
 
   @Override

@@ -91,6 +91,15 @@ final class ShardInspector {
     return group.leader() == RaftMember.NOBODY && !hasMajority(group, shard);
   }
 
+  /** Tests if a shard has no leader, and most of its voters are gone or suspected. */
+  boolean lacksQuorum(int shard) {
+    List<Long> voters = groupOf(shard).members().voters();
+    return !voters.isEmpty()
+        && replicas.statusOf(shard).leader() == RaftMember.NOBODY
+        && directory.trustedAmong(voters).size() * 2 <= voters.size()
+        && directory.hasMetWorkers();
+  }
+
   String storeName() {
     return directory.storeName();
   }

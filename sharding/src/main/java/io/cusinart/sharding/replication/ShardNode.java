@@ -3,6 +3,7 @@ package io.cusinart.sharding.replication;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
@@ -30,7 +31,6 @@ import io.cusinart.sharding.internal.replica.ReplicaContext;
 import io.cusinart.sharding.internal.replica.ReplicaHost;
 import io.cusinart.sharding.internal.replica.ReplicaMessage;
 import io.cusinart.sharding.internal.storage.ReplicaDisk;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The parts of one service's shards on this node, and the timer that drives them. Thread-safe. */
 final class ShardNode {
@@ -80,7 +81,9 @@ final class ShardNode {
   private final ShardKeeper keeper;
   private final ShardInspector inspector;
   private final ShardRecovery recovery;
+  private final Optional<AutomaticRecovery> automatic;
   private final ShardHandover handover;
+  private final NewDiskWarning newDisk;
   private final CatchUp catchUp;
   private final EmptyStore emptyStore;
   private final DiskShortages shortages;
@@ -98,7 +101,6 @@ final class ShardNode {
   private long startedNanos;
   private long probedNanos;
   private long stayedNanos;
-  private boolean newDiskReported;
 
   /**
    * Reads what the node knows of the members. Blocks.
@@ -134,6 +136,11 @@ final class ShardNode {
     this.replicas = new LocalReplicas(context, agreement, machines);
     this.inspector = new ShardInspector(context, directory, assignment, replicas);
     this.recovery = new ShardRecovery(context, directory, inspector, replicas);
+    this.automatic =
+        disk.isVolatile() && AutomaticRecovery.SERVICES.contains(name)
+            ? Optional.of(
+                new AutomaticRecovery(node, agreement, registry, directory, inspector, replicas))
+            : Optional.empty();
     this.router = new ShardRouter(context, agreement, registry, directory, replicas);
     this.reads = new ReplicaReads(name, router, directory, replicas);
     var checks = new RemovalChecks(reads, replicas, assignment, node.scheduler(), this::onChange);
@@ -142,6 +149,7 @@ final class ShardNode {
     this.catchUp =
         new CatchUp(settings.space().shards(), directory, assignment, inspector, replicas, router);
     this.emptyStore = new EmptyStore(agreement, directory, router, node.scheduler().nanoTime());
+    this.newDisk = new NewDiskWarning(context, agreement, directory);
     this.shortages = new DiskShortages(directory);
     this.clients =
         IntStream.range(0, settings.space().shards())
@@ -158,6 +166,10 @@ final class ShardNode {
     }
     registrations.add(node.addHealthCheck(inspector.checkName(), this::findIssue));
     registrations.add(node.beforeRemoval(handover));
+    automatic.ifPresent(each -> registrations.add(each.reportLosses(context.name())));
+    if (context.disk().isVolatile() && node instanceof ActorAccess access) {
+      registrations.add(access.delayLeaving(this::continueLeaving));
+    }
     replicas.openStored();
     registrations.add(router.register(node.peers()));
     registrations.add(reads.register(node.peers()));
@@ -184,7 +196,10 @@ final class ShardNode {
   }
 
   private Optional<HealthIssue> findIssue() {
-    Optional<HealthIssue> issue = inspector.findIssue(catchUp.findDelay());
+    Optional<HealthIssue> issue =
+        automatic
+            .flatMap(AutomaticRecovery::findOutage)
+            .or(() -> inspector.findIssue(catchUp.findDelay()));
     return issue
         .filter(HealthIssue::blocking)
         .or(() ->
@@ -215,6 +230,10 @@ final class ShardNode {
 
   DiskShortages shortages() {
     return shortages;
+  }
+
+  boolean lacksQuorum(int shard) {
+    return inspector.lacksQuorum(shard);
   }
 
   ShardClient clientOf(int shard) {
@@ -308,6 +327,12 @@ final class ShardNode {
     directory.setAvailability(availability());
     updateCondition(regular);
     versions.update(directory.self(), registry.table(), directory.members());
+    automatic
+        .flatMap(each -> each.update(view, now, regular))
+        .ifPresent(store -> giveWayTo(store, true));
+    if (closed) {
+      return;
+    }
     directory.exchange(view);
     Optional<ShardTable> first = agreement.agreed();
     if (first.isPresent() && view.joined() && router.findWrongSetting().isEmpty()) {
@@ -319,7 +344,7 @@ final class ShardNode {
       registry.save();
     }
     catchUp.update(now);
-    emptyStore.update(view, now).ifPresent(this::giveWayTo);
+    emptyStore.update(view, now).ifPresent(store -> giveWayTo(store, false));
     if (first.isEmpty() && now - startedNanos < FOUNDING_PERIOD.toNanos()) {
       onChange();
     }
@@ -329,7 +354,7 @@ final class ShardNode {
   private void updateCondition(boolean regular) {
     MemberCondition measured =
         LocalCondition.measure(
-            handover.isRemoving(),
+            isRemoving(),
             node.maxHeapBytes(),
             context.disk(),
             directory,
@@ -341,18 +366,20 @@ final class ShardNode {
     }
   }
 
-  private void giveWayTo(ShardTable store) {
+  private void giveWayTo(ShardTable store, boolean lost) {
     if (leaving || handover.isRemoving() || closing.getAndSet(true)) {
       return;
     }
-    LOG.info(
-        "The store of [{}] on this node is empty, and gives way to store [{}] of the other nodes",
-        context.name(),
-        StoreCensus.nameOf(store));
+    LOG.atLevel(lost ? Level.WARN : Level.INFO)
+        .log(
+            "The store of [{}] on this node {}, and gives way to store [{}] of the other nodes",
+            context.name(),
+            lost ? "has lost its majority, drops its data" : "is empty",
+            StoreCensus.nameOf(store));
     var _ =
         stop()
             .thenApplyAsync(
-                _ -> deleteIfEmpty() ? Optional.of(store) : Optional.<ShardTable>empty(),
+                _ -> lost || deleteIfEmpty() ? Optional.of(store) : Optional.<ShardTable>empty(),
                 node.scheduler()::execute)
             .whenComplete((next, failed) -> {
               if (failed == null) {
@@ -372,8 +399,20 @@ final class ShardNode {
     return empty;
   }
 
+  /** A member without a disk never returns, so every stop is a removal. */
+  private boolean isRemoving() {
+    return handover.isRemoving() || (context.disk().isVolatile() && (leaving || closing.get()));
+  }
+
+  /** Starts the handover of a node without a disk, and returns true until it is complete. */
+  private boolean continueLeaving() {
+    leaving = true;
+    onChange();
+    return handover.isPending(node.membership().now(), automatic.isPresent());
+  }
+
   private Availability availability() {
-    if (leaving || handover.isRemoving()) {
+    if (leaving || isRemoving()) {
       return Availability.LEAVING;
     }
     boolean impaired =
@@ -387,35 +426,23 @@ final class ShardNode {
 
   private void keepShards(MembershipView view, HashSpace space, long now) {
     assignment.update(view, space, now);
-    reportNewDisk();
+    newDisk.logOnce();
     replicas.reconcile();
     keeper.takeSteps(space, now);
     keeper.replaceDeadLeaders(view); // Again, since a last message may follow the news of a death.
-    if (context.disk().isVolatile() && directory.isWorker()) {
+    if (context.disk().isVolatile() && automatic.isEmpty() && directory.isWorker()) {
       recovery.recoverVolatile(now);
     }
     if (!leaving && !closing.get()) {
       stayedNanos = now;
     } else if (!assignment.serving().contains(directory.self())
-        && (keeper.isHandedOver(space) || now - stayedNanos > HANDOVER_TIMEOUT.toNanos())) {
+        && (isHandedOver(space) || now - stayedNanos > HANDOVER_TIMEOUT.toNanos())) {
       handedOver.complete(null);
     }
   }
 
-  private void reportNewDisk() {
-    if (newDiskReported || !agreement.isNewDisk() || context.disk().isVolatile()) {
-      return;
-    }
-    newDiskReported = true;
-    String name = directory.nodeOf(directory.self());
-    if (registry.table().rows().stream()
-        .flatMap(row -> row.members().voters().stream())
-        .anyMatch(each -> each != directory.self() && directory.nodeOf(each).equals(name))) {
-      LOG.warn(
-          "The other nodes know this one with data of [{}], but [{}] has none; is the right disk mounted? It joins as a new member, and votes when it has copied all",
-          context.name(),
-          context.disk().directory().map(Path::toString).orElse("its data directory"));
-    }
+  private boolean isHandedOver(HashSpace space) {
+    return context.disk().isVolatile() ? !continueLeaving() : keeper.isHandedOver(space);
   }
 
   /** Hands over what others can take, and stops. Blocks. */
@@ -428,6 +455,9 @@ final class ShardNode {
         assignment.serving().stream()
             .flatMap(each -> Stream.ofNullable(directory.peerOf(each)))
             .findFirst();
+    if (other.isEmpty() && context.disk().isVolatile() && continueLeaving()) {
+      other = node.membership().now().others().stream().findFirst();
+    }
     if (other.isPresent() && directory.isWorker() && node.membership().now().joined()) {
       // Derived from a call, so that a simulated node waits in simulated time.
       awaitStop(

@@ -9,6 +9,7 @@ import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.sharding.internal.directory.DiskHistory;
+import io.cusinart.sharding.internal.directory.MemberLocation;
 import io.cusinart.sharding.internal.directory.MemberRegistry;
 import io.cusinart.sharding.internal.directory.MemberReport;
 import io.cusinart.sharding.internal.directory.PartitionTable;
@@ -45,6 +46,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -127,19 +129,29 @@ final class ShardFormatTest {
     var history = DiskHistory.EMPTY.afterStart(10).afterWrite(20);
     var table = new PartitionTable(List.of(new PartitionTable.Row(3, 9, 1, MEMBERS)));
     var state = new TableState(1, first, true);
-    var report =
-        new MemberReport(
-            8,
-            MemberReport.Availability.SERVING,
-            history,
-            table,
-            first.members(),
-            List.of(6L),
-            null,
-            null);
+    Function<MemberReport.Name, MemberReport> report =
+        name ->
+            new MemberReport(
+                8,
+                MemberReport.Availability.SERVING,
+                history,
+                table,
+                List.of(name),
+                List.of(6L),
+                null,
+                null);
+
+    var named = report.apply(new MemberReport.Name(1, "a", null));
+    var located =
+        report.apply(
+            new MemberReport.Name(1, "a", new MemberLocation("10.0.0.1:7000", "shop:7000")));
 
     check("TableState", TableState.CODEC, state);
-    check("GetState", TableRequest.CODEC, new TableRequest.GetState(state.withReport(report)));
+    check("GetState", TableRequest.CODEC, new TableRequest.GetState(state.withReport(named)));
+    check(
+        "GetStateWithLocation",
+        TableRequest.CODEC,
+        new TableRequest.GetState(state.withReport(located)));
     check("ProposeTable", TableRequest.CODEC, new TableRequest.ProposeTable(first));
     check("AgreeOnTable", TableRequest.CODEC, new TableRequest.AgreeOnTable(first));
     check(

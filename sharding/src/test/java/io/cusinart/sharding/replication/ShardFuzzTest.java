@@ -87,7 +87,7 @@ final class ShardFuzzTest {
 
   @Test
   void recordsAboutMembersAreDecodedOrRefused() throws InterruptedException {
-    fuzz("table requests", golden("GetState|.*Table"), TableRequest.CODEC);
+    fuzz("table requests", golden("GetState.*|.*Table"), TableRequest.CODEC);
     fuzz("table states", golden("TableState"), TableState.CODEC);
     fuzz("members", golden("members"), MemberRegistry.CODEC);
   }

@@ -1,6 +1,7 @@
 package io.cusinart.sharding.internal.directory;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The epoch of a Raft group, kept in the upper bits of its term. Each recovery without a majority
@@ -62,6 +63,13 @@ public final class Epochs {
     boolean writtenSince =
         hasTime(laterTerm) && writtenSeconds - ORIGIN_SECONDS > timeOf(laterTerm);
     return countOf(laterTerm) > countOf(ownTerm) && !writtenSince;
+  }
+
+  /** Returns the time of the recovery that began the epoch of a term, if it has one. */
+  public static Optional<Instant> recoveryTimeOf(long term) {
+    return hasTime(term)
+        ? Optional.of(Instant.ofEpochSecond(ORIGIN_SECONDS + timeOf(term)))
+        : Optional.empty();
   }
 
   private static long timeOf(long term) {

@@ -5,6 +5,7 @@ import io.cusinart.sharding.internal.storage.ReplicaDisk;
 import io.cusinart.sharding.internal.storage.StoredRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,6 +44,7 @@ public final class MemberRegistry {
   private final long firstGeneration;
   private final Map<Long, KnownMember> members = new TreeMap<>();
   private final Set<Long> retired = new TreeSet<>();
+  private final Map<Long, MemberLocation> addresses = new TreeMap<>();
   private Saved saved;
   private DiskHistory history;
   private volatile DiskHistory durableHistory;
@@ -76,7 +78,7 @@ public final class MemberRegistry {
   /** Begins with the first members of the shards. */
   synchronized void reset(ShardTable first) {
     table = PartitionTable.initial(first);
-    addNames(first.members());
+    first.members().forEach(each -> addName(each.id(), each.node()));
     versions.reset();
   }
 
@@ -108,6 +110,17 @@ public final class MemberRegistry {
     return known == null ? "" : known.node();
   }
 
+  /** Records the address of a member of the table. It is not stored, and never changes. */
+  public synchronized void addAddress(long member, MemberLocation seen) {
+    if (table.includes(member) && TableAgreement.isVolatile(member)) {
+      addresses.merge(member, seen, (known, _) -> known.seed() == null ? seen : known);
+    }
+  }
+
+  public synchronized Optional<MemberLocation> addressOf(long member) {
+    return Optional.ofNullable(addresses.get(member));
+  }
+
   synchronized boolean isRetired(long member) {
     return retired.contains(member);
   }
@@ -115,7 +128,10 @@ public final class MemberRegistry {
   /** Takes in the report of a member. Returns false if its disk has forgotten something. */
   synchronized boolean admit(long member, String node, MemberReport report) {
     merge(report.table()::rowOf);
-    addNames(report.names());
+    for (MemberReport.Name each : report.names()) {
+      addName(each.id(), each.node());
+      Optional.ofNullable(each.location()).ifPresent(at -> addAddress(each.id(), at));
+    }
     retired.addAll(report.retired());
     KnownMember known = members.get(member);
     long seen = known == null ? 0 : known.generation();
@@ -130,23 +146,23 @@ public final class MemberRegistry {
     return versions.admit(member, node, report.versions()) && !retired.contains(member);
   }
 
-  private void addNames(List<ShardTable.Member> names) {
-    names.stream()
-        .filter(each -> table.includes(each.id()))
-        .forEach(
-            each -> members.putIfAbsent(each.id(), new KnownMember(each.id(), each.node(), 0)));
+  private void addName(long member, String node) {
+    if (table.includes(member)) {
+      members.putIfAbsent(member, new KnownMember(member, node, 0));
+    }
   }
 
   /** Forgets the members that are neither present nor in the table. */
   synchronized void retain(Set<Long> present) {
     members.keySet().removeIf(each -> !present.contains(each) && !table.includes(each));
+    addresses.keySet().removeIf(each -> !table.includes(each));
   }
 
   synchronized MemberReport report(
       long sequence, MemberReport.Availability availability, MemberCondition condition) {
-    List<ShardTable.Member> names =
+    List<MemberReport.Name> names =
         members.values().stream()
-            .map(each -> new ShardTable.Member(each.id(), each.node()))
+            .map(each -> new MemberReport.Name(each.id(), each.node(), addresses.get(each.id())))
             .toList();
     return new MemberReport(
         sequence,

@@ -18,7 +18,7 @@ public record MemberReport(
     Availability availability,
     DiskHistory history,
     PartitionTable table,
-    List<ShardTable.Member> names,
+    List<Name> names,
     List<Long> retired,
     VersionGate.@Nullable Versions versions,
     @Nullable MemberCondition condition) {
@@ -34,6 +34,13 @@ public record MemberReport(
           List.of(),
           null,
           null);
+
+  /**
+   * The node of a member.
+   *
+   * @param location null for a member with a disk, and from earlier releases
+   */
+  public record Name(long id, String node, @Nullable MemberLocation location) {}
 
   /** The ability of a node to hold replicas. */
   public enum Availability {

@@ -57,12 +57,14 @@ public record StoreCensus(Map<PeerId, TableState> states) {
     if (condition == null) {
       return Content.DATA;
     }
-    boolean complete =
-        report.table().rows().stream()
-            .flatMap(row -> row.members().voters().stream())
-            .distinct()
-            .allMatch(each -> hasReported(each, report));
-    return condition.content().max(complete ? Content.EMPTY : Content.UNKNOWN);
+    return condition.content().max(isComplete(report) ? Content.EMPTY : Content.UNKNOWN);
+  }
+
+  private boolean isComplete(MemberReport report) {
+    return report.table().rows().stream()
+        .flatMap(row -> row.members().voters().stream())
+        .distinct()
+        .allMatch(each -> hasReported(each, report));
   }
 
   /** Returns whether a member's node is present, with that disk or as another member. */
@@ -70,9 +72,9 @@ public record StoreCensus(Map<PeerId, TableState> states) {
     return states.entrySet().stream()
         .anyMatch(each ->
             each.getValue().member() == member
-                || report
-                    .names()
-                    .contains(new ShardTable.Member(member, each.getKey().id().value())));
+                || report.names().stream()
+                    .anyMatch(name ->
+                        name.id() == member && name.node().equals(each.getKey().id().value())));
   }
 
   /**
@@ -85,6 +87,15 @@ public record StoreCensus(Map<PeerId, TableState> states) {
         .filter(each -> contentOf(each) != Content.EMPTY || nameOf(each).compareTo(nameOf(own)) < 0)
         .max(Comparator.comparing(this::contentOf))
         .filter(_ -> contentOf(own) != Content.DATA);
+  }
+
+  /** Returns another store of the same layout that has all its voters, if there is one. */
+  public Optional<ShardTable> findComplete(ShardTable own) {
+    return stores().stream()
+        .filter(each -> !each.equals(own) && each.shards() == own.shards())
+        .filter(
+            store -> holdersOf(store).allMatch(each -> isComplete(each.getValue().reportOrNone())))
+        .findFirst();
   }
 
   /** Describes the largest and the smallest store for operators; empty unless there are several. */

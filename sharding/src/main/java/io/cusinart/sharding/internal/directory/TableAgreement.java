@@ -151,6 +151,11 @@ public final class TableAgreement {
             .whenComplete((_, _) -> proposing = false);
   }
 
+  /** Stops waiting for a worker that has ended before it reported its state. */
+  public void forgetWitness(String name) {
+    witnesses.remove(name);
+  }
+
   /** Returns the reason why a node that is not a member now may have a table. */
   Optional<String> findObstacle() {
     MembershipView view = node.membership().now();

@@ -1,0 +1,233 @@
+package io.cusinart.sharding.replication;
+
+import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.Registration;
+import io.cusinart.sharding.internal.directory.Epochs;
+import io.cusinart.sharding.internal.directory.MemberCondition.Content;
+import io.cusinart.sharding.internal.directory.MemberDirectory;
+import io.cusinart.sharding.internal.directory.MemberRegistry;
+import io.cusinart.sharding.internal.directory.PartitionTable;
+import io.cusinart.sharding.internal.directory.ShardTable;
+import io.cusinart.sharding.internal.directory.StoreCensus;
+import io.cusinart.sharding.internal.directory.TableAgreement;
+import io.cusinart.sharding.internal.replica.LocalReplicas;
+import io.cusinart.sharding.internal.replica.ReplicaMessage;
+import io.cusinart.sharding.internal.replica.ShardReplica;
+import io.cusinart.sharding.raft.GroupConfiguration;
+import io.cusinart.sharding.raft.RaftMember;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Does what {@code shards recover} does for a store without disks, once all its missing members are
+ * known to have ended, see decision 0040. One thread at a time updates; any may read the issues.
+ */
+final class AutomaticRecovery {
+
+  /** The services that applications use without an operator. Both start on demand. */
+  static final Set<String> SERVICES = Set.of("results", "entities");
+
+  /** Longer than an election and a round of reports, so that all nodes have the same table. */
+  private static final Duration STABLE_AFTER = Duration.ofSeconds(3);
+
+  /** Time since the last change of the workers, so that they can start one after another. */
+  private static final Duration FOUNDING_TIMEOUT = Duration.ofMinutes(1);
+
+  private static final Duration WARNING_PERIOD = Duration.ofMinutes(10);
+
+  /** The row with which a shard has been ready for a recovery since some time. */
+  private record Loss(PartitionTable.Row row, long sinceNanos) {}
+
+  private final KernelServices node;
+  private final TableAgreement agreement;
+  private final MemberDirectory directory;
+  private final ShardInspector inspector;
+  private final LocalReplicas replicas;
+  private final MissingMembers members;
+  private final Map<Integer, Loss> losses = new HashMap<>();
+  private int workers = -1;
+  private long workersChangedNanos;
+  private long workingNanos;
+  private volatile Optional<String> outage = Optional.empty();
+
+  AutomaticRecovery(
+      KernelServices node,
+      TableAgreement agreement,
+      MemberRegistry registry,
+      MemberDirectory directory,
+      ShardInspector inspector,
+      LocalReplicas replicas) {
+    this.node = node;
+    this.agreement = agreement;
+    this.directory = directory;
+    this.inspector = inspector;
+    this.replicas = replicas;
+    this.members = new MissingMembers(node, registry, directory);
+    this.workingNanos = node.scheduler().nanoTime();
+  }
+
+  /**
+   * Takes a step. Returns the store that new nodes have created in place of this lost one, if any.
+   *
+   * @param regular true once a second
+   */
+  Optional<ShardTable> update(MembershipView view, long now, boolean regular) {
+    if (!view.joined() || !directory.isWorker()) {
+      losses.clear();
+      return Optional.empty();
+    }
+    Optional<ShardTable> own = agreement.agreed();
+    List<Integer> lost = shardsWithoutDisks().filter(this::isLost).boxed().toList();
+    if (regular || workers < 0) {
+      members.refresh(view, own.isEmpty() || !lost.isEmpty());
+    }
+    members.noteAddresses(view);
+    if (workers != view.others().size()) {
+      workers = view.others().size();
+      workersChangedNanos = now;
+      losses.clear();
+    }
+    if (own.isEmpty()) {
+      awaitFounding(view, now);
+      return Optional.empty();
+    }
+    outage = describeOutage(view, now);
+    boolean ended =
+        !lost.isEmpty() && directory.hasMetWorkers() && members.findUnaccounted(view).isEmpty();
+    List<Integer> due = findDue(ended ? lost : List.of(), now);
+    if (due.isEmpty()) {
+      return Optional.empty();
+    }
+    StoreCensus census = directory.census();
+    Optional<ShardTable> other = census.findComplete(own.get());
+    if (other.isEmpty()) {
+      due.stream().filter(this::isResponsibleFor).forEach(this::recover);
+    }
+    // A store without data gives way to this one.
+    return other.filter(each -> census.contentOf(each) == Content.DATA);
+  }
+
+  private void awaitFounding(MembershipView view, long now) {
+    members.pollEndedReplicas(view).forEach(agreement::forgetWitness);
+    workingNanos = now;
+    outage =
+        now - workersChangedNanos > FOUNDING_TIMEOUT.toNanos()
+            ? Optional.of(directory.describeFounding())
+            : Optional.empty();
+  }
+
+  private IntStream shardsWithoutDisks() {
+    PartitionTable table = directory.table();
+    return IntStream.range(0, table.rows().size())
+        .filter(shard ->
+            table.rowOf(shard).members().voters().stream().allMatch(TableAgreement::isVolatile));
+  }
+
+  /** The last leader may have been changing the members, so each possible set of voters counts. */
+  private boolean isLost(int shard) {
+    PartitionTable.Row group = inspector.groupOf(shard);
+    GroupConfiguration committed = directory.table().rowOf(shard).members();
+    return group.leader() == RaftMember.NOBODY
+        && Stream.of(group.members().voters(), committed.voters(), committed.members())
+            .anyMatch(
+                voters -> voters.stream().filter(members::isPresent).count() * 2 <= voters.size());
+  }
+
+  private List<Integer> findDue(List<Integer> lost, long now) {
+    PartitionTable table = directory.table();
+    losses.keySet().retainAll(lost);
+    losses.entrySet().removeIf(each -> !each.getValue().row().equals(table.rowOf(each.getKey())));
+    var due = new ArrayList<Integer>();
+    for (int shard : lost) {
+      Loss loss = losses.computeIfAbsent(shard, _ -> new Loss(table.rowOf(shard), now));
+      if (now - loss.sinceNanos() >= STABLE_AFTER.toNanos()) {
+        due.add(shard);
+      }
+    }
+    return due;
+  }
+
+  /** Tests if this is the first surviving voter, or else the first learner, or the first node. */
+  private boolean isResponsibleFor(int shard) {
+    GroupConfiguration group = directory.table().rowOf(shard).members();
+    var all = new ArrayList<>(directory.members());
+    all.add(directory.self());
+    return Stream.of(group.voters(), group.learners(), all)
+        .flatMap(candidates -> candidates.stream().sorted())
+        .filter(each -> members.isPresent(each) && TableAgreement.isVolatile(each))
+        .findFirst()
+        .equals(Optional.of(directory.self()));
+  }
+
+  private void recover(int shard) {
+    ShardReplica replica = replicas.get(shard);
+    if (replica == null) {
+      replicas.openLater(shard);
+    } else if (replica.failure().isEmpty()) {
+      losses.remove(shard);
+      replica.tell(new ReplicaMessage.Recover(directory.table().rowOf(shard).term()));
+    }
+  }
+
+  private Optional<String> describeOutage(MembershipView view, long now) {
+    long stopped = shardsWithoutDisks().filter(inspector::lacksQuorum).count();
+    if (stopped == 0 && !directory.isOutnumbered()) {
+      workingNanos = now;
+    }
+    if (now - workingNanos < STABLE_AFTER.toNanos()) {
+      return Optional.empty();
+    } else if (stopped == 0) {
+      return directory.census().describeConflict();
+    }
+    String cause =
+        members
+            .findUnaccounted(view)
+            .map(
+                "%s may still be running; reconnect it, or if it has ended, remove its address from the seed's name or run `cusinart shards recover`"
+                    ::formatted)
+            .orElse("are being recovered");
+    return Optional.of(
+        "%s of %s shards have no majority, and %s"
+            .formatted(stopped, directory.table().rows().size(), cause));
+  }
+
+  /** Returns the reason why the store cannot work, if there is one. */
+  Optional<HealthIssue> findOutage() {
+    return outage.map(text -> HealthIssue.blocks(inspector.checkName(), text));
+  }
+
+  /** Adds a health check for recent recoveries, whose times all nodes read from the terms. */
+  Registration reportLosses(String service) {
+    String check = "lost-" + service;
+    return node.addHealthCheck(check, () -> findLoss(check));
+  }
+
+  private Optional<HealthIssue> findLoss(String check) {
+    Instant since =
+        Instant.ofEpochMilli(node.scheduler().currentTimeMillis()).minus(WARNING_PERIOD);
+    List<PartitionTable.Row> rows = directory.table().rows();
+    List<Instant> times =
+        rows.stream()
+            .flatMap(row -> Epochs.recoveryTimeOf(row.term()).stream())
+            .filter(since::isBefore)
+            .sorted()
+            .toList();
+    return times.isEmpty() || !directory.isWorker()
+        ? Optional.empty()
+        : Optional.of(
+            HealthIssue.warns(
+                check,
+                "%s of %s shards lost their majority and were recovered at %s; acknowledged writes may be lost"
+                    .formatted(times.size(), rows.size(), times.getLast())));
+  }
+}

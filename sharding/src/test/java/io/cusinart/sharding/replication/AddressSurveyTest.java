@@ -1,0 +1,44 @@
+package io.cusinart.sharding.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.core.internal.seeds.AddressProbe.Answer;
+import io.cusinart.core.internal.seeds.AddressProbe.Listing;
+import io.cusinart.sharding.internal.directory.MemberLocation;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class AddressSurveyTest {
+
+  private static final MemberLocation LISTED = new MemberLocation("a:1", "shop:1");
+
+  private static AddressSurvey survey(Answer answer, String... listed) {
+    return new AddressSurvey(
+        Optional.of(new Listing("shop:1", Set.of(listed))), Map.of("a:1", answer));
+  }
+
+  @Test
+  void unreachableMemberHasEndedOnlyIfTheNameThatListedItHasDroppedIt() {
+    AddressSurvey without = survey(Answer.UNREACHABLE, "b:1");
+
+    assertThat(without.hasEnded(LISTED, Set.of())).isTrue();
+    assertThat(without.hasEnded(new MemberLocation("a:1", null), Set.of())).isFalse();
+    assertThat(without.hasEnded(new MemberLocation("a:1", "other:1"), Set.of())).isFalse();
+    assertThat(survey(Answer.UNREACHABLE, "a:1", "b:1").hasEnded(LISTED, Set.of())).isFalse();
+  }
+
+  @Test
+  void openOrClosedPortCountsMoreThanTheName() {
+    assertThat(survey(Answer.ACCEPTED, "b:1").hasEnded(LISTED, Set.of())).isFalse();
+    assertThat(survey(Answer.CLOSED, "a:1", "b:1").hasEnded(LISTED, Set.of())).isTrue();
+    assertThat(survey(Answer.CLOSED, "a:1", "b:1").findOutsider(Set.of("b:1"))).isEmpty();
+  }
+
+  @Test
+  void memberHasEndedIfAnotherHasItsAddress() {
+    assertThat(AddressSurvey.EMPTY.hasEnded(LISTED, Set.of("a:1"))).isTrue();
+    assertThat(AddressSurvey.EMPTY.hasEnded(LISTED, Set.of("b:1"))).isFalse();
+  }
+}
