@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The claim of one attempt for a key, and its wait for other holders. Used by one thread. */
@@ -82,15 +83,27 @@ final class KeyClaim {
     return body != null && AncestorKeys.contains(body.originOfChildren().headers(), key);
   }
 
+  /** Keeps the slot while the store works, because all queued tasks would start otherwise. */
   private ResultClaims.KeyState claim(@Nullable Claimant replaced) {
-    return KeyedComputation.withRetries(
-        task,
-        () -> store.isStarting(key),
-        () -> {
-          var sent = store.claim(key, self, replaced, lease());
-          request = sent;
-          return sent;
-        });
+    CallingBody body = BodyThreads.caller();
+    var released = new AtomicBoolean();
+    try {
+      return KeyedComputation.withRetries(
+          task,
+          () -> store.isStarting(key),
+          () -> {
+            if (body != null && store.lacksQuorum(key) && !released.getAndSet(true)) {
+              body.releaseSlot();
+            }
+            var sent = store.claim(key, self, replaced, lease());
+            request = sent;
+            return sent;
+          });
+    } finally {
+      if (body != null && released.get()) {
+        body.reclaimSlot();
+      }
+    }
   }
 
   private Duration remaining() {

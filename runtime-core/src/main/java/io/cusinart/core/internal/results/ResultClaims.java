@@ -37,6 +37,11 @@ public interface ResultClaims {
     return false;
   }
 
+  /** Tests if the shard of this key has lost its majority, so that a claim will have to wait. */
+  default boolean lacksQuorum(String key) {
+    return false;
+  }
+
   /** Completes with true when this claim may have ended, or with false after {@code wait}. */
   CompletionStage<Boolean> awaitEnd(String key, Claimant holder, Duration wait);
 

@@ -12,7 +12,6 @@ import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.sharding.HashSpace;
-import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.replication.RaftShards;
 import java.time.Duration;
@@ -43,7 +42,7 @@ final class ShardedResultStore implements ResultStore, ResultClaims {
 
   private final KernelServices node;
   private final NodeMemory memory;
-  private final ReplicatedShards shards;
+  private final RaftShards shards;
   private final Supplier<ResultSettings> settings;
   private final StoreStartup startup;
 
@@ -51,7 +50,7 @@ final class ShardedResultStore implements ResultStore, ResultClaims {
   private volatile boolean expectsResult;
 
   private ShardedResultStore(
-      KernelServices node, ReplicatedShards shards, Supplier<ResultSettings> settings) {
+      KernelServices node, RaftShards shards, Supplier<ResultSettings> settings) {
     this.node = node;
     this.shards = shards;
     this.settings = settings;
@@ -143,7 +142,12 @@ final class ShardedResultStore implements ResultStore, ResultClaims {
 
   @Override
   public boolean isStarting(String key) {
-    return startup.isInProgress(shardOf(key));
+    return startup.isInProgress(shardOf(key), lacksQuorum(key));
+  }
+
+  @Override
+  public boolean lacksQuorum(String key) {
+    return shards.lacksQuorum(shardOf(key));
   }
 
   private static long millisOf(Duration lease) {

@@ -35,7 +35,7 @@ final class StoreStartup {
    * Tests if a shard is starting and can be expected to finish, because no worker is missing. Logs
    * the reason for the wait, which the program of a calling task prints too.
    */
-  boolean isInProgress(int shard) {
+  boolean isInProgress(int shard, boolean lacksQuorum) {
     if (replied.contains(shard)) {
       return false;
     }
@@ -43,10 +43,14 @@ final class StoreStartup {
     int workers = view.others().size() + 1;
     boolean complete = view.joined() && workers >= view.expectedWorkers();
     if (isReportDue()) {
+      String state =
+          lacksQuorum
+              ? "most replicas of a shard are missing; see the health check shards-results"
+              : "it is starting on all workers, which takes a while on a busy cluster";
       LOG.warn(
           "Tasks with keys wait for the result store: {}",
           complete
-              ? "it is starting on all workers, which takes a while on a busy cluster"
+              ? state
               : "%s of %s workers (cluster.size) are up, and it needs all of them to be created, and later a majority"
                   .formatted(workers, view.expectedWorkers()));
     }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -47,8 +48,12 @@ final class ConcurrentKeysTest {
     final CountDownLatch proceed = new CountDownLatch(1);
   }
 
-  /** Passes all calls on, and counts the attempts that have found a key claimed. */
-  private record ObservedStore(ShardedResultStore real, Semaphore waiters)
+  /**
+   * Passes all calls on, and counts the attempts that have found a key claimed. Claims of keys that
+   * begin with "outage" wait for the quorum.
+   */
+  private record ObservedStore(
+      ShardedResultStore real, Semaphore waiters, CompletableFuture<Void> quorum)
       implements ResultStore, ResultClaims {
     @Override
     public CompletionStage<byte[]> putIfAbsent(String key, byte[] result, Duration timeToLive) {
@@ -63,12 +68,18 @@ final class ConcurrentKeysTest {
     @Override
     public CompletionStage<KeyState> claim(
         String key, Claimant claimant, @Nullable Claimant replaced, Duration lease) {
-      return real.claim(key, claimant, replaced, lease)
+      return (lacksQuorum(key) ? quorum : CompletableFuture.completedFuture(null))
+          .thenCompose(_ -> real.claim(key, claimant, replaced, lease))
           .whenComplete((state, _) -> {
             if (state != null && state.holder() != null && !claimant.equals(state.holder())) {
               waiters.release();
             }
           });
+    }
+
+    @Override
+    public boolean lacksQuorum(String key) {
+      return key.startsWith("outage") && !quorum.isDone();
     }
 
     @Override
@@ -127,7 +138,7 @@ final class ConcurrentKeysTest {
   static void start() {
     cluster = Cusinart.local(1);
     var real = (ShardedResultStore) cluster.service(ResultStore.class);
-    store = new ObservedStore(real, new Semaphore(0));
+    store = new ObservedStore(real, new Semaphore(0), new CompletableFuture<>());
     var _ = worker().services().provide(ResultStore.class, store);
   }
 
@@ -165,6 +176,22 @@ final class ConcurrentKeysTest {
             .toList();
     store.waiters().acquire(count);
     return waiters;
+  }
+
+  @Test
+  void tasksThatWaitForAQuorumLeaveTheThreadsToOthers() {
+    List<TaskHandle<String>> keyed =
+        IntStream.range(0, 100)
+            .mapToObj(i -> cluster.engine().submit(new Step(), "keyed", once("outage" + i)))
+            .toList();
+
+    assertThat(cluster.engine().submit(new Step(), "plain").join()).isEqualTo("plain");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> store.quorum().getNumberOfDependents() == keyed.size());
+
+    store.quorum().complete(null);
+    assertThat(keyed).extracting(TaskHandle::join).containsOnly("keyed");
   }
 
   @Test
