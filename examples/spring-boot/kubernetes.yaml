@@ -48,8 +48,9 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # 5 s of preStop, 30 s for open requests, execution.drain-timeout, and 25 s to leave
-      terminationGracePeriodSeconds: 70
+      # 5 s of preStop, 30 s for open requests, execution.drain-timeout, 20 s to hand over stored
+      # results, and 25 s to leave
+      terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -79,8 +80,11 @@ spec:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
+            # Outlasts the first start of the result store, during which no replica is ready.
+            failureThreshold: 8
           lifecycle:
             # Lets the Service stop sending requests before the web server stops accepting them.
+            # Needs Kubernetes 1.30; with an earlier one, write {exec: {command: [sleep, "5"]}}.
             preStop: {sleep: {seconds: 5}}
           securityContext:
             allowPrivilegeEscalation: false

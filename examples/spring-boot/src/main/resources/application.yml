@@ -4,6 +4,8 @@ management:
   endpoints.web.exposure.include: health, prometheus
   endpoint.health:
     probes.enabled: true
+    # A rollout then waits until a new replica has copied the stored results.
+    group.readiness.include: readinessState, cusinart
     show-components: always
 
 ---
