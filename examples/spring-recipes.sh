@@ -89,6 +89,7 @@ recipe_spring_4_minimal() {
   maven package
   start_shop -jar target/shop.jar
   expect_invoices invoice
+  ! "$JAVA_HOME/bin/jar" --list --file target/shop.jar | grep jackson-dataformat-cbor || fail "Spring would serve CBOR"
   ! grep -E 'WARN|ERROR' shop.log || fail "the application prints warnings"
 }
 
@@ -97,7 +98,8 @@ recipe_spring_3_without_bom() {
   drop_bom
   maven package
   expect "import io.cusinart:cusinart-bom" "${java[@]}" -jar target/shop.jar --spring.main.web-application-type=none
-  run_spring "-Dnetty.version=$(sed -n 's/.*netty.version to \([0-9.]*Final\).*/\1/p' command.log | tail -n 1)"
+  # The Jackson of Boot 3.5.0, which is older than the relocated CBOR module.
+  run_spring -Djackson-bom.version=2.19.0 "-Dnetty.version=$(sed -n 's/.*netty.version to \([0-9.]*Final\).*/\1/p' command.log | tail -n 1)"
 }
 
 # Devtools restarts the application in the same JVM when the trigger file changes.

@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>io.cusinart.spring</module.name>
+    <!-- Otherwise a repeated build would shade the shaded jar. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
     <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
@@ -27,6 +29,33 @@
     <dependency>
       <groupId>io.cusinart</groupId>
       <artifactId>runtime-core</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-cbor</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-serialization-jackson_2.13</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Optional, because the starter's jar contains these two. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-cbor</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-serialization-jackson_2.13</artifactId>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -200,6 +229,62 @@
                   </includes>
                 </bannedDependencies>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <!-- Spring serves CBOR from every endpoint if it finds Jackson's module; see decision 0041. -->
+            <id>relocate-cbor</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>com.fasterxml.jackson.dataformat:jackson-dataformat-cbor</include>
+                  <!-- Refers to that module, and every actor system loads its serializers. -->
+                  <include>org.apache.pekko:pekko-serialization-jackson_2.13</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>com.fasterxml.jackson.dataformat.cbor</pattern>
+                  <shadedPattern>cusinart.shaded.cbor</shadedPattern>
+                </relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <artifact>com.fasterxml.jackson.dataformat:*</artifact>
+                  <includes>
+                    <include>com/**</include>
+                    <include>META-INF/NOTICE</include>
+                    <include>META-INF/maven/**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>org.apache.pekko:*</artifact>
+                  <includes>
+                    <include>org/**</include>
+                    <include>META-INF/NOTICE</include>
+                    <include>reference.conf</include>
+                  </includes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>reference.conf</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE</resource>
+                </transformer>
+              </transformers>
             </configuration>
           </execution>
         </executions>

@@ -29,7 +29,27 @@ final class ClassPathWarnings implements ApplicationListener<SpringApplicationEv
       if (context.getBeanNamesForType(NodeLifecycle.class, false, false).length == 0) {
         LibraryConflicts.warn();
       }
+      checkCbor(context);
       checkJsonColumns(context);
+    }
+  }
+
+  /**
+   * Tests if the CBOR module has come with runtime-core, as the jar that is excluded with it shows.
+   */
+  static boolean inheritsCbor() {
+    return ClassPathWarnings.class
+        .getClassLoader()
+        .resources("org/apache/pekko/serialization/jackson/JacksonSerializer.class")
+        .anyMatch(url -> url.toString().contains("pekko-serialization-jackson"));
+  }
+
+  private static void checkCbor(ApplicationContext context) {
+    if (inheritsCbor()
+        && ClassUtils.isPresent("org.springframework.http.MediaType", context.getClassLoader())) {
+      LoggerFactory.getLogger(ClassPathWarnings.class)
+          .warn(
+              "Another artifact of Cusinart has added jackson-dataformat-cbor, so Spring may write CBOR without your JSON serializers; in Maven, declare the starter first, and in Gradle, exclude that module and pekko-serialization-jackson_2.13");
     }
   }
 

@@ -1,16 +1,15 @@
-package io.cusinart.core.internal.libraries;
+package io.cusinart.spring.internal;
 
 import com.fasterxml.jackson.core.io.IOContext;
 import com.fasterxml.jackson.core.json.PackageVersion;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactoryBuilder;
 import com.fasterxml.jackson.dataformat.cbor.CBORParser;
 import java.io.IOException;
 
 /**
  * A factory whose parsers of byte arrays also work with {@code jackson-core} 2.18 and 2.19. An
  * application chooses the version of that library, but not of the CBOR module, which is part of the
- * installed jar. Thread-safe.
+ * starter's jar. Thread-safe.
  */
 public final class PortableCborFactory extends CBORFactory {
   private static final long serialVersionUID = 1L;
@@ -18,13 +17,8 @@ public final class PortableCborFactory extends CBORFactory {
   /** {@link CBORParser#close} reads a constant that came with this minor version. */
   private static final int FIRST_WITH_CONSTANT = 20;
 
-  /** Creates a factory with the default options. */
+  /** Called by name from {@link io.cusinart.core.internal.libraries.CborFactories}. */
   public PortableCborFactory() {}
-
-  /** Creates a factory with the options of a builder. */
-  public PortableCborFactory(CBORFactoryBuilder options) {
-    super(options);
-  }
 
   @Override
   protected CBORParser _createParser(byte[] data, int offset, int length, IOContext context)
