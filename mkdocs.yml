@@ -74,6 +74,7 @@ nav:
   - Operations:
       - docs/installation.md
       - docs/operations.md
+      - docs/hosts.md
       - docs/security.md
       - docs/live-settings.md
       - docs/guide/dashboard.md
