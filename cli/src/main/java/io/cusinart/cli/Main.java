@@ -28,6 +28,7 @@ import io.cusinart.cli.hosts.DownCommand;
 import io.cusinart.cli.hosts.OpenDashboardCommand;
 import io.cusinart.cli.kvs.KvsCommand;
 import io.cusinart.cli.log.LogCommand;
+import io.cusinart.cli.logging.StallTolerantOutput;
 import io.cusinart.cli.node.ChatCommand;
 import io.cusinart.cli.node.KvsServerCommand;
 import io.cusinart.cli.node.NodeCommand;
@@ -146,6 +147,7 @@ public final class Main implements Runnable {
       Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     }
     if (args.length > 0 && runsNode(args)) {
+      StallTolerantOutput.install();
       TaskStreams.install();
     }
     // Logging must be initialized before another thread logs: otherwise Logback replays the first
