@@ -10,6 +10,7 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.files.internal.chunks.ChunkFiles;
 import io.cusinart.files.internal.chunks.LogReserve;
 import io.cusinart.files.internal.chunks.StorageReport;
+import io.cusinart.files.internal.chunks.WatchedChunkStore;
 import io.cusinart.files.internal.directory.DirectoryClient;
 import io.cusinart.files.internal.objects.ClusterObjectStore;
 import io.cusinart.files.internal.objects.FileStore;
@@ -53,9 +54,10 @@ final class FileServer implements AutoCloseable {
     Optional<Path> data = node.storage(NAME).map(each -> each.directory().toAbsolutePath());
     Path root = data.orElseGet(this::temporaryDirectory);
     var state = new RepairState();
-    var chunks =
+    var files =
         new ChunkFiles(
             root.resolve("chunks"), state::requestPass, new LogReserve(node.config(), data));
+    var chunks = new WatchedChunkStore(files, root, node.scheduler()::nanoTime);
     long limit =
         settings.maxDirectoryBytes() > 0
             ? settings.maxDirectoryBytes()
@@ -71,8 +73,8 @@ final class FileServer implements AutoCloseable {
                 Math.min(limit, allowedBytes(memory, state.directoryBytes())),
                 lease,
                 state.isLeaving(),
-                state.findings(),
-                chunks.measureSpace().describeShortage(),
+                state.findings().withDiskFault(chunks.findFault().orElse(null)),
+                files.measureSpace().describeShortage(),
                 /* readsPacks= */ true);
     FileStore store = FileStore.serve(node, settings.timing(), chunks, report);
     parts.push(store::close);

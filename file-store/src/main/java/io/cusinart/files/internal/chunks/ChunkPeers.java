@@ -38,13 +38,18 @@ import java.util.concurrent.TimeoutException;
  * Thread-safe.
  *
  * <p>Calls are served on platform threads: checksums and fsyncs on virtual threads would keep the
- * Raft replicas from their carriers, and cause elections.
+ * Raft replicas from their carriers, and cause elections. Reads have threads of their own, so that
+ * they go on while writes hang.
  */
 public final class ChunkPeers implements AutoCloseable {
 
   private static final int DISK_THREADS = 8;
   private static final int MAX_QUEUED_CALLS = 128;
   private static final int MAX_CALLS_PER_PEER = 16;
+  private static final int OWN_WRITE_THREADS = 32;
+
+  /** Beyond this number of queued blocks, this node's uploads write on their own threads. */
+  private static final int MAX_QUEUED_OWN_WRITES = 4_096;
 
   /** Interval at which a thread that waits for a peer checks whether it is suspected. */
   private static final long POLL_MILLIS = 100;
@@ -52,8 +57,10 @@ public final class ChunkPeers implements AutoCloseable {
   private static final Answer SUSPECTED = failed("it is suspected, and has not answered");
 
   private final Membership membership;
-  private final Optional<ChunkStore> local;
+  private final Optional<WatchedChunkStore> local;
   private final ThreadPoolExecutor disk;
+  private final ThreadPoolExecutor reads;
+  private final ThreadPoolExecutor ownWrites;
   private final PeerClient<Call, Answer> peers;
   private final Map<PeerId, Semaphore> permits = new ConcurrentHashMap<>();
   private final Registration onChange;
@@ -61,10 +68,12 @@ public final class ChunkPeers implements AutoCloseable {
   private final Metrics.Counter remoteBytes;
 
   /** Takes part in the protocol; a client has no local store. */
-  public ChunkPeers(KernelServices node, Optional<ChunkStore> local) {
+  public ChunkPeers(KernelServices node, Optional<WatchedChunkStore> local) {
     this.membership = node.membership();
     this.local = local;
     this.disk = newPool("cusinart-files-disk-", DISK_THREADS, MAX_QUEUED_CALLS);
+    this.reads = newPool("cusinart-files-read-", DISK_THREADS, MAX_QUEUED_CALLS);
+    this.ownWrites = newPool("cusinart-files-write-", OWN_WRITE_THREADS, MAX_QUEUED_OWN_WRITES);
     this.localBytes = readCounter(node, "local");
     this.remoteBytes = readCounter(node, "remote");
     this.peers = node.peers().register(ChunkProtocol.PROTOCOL, (_, call) -> enqueue(call));
@@ -95,11 +104,19 @@ public final class ChunkPeers implements AutoCloseable {
   }
 
   private CompletionStage<Answer> enqueue(Call call) {
+    Optional<Answer> refusal = call.writes() ? refuseIfStalled() : Optional.empty();
+    if (refusal.isPresent()) {
+      return CompletableFuture.completedStage(refusal.get());
+    }
     try {
-      return CompletableFuture.supplyAsync(() -> serve(call), disk);
+      return CompletableFuture.supplyAsync(() -> serve(call), call.writes() ? disk : reads);
     } catch (RejectedExecutionException _) {
       return CompletableFuture.completedStage(failed("its disk is overloaded, or it is stopping"));
     }
+  }
+
+  private Optional<Answer> refuseIfStalled() {
+    return local.flatMap(WatchedChunkStore::findStall).map(ChunkPeers::failed);
   }
 
   private static Answer failed(String reason) {
@@ -180,6 +197,22 @@ public final class ChunkPeers implements AutoCloseable {
         .toCompletableFuture();
   }
 
+  /**
+   * Like {@link #call}, for a write that can do without this holder: a local one does not block.
+   */
+  CompletableFuture<Answer> writeSpareCopy(PeerId peer, Call write) {
+    if (!isSelf(peer)) {
+      return call(peer, write);
+    }
+    try {
+      return refuseIfStalled()
+          .map(CompletableFuture::completedFuture)
+          .orElseGet(() -> CompletableFuture.supplyAsync(() -> serve(write), ownWrites));
+    } catch (RejectedExecutionException _) {
+      return call(peer, write);
+    }
+  }
+
   /** Waits for a permit to call a peer. Returns the failure if there is none. */
   private Optional<Answer> acquire(Semaphore permit, PeerId peer) {
     try {
@@ -196,14 +229,21 @@ public final class ChunkPeers implements AutoCloseable {
     }
   }
 
-  /** Waits for the answer of a node that others can stand in for, until that node is suspected. */
+  /**
+   * Waits for the answer of a node that others can stand in for, until that node is suspected. This
+   * node is suspected when its disk hangs.
+   */
   Answer awaitUnlessSuspected(PeerId peer, CompletableFuture<Answer> answer) {
     while (true) {
       try {
         return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException _) {
-        if (isSuspected(peer)) {
-          return SUSPECTED;
+        Optional<Answer> refusal =
+            isSelf(peer)
+                ? refuseIfStalled()
+                : Optional.of(SUSPECTED).filter(_ -> isSuspected(peer));
+        if (refusal.isPresent()) {
+          return refusal.get();
         }
       } catch (ExecutionException failed) {
         return Answer.failed(Status.FAILED, failed);
@@ -241,9 +281,13 @@ public final class ChunkPeers implements AutoCloseable {
   public void close() {
     onChange.close();
     peers.close();
-    disk.shutdown();
+    List<ThreadPoolExecutor> pools = List.of(disk, reads, ownWrites);
+    pools.forEach(ThreadPoolExecutor::shutdown);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
     try {
-      boolean _ = disk.awaitTermination(2, TimeUnit.SECONDS);
+      for (ThreadPoolExecutor each : pools) {
+        boolean _ = each.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }

@@ -3,6 +3,7 @@ package io.cusinart.files.internal.chunks;
 import io.cusinart.files.internal.directory.ChunkId;
 import io.cusinart.files.internal.directory.ChunkLocation;
 import io.cusinart.sharding.HashSpace;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -13,6 +14,9 @@ import java.util.List;
  * "Weighted Distributed Hash Tables", 2005), in different zones as far as possible. Pure.
  */
 public final class ChunkPlacement {
+
+  /** The number of copies that a write needs in a store of several nodes. */
+  static final int MIN_COPIES = 2;
 
   private ChunkPlacement() {}
 
@@ -26,7 +30,13 @@ public final class ChunkPlacement {
                     .thenComparingDouble(
                         each -> distance(id, each.name()) / (double) each.report().freeBytes()))
             .toList();
-    return spread(ranked, List.of(), ChunkLocation.COPIES);
+    var holders = new ArrayList<>(spread(ranked, List.of(), ChunkLocation.COPIES));
+    // A report may be outdated, so it is never the only reason why a write fails.
+    nodes.stream()
+        .filter(each -> each.isCandidate() && each.report().hasDiskFault())
+        .limit(holders.size() < MIN_COPIES ? ChunkLocation.COPIES - holders.size() : 0)
+        .forEach(holders::add);
+    return holders;
   }
 
   /**

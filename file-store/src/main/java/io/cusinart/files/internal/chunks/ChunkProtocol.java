@@ -46,12 +46,15 @@ final class ChunkProtocol {
   @SuppressWarnings("ArrayRecordComponent") // Never compared, and too large to copy.
   record Call(Verb verb, ChunkId id, int offset, int length, byte[] block) {
 
+    boolean writes() {
+      return verb == Verb.WRITE || verb == Verb.SEAL;
+    }
+
     boolean isValid() {
-      boolean writes = verb == Verb.WRITE || verb == Verb.SEAL;
       return length > 0
           && (long) offset + length <= ChunkLocation.MAX_BYTES
           && (verb == Verb.VERIFY || length <= ChunkStore.BLOCK_BYTES)
-          && (!writes || (offset % ChunkStore.FRAME_BYTES == 0 && length == block.length));
+          && (!writes() || (offset % ChunkStore.FRAME_BYTES == 0 && length == block.length));
     }
   }
 

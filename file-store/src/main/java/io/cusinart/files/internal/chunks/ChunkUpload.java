@@ -44,7 +44,7 @@ public final class ChunkUpload {
     this.id = id;
     this.required = required;
     this.holders = new ArrayList<>(holders);
-    // The local write blocks, so the others are sent before it.
+    // The local write may block, so the others are sent before it.
     this.holders.sort(Comparator.comparing(peers::isSelf));
   }
 
@@ -71,7 +71,9 @@ public final class ChunkUpload {
   private void send(Verb verb, byte[] block) {
     var call = new Call(verb, id, length, block.length, block);
     var answers = new LinkedHashMap<PeerId, CompletableFuture<Answer>>();
-    holders.forEach(each -> answers.put(each, peers.call(each, call)));
+    boolean spare = holders.size() > required;
+    holders.forEach(each ->
+        answers.put(each, spare ? peers.writeSpareCopy(each, call) : peers.call(each, call)));
     inFlight.add(answers);
     length += block.length;
   }

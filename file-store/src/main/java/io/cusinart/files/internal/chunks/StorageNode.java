@@ -22,6 +22,11 @@ public record StorageNode(PeerId peer, String zone, boolean responsive, StorageR
 
   /** Returns whether new copies may be placed on the node. */
   public boolean acceptsCopies() {
+    return isCandidate() && !report.hasDiskFault();
+  }
+
+  /** Returns whether a write may try the node, if only because it lacks better ones. */
+  boolean isCandidate() {
     return responsive && !report.leaving() && !isFull();
   }
 

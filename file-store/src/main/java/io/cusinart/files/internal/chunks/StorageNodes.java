@@ -88,7 +88,9 @@ public final class StorageNodes implements AutoCloseable {
   private void record(PeerId from, Exchange received) {
     for (StorageReport report : received.report()) {
       StorageReport old = reports.put(from, report);
-      if (old == null || old.leaving() != report.leaving()) {
+      if (old == null
+          || old.leaving() != report.leaving()
+          || old.hasDiskFault() != report.hasDiskFault()) {
         listeners.forEach(Runnable::run);
       }
     }
@@ -204,7 +206,7 @@ public final class StorageNodes implements AutoCloseable {
    */
   public int requiredCopies() {
     long staying = all().stream().filter(each -> !each.report().leaving()).count();
-    return Math.clamp(countSilent() + staying, 1, 2);
+    return Math.clamp(countSilent() + staying, 1, ChunkPlacement.MIN_COPIES);
   }
 
   @Override

@@ -45,12 +45,32 @@ public record StorageReport(
    * @param missingCopies copies that the node should have, and could not fetch
    * @param foreignFiles files of a directory that the cluster does not have
    * @param lostKeys some objects of which a chunk has no intact copy
+   * @param diskFault the reason why its disk hangs or fails; null if it works
    */
   public record Findings(
-      boolean checked, long missingCopies, long foreignFiles, List<String> lostKeys) {
+      boolean checked,
+      long missingCopies,
+      long foreignFiles,
+      List<String> lostKeys,
+      @Nullable String diskFault) {
 
     /** The findings of a node that has just started. */
     public static final Findings NONE = new Findings(false, 0, 0, List.of());
+
+    /** Creates the findings of a node whose disk works. */
+    public Findings(boolean checked, long missingCopies, long foreignFiles, List<String> lostKeys) {
+      this(checked, missingCopies, foreignFiles, lostKeys, null);
+    }
+
+    /** Returns these findings with the current fault of the disk, or with none. */
+    public Findings withDiskFault(@Nullable String fault) {
+      return new Findings(checked, missingCopies, foreignFiles, lostKeys, fault);
+    }
+  }
+
+  /** Returns whether the node's disk hangs or fails. */
+  public boolean hasDiskFault() {
+    return findings.diskFault() != null;
   }
 
   /** Returns whether the directory has reached this node's limit. */

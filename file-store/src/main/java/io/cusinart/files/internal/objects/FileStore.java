@@ -7,10 +7,10 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.files.FilesSettings;
 import io.cusinart.files.internal.chunks.ChunkPeers;
-import io.cusinart.files.internal.chunks.ChunkStore;
 import io.cusinart.files.internal.chunks.StorageNode;
 import io.cusinart.files.internal.chunks.StorageNodes;
 import io.cusinart.files.internal.chunks.StorageReport;
+import io.cusinart.files.internal.chunks.WatchedChunkStore;
 import io.cusinart.files.internal.directory.DirectoryClient;
 import io.cusinart.files.internal.directory.DirectoryCommand;
 import io.cusinart.files.internal.directory.DirectoryCommand.Commit;
@@ -74,7 +74,7 @@ public final class FileStore implements AutoCloseable {
   public static FileStore serve(
       KernelServices node,
       FilesSettings.Timing timing,
-      ChunkStore chunks,
+      WatchedChunkStore chunks,
       Supplier<StorageReport> report) {
     // A node reports before it votes in the directory, so that writers know that it wants a copy.
     var peers = new ChunkPeers(node, Optional.of(chunks));

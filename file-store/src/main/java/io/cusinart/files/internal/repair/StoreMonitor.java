@@ -105,7 +105,8 @@ public final class StoreMonitor implements Admin.Handler {
     if (needed > neededBefore && self().filter(StorageNode::acceptsCopies).isPresent()) {
       state.requestPass();
     }
-    neededBefore = needed;
+    // The copies that were missed during a fault are fetched as soon as it has ended.
+    neededBefore = self().filter(each -> each.report().hasDiskFault()).isPresent() ? 0 : needed;
     return INTERVAL;
   }
 
@@ -119,6 +120,9 @@ public final class StoreMonitor implements Admin.Handler {
     long foreignFiles = state.findings().foreignFiles();
     if (self.filter(each -> each.report().isDirectoryFull()).isPresent()) {
       return self.map(StorageNode::describeFullDirectory);
+    } else if (self.filter(each -> each.report().hasDiskFault()).isPresent()) {
+      return self.map(
+          each -> "this node gets no new chunks: " + each.report().findings().diskFault());
     } else if (self.filter(StorageNode::isFull).isPresent()) {
       return self.map(each ->
           "this node has no space for chunks (%s); delete objects, or enlarge its disk"

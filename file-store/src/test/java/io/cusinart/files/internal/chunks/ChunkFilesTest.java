@@ -184,6 +184,11 @@ final class ChunkFilesTest {
         "Exchange.packs",
         StorageNodes.PROTOCOL.requests(),
         new StorageNodes.Exchange(List.of(packs)));
+    var faulty = new StorageReport(1, 2, 3, 4, true, findings.withDiskFault("f"));
+    check(
+        "Exchange.fault",
+        StorageNodes.PROTOCOL.requests(),
+        new StorageNodes.Exchange(List.of(faulty)));
   }
 
   private Stream<byte[]> samples(String prefix) {

@@ -49,6 +49,25 @@ final class RepairPlanTest {
   }
 
   @Test
+  void nodeWithAFaultyDiskGetsACopyOnlyIfTheWriteWouldFailOtherwise() {
+    var report =
+        new StorageReport(
+            1L << 30, 0, 1, 1, false, StorageReport.Findings.NONE.withDiskFault("hangs"));
+    var faulty = new StorageNode(new PeerId(new NodeId("f"), 1), "", true, report);
+    List<StorageNode> all =
+        Stream.concat(Stream.of(faulty), nodes("a", "b", "c").stream()).toList();
+    for (int serial = 0; serial < 20; serial++) {
+      ChunkId id = chunk(serial).id();
+      assertThat(ChunkPlacement.forWrite(id, all, "f")).hasSize(3).doesNotContain(faulty);
+      assertThat(ChunkPlacement.forWrite(id, all.subList(0, 3), "f"))
+          .hasSize(2)
+          .doesNotContain(faulty);
+      assertThat(ChunkPlacement.forWrite(id, all.subList(0, 2), "f")).hasSize(2);
+      assertThat(fetchers(chunk(serial, "a", "b"), all, false)).containsExactly("c");
+    }
+  }
+
+  @Test
   void exactlyOneNodeReplacesAHolderThatIsGoneOrLeaves() {
     for (int serial = 0; serial < 50; serial++) {
       ChunkLocation chunk = chunk(serial, "a", "b", "c");
