@@ -97,10 +97,11 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
   }
 
   /**
-   * Makes a write unless too few workers are available. A failure that it throws fails the stage.
+   * Makes a write unless too few workers are available, or the disk that it needs hangs or has
+   * failed. A failure that it throws fails the stage.
    */
   <R> CompletionStage<R> ifAttainable(Supplier<CompletionStage<R>> write) {
-    Optional<RuntimeException> rejection = replica.rejection(level);
+    Optional<RuntimeException> rejection = replica.rejection(level, home.durable());
     return rejection.isPresent()
         ? CompletableFuture.failedStage(rejection.get())
         : Handle.staged(write);

@@ -7,8 +7,8 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 
 /**
- * The metrics of the journal. An extension of the actor system, since Pekko creates the {@link
- * JournalStore} from its configuration alone. Thread-safe.
+ * The metrics and the health of the journal. An extension of the actor system, since Pekko creates
+ * the {@link JournalStore} from its configuration alone. Thread-safe.
  */
 public final class JournalMetrics implements Extension {
 
@@ -20,6 +20,7 @@ public final class JournalMetrics implements Extension {
         }
       };
 
+  private final JournalHealth health = new JournalHealth(System::nanoTime);
   private volatile Metrics.Timer syncs = _ -> {};
   private volatile long bytes;
 
@@ -44,6 +45,11 @@ public final class JournalMetrics implements Extension {
     var _ =
         metrics.gauge(
             "cusinart_state_journal_bytes", "Size of the journal of durable state", () -> bytes);
+  }
+
+  /** Returns the health of the journal's disk. */
+  public JournalHealth health() {
+    return health;
   }
 
   void recordSync(long nanos) {

@@ -5,12 +5,15 @@ import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.membership.MemberObserver;
 import io.cusinart.core.storage.Disk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -28,7 +31,9 @@ import org.slf4j.LoggerFactory;
  * durable.store-actor-class}; the journal is in {@code durable.folder}.
  *
  * <p>A node must not continue without its disk, since values that others consider stored here would
- * be lost. It therefore leaves its cluster, to be restarted by its process or a supervisor.
+ * be lost. It therefore leaves its cluster, to be restarted by its process or a supervisor. While
+ * its file system is read-only, it could not start again or log the reason. Until that ends, it
+ * stays, confirms no value, and reports the disk in its health checks.
  */
 public final class JournalStore extends AbstractActor {
 
@@ -38,6 +43,8 @@ public final class JournalStore extends AbstractActor {
 
   /** Time for the previous incarnation to release the journal. */
   private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
   /** The reason for a shutdown that the node itself starts. */
   public enum DiskFailed implements CoordinatedShutdown.Reason {
@@ -49,6 +56,7 @@ public final class JournalStore extends AbstractActor {
   private final Path folder;
   private @Nullable JournalWriter<DurableDataEnvelope> writer;
   private Map<String, DurableDataEnvelope> loaded = Map.of();
+  private volatile boolean stopped;
 
   /**
    * Called by Pekko.
@@ -64,7 +72,7 @@ public final class JournalStore extends AbstractActor {
     try {
       Journal<DurableDataEnvelope> journal = open();
       loaded = journal.values();
-      writer = JournalWriter.start(journal, this::leaveCluster, JournalMetrics.of(system));
+      writer = JournalWriter.start(journal, this::onWriteFailed, JournalMetrics.of(system));
     } catch (IOException | RuntimeException unusable) {
       leaveCluster(unusable);
       throw unusable;
@@ -83,6 +91,38 @@ public final class JournalStore extends AbstractActor {
     } catch (IOException | RuntimeException unusable) {
       disk.close();
       throw unusable;
+    }
+  }
+
+  private void onWriteFailed(IOException failed) {
+    if (isReadOnly()) {
+      LOG.error(
+          "This node refuses durable writes, because the file system of [{}] is read-only; repair it, then restart the node",
+          folder);
+    }
+    leaveUnlessReadOnly(failed);
+  }
+
+  private void leaveUnlessReadOnly(IOException failed) {
+    if (stopped) {
+      return;
+    }
+    if (isReadOnly()) {
+      CompletableFuture.delayedExecutor(
+              PROBE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+          .execute(() -> leaveUnlessReadOnly(failed));
+    } else {
+      leaveCluster(failed);
+    }
+  }
+
+  /** Tries a write, since ext4 may refuse them after an error without changing its mount flags. */
+  private boolean isReadOnly() {
+    try {
+      Files.delete(Files.createTempFile(folder, "probe", null));
+      return false;
+    } catch (IOException failed) {
+      return DiskFailure.of(failed, folder).kind() == DiskFailure.Kind.READ_ONLY;
     }
   }
 
@@ -137,6 +177,7 @@ public final class JournalStore extends AbstractActor {
 
   @Override
   public void postStop() {
+    stopped = true;
     if (writer != null) {
       writer.close();
     }

@@ -180,6 +180,7 @@ final class JournalWriter<T> implements GroupCommitLoop.Writer, AutoCloseable {
   }
 
   private void writeFrame(FrameBuilder<T> frame, List<PendingValue<T>> taken) throws IOException {
+    metrics.health().stalls().beginWrite();
     try {
       long startNanos = System.nanoTime();
       journal.write(frame);
@@ -199,6 +200,8 @@ final class JournalWriter<T> implements GroupCommitLoop.Writer, AutoCloseable {
     } catch (IOException | RuntimeException | Error broken) {
       batch.addAll(taken);
       throw broken;
+    } finally {
+      metrics.health().stalls().endWrite();
     }
   }
 
@@ -210,6 +213,7 @@ final class JournalWriter<T> implements GroupCommitLoop.Writer, AutoCloseable {
   public void onFailure(Throwable cause) {
     IOException broken = cause instanceof IOException ofDisk ? ofDisk : new IOException(cause);
     refusal = "the disk failed: " + journal.reasonOf(broken);
+    metrics.health().onFailure(refusal);
     loop.stop();
     finishRound();
     failed.accept(broken);

@@ -3,6 +3,7 @@ package io.cusinart.state.replica;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.NodeInfo;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.node.IncarnationListener;
@@ -17,8 +18,10 @@ import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
 import io.cusinart.state.internal.UpgradeGate;
+import io.cusinart.state.journal.JournalHealth;
 import io.cusinart.state.journal.JournalMetrics;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -141,7 +144,9 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   }
 
   private void startReplication() {
-    JournalMetrics.of(node.actors()).reportTo(metrics);
+    JournalMetrics journal = JournalMetrics.of(node.actors());
+    journal.reportTo(metrics);
+    replica.setDiskRejection(() -> findDiskRejection(journal.health()));
     Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
     ActorRef<StateSynchronizer.Command> actor =
         node.actors()
@@ -174,6 +179,17 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
       replica.log().addGap();
       var _ = exchange.repairAll();
     }
+  }
+
+  /** Clients and tasks turn to another worker after this failure. */
+  private Optional<RuntimeException> findDiskRejection(JournalHealth journal) {
+    return journal
+        .findRefusal(() -> !membership.now().trustedOthers().isEmpty())
+        .map(why ->
+            new RuntimeFailure.Unavailable(
+                "node %s cannot store durable state, and nothing was changed: %s"
+                    .formatted(membership.now().self().id(), why),
+                Duration.ofSeconds(1)));
   }
 
   private PeerReplica replicaOf(PeerId peer) {

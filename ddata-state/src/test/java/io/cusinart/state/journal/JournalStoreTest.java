@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.cusinart.testkit.internal.LoopDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,8 @@ import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the journal as the store of Pekko's replicator, on a real disk. */
@@ -119,6 +122,26 @@ final class JournalStoreTest {
     ActorSystem system = start();
     assertThat(get(system, FLAG)).hasValueSatisfying(flag -> assertThat(flag.enabled()).isTrue());
     stop(system);
+  }
+
+  @Test
+  @Tag("long")
+  @EnabledOnOs(OS.LINUX)
+  void nodeStaysWhileItsFileSystemIsReadOnly(@TempDir Path room) throws Exception {
+    ActorSystem system;
+    try (var disk = LoopDisk.mount(room.resolve("image"), folder)) {
+      system = start();
+      assertThat(increment(system)).isInstanceOf(Replicator.UpdateSuccess.class);
+      disk.turnReadOnly();
+      for (int i = 0; i < 100; i++) {
+        assertThat(increment(system)).isInstanceOf(Replicator.StoreFailure.class);
+      }
+      assertThat(CoordinatedShutdown.get(system).getShutdownReason()).isEmpty();
+    }
+    // The mount point is writable again.
+    system.getWhenTerminated().toCompletableFuture().get(30, TimeUnit.SECONDS);
+    assertThat(CoordinatedShutdown.get(system).getShutdownReason())
+        .contains(JournalStore.DiskFailed.INSTANCE);
   }
 
   /** Turns red when a node continues although it cannot store its state. */
