@@ -22,6 +22,8 @@ final class ElectionTimer {
   private long started;
   private long timeout;
   private long shortUntil = Long.MIN_VALUE;
+  private long latestVote;
+  private long durableVote;
 
   ElectionTimer(RaftState state, RandomGenerator random) {
     this.state = state;
@@ -52,8 +54,28 @@ final class ElectionTimer {
     timeout = millis;
   }
 
+  /**
+   * Stops the timer while a vote of this member waits for its disk, and then allows the other disks
+   * as much time again. With disks that are slower than the timeout, no election would end
+   * otherwise.
+   *
+   * @param then runs when the vote is durable
+   */
+  void syncVote(Runnable then) {
+    long began = state.now;
+    long vote = ++latestVote;
+    state.host.sync(() -> {
+      durableVote = Math.max(durableVote, vote);
+      if (started <= began) {
+        long waited = state.now - began;
+        timeout += waited + Math.min(waited, electionMillis);
+      }
+      then.run();
+    });
+  }
+
   boolean isExpired() {
-    return state.now - started >= timeout;
+    return durableVote == latestVote && state.now - started >= timeout;
   }
 
   /** Returns whether less than the minimum election timeout has passed (thesis 4.2.3). */

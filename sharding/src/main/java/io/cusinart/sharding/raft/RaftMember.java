@@ -281,7 +281,7 @@ public final class RaftMember {
     if (preVote) {
       countVote(state.id);
     } else {
-      host.sync(() -> {
+      timer.syncVote(() -> {
         if (role == Role.CANDIDATE && state.currentTerm == term) {
           countVote(state.id);
         }
@@ -330,7 +330,7 @@ public final class RaftMember {
     }
     state.saveTerm(state.currentTerm, request.from());
     timer.waitForLeader();
-    host.sync(() -> {
+    timer.syncVote(() -> {
       if (state.currentTerm == request.term()) {
         host.send(request.from(), new VoteReply(request.term(), state.id, false, true));
       }

@@ -47,7 +47,7 @@ final class MutationTest {
         Arguments.of(
             "a vote is granted before it is durable",
             "RaftMember",
-            "    host.sync(() -> {\n      if (state.currentTerm == request.term()) {",
+            "    timer.syncVote(() -> {\n      if (state.currentTerm == request.term()) {",
             "    host.sync(() -> {});\n    Runnable now = (() -> {\n      if (true) {"),
         Arguments.of(
             "replies of earlier terms count",
