@@ -96,6 +96,43 @@ final class SimulatedDisksTest {
   }
 
   @Test
+  void followerWhoseDiskHangsQueuesNoFurtherEntriesAndCatchesUpLater() {
+    cluster.node(third).files().setSyncTime(Duration.ofSeconds(40), Duration.ofSeconds(40));
+    for (int i = 0; i < 5; i++) {
+      writeSnapshots();
+    }
+    var before = shards.list(third).getFirst().last();
+    for (int i = 0; i < 10; i++) {
+      writeSnapshots();
+    }
+    assertThat(shards.list(third).getFirst().last()).isEqualTo(before);
+
+    cluster.node(third).files().setSyncTime(Duration.ofMillis(1), Duration.ofMillis(1));
+    shards.advanceSeconds(90);
+    cluster.node(second).kill();
+    assertThat(shards.execute(third, "append a y")).isEqualTo("xy");
+  }
+
+  @Test
+  void slowDisksOnAllNodesFailNoCommand() {
+    cluster
+        .nodes()
+        .forEach(each -> each.files().setSyncTime(Duration.ofMillis(500), Duration.ofSeconds(2)));
+    writeSnapshots();
+    assertThat(shards.query(third, "b")).isEqualTo("59");
+  }
+
+  @Test
+  void electionEndsAlthoughEachVoteTakesLongerThanItsTimeout() {
+    cluster
+        .nodes()
+        .forEach(each -> each.files().setSyncTime(Duration.ofSeconds(3), Duration.ofSeconds(3)));
+    cluster.node(leader).kill();
+    shards.advanceSeconds(20);
+    assertThat(shards.query(second, "a")).isEqualTo("x");
+  }
+
+  @Test
   void logIsCutWhileAFollowerIsDead() {
     cluster.node(third).kill();
     for (int i = 0; i < 5; i++) {

@@ -8,6 +8,7 @@ import io.cusinart.sharding.internal.protocol.ShardReply;
 import io.cusinart.sharding.internal.protocol.SizeLimits;
 import io.cusinart.sharding.internal.storage.CommandBatch;
 import io.cusinart.sharding.internal.storage.CommandBatch.Command;
+import io.cusinart.sharding.internal.storage.ReplicaDisk;
 import io.cusinart.sharding.raft.RaftMember;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.function.Function;
 final class LeaderRequests {
 
   private static final int MAX_QUERIES = 50_000;
+  private static final long SLOW_COMMIT_MILLIS = 500;
 
   /** Intervals at which the time is logged without a command, if there are queries and if not. */
   private static final long QUERIED_TIME_MILLIS = 5_000;
@@ -32,6 +34,7 @@ final class LeaderRequests {
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record WaitingQuery(byte[] data, CompletableFuture<ShardReply> reply) {}
 
+  private final ReplicaDisk disk;
   private final RaftMember raft;
   private final SessionStateMachine machine;
   private final GroupClock clock;
@@ -47,11 +50,18 @@ final class LeaderRequests {
   private long loggedMillis;
   private long queriedMillis;
 
-  LeaderRequests(RaftMember raft, SessionStateMachine machine, GroupClock clock, boolean batching) {
+  /** The entry whose commit is being timed, and since when. */
+  private long awaitedIndex;
+
+  private long awaitedMillis;
+
+  LeaderRequests(
+      RaftMember raft, SessionStateMachine machine, GroupClock clock, ReplicaContext context) {
+    this.disk = context.disk();
     this.raft = raft;
     this.machine = machine;
     this.clock = clock;
-    this.proposals = new ProposalQueue(batching);
+    this.proposals = new ProposalQueue(context.settings().batching());
   }
 
   /** Returns true from the moment at which an entry of this leader's term is applied. */
@@ -62,6 +72,16 @@ final class LeaderRequests {
   /** Returns whether this leader has served a command or query recently. */
   boolean isInUse() {
     return leads && transfers.isInUse(clock.nowMillis());
+  }
+
+  /** Reports an entry of this leader that waits long for its commit. Called at each tick. */
+  void reportSlowCommit(long nowMillis) {
+    if (!raft.isLeader() || raft.commitIndex() >= awaitedIndex) {
+      awaitedIndex = raft.lastIndex();
+      awaitedMillis = nowMillis;
+    } else if (nowMillis - awaitedMillis >= SLOW_COMMIT_MILLIS) {
+      disk.onSlowCommit();
+    }
   }
 
   void onLeadershipGained() {
@@ -136,7 +156,10 @@ final class LeaderRequests {
    * @param urgent whether this node cannot go on leading
    */
   void transferTo(long member, boolean urgent) {
-    if (leads && transfers.tryStart(member, urgent, clock.nowMillis())) {
+    // If all disks are slow, the leadership would move back and forth, with an election each time.
+    if (leads
+        && !disk.isSlowLikeOthers()
+        && transfers.tryStart(member, urgent, clock.nowMillis())) {
       successor = member;
     }
   }

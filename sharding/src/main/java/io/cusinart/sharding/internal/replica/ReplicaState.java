@@ -132,9 +132,17 @@ final class ReplicaState {
   RaftMessage admit(RaftMessage message) {
     return message instanceof RaftMessage.AppendEntries append
             && !append.entries().isEmpty()
-            && files.isOverloaded()
+            && (files.isOverloaded() || canWaitForDisk(append))
         ? new RaftMessage.AppendEntries(append.term(), append.from(), 0, 0, 0, 0, List.of())
         : message;
+  }
+
+  /**
+   * Tests if the disk is stuck, and the group has committed these entries without it. They would
+   * pile up in memory, and finally block the thread that all replicas and their readers need.
+   */
+  private boolean canWaitForDisk(RaftMessage.AppendEntries append) {
+    return append.leaderCommit() > append.prevLogIndex() && context.disk().isSlow();
   }
 
   /** Returns false while commands must wait for a snapshot or for the files. */

@@ -109,7 +109,7 @@ public final class ShardReplica extends JournaledHost {
     this.raft =
         new RaftMember(
             member, initial, this, RaftSettings.DEFAULT, new Random(member + shard), nowMillis());
-    this.requests = new LeaderRequests(raft, state.machine(), clock, context.settings().batching());
+    this.requests = new LeaderRequests(raft, state.machine(), clock, context);
     this.watches = new ReplicaWatches(raft, state.machine(), state.isOnDisk());
     this.metrics = new ReplicaMetrics(context, shard, this::status);
     guard(() -> {
@@ -322,6 +322,7 @@ public final class ShardReplica extends JournaledHost {
     raft.tick(nowMillis());
     idle = false;
     requests.addDueCommand();
+    requests.reportSlowCommit(nowMillis());
     watches.tick(nowMillis());
     state.proposeSkipIfDue(raft);
     state.compact(raft, transfer);

@@ -3,6 +3,7 @@ package io.cusinart.sharding.internal.storage;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.datadir.DiskFailure;
 import io.cusinart.core.datadir.DiskSpace;
+import io.cusinart.core.internal.files.StallDetector;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.services.AppendLog;
 import io.cusinart.core.services.KernelServices;
@@ -29,6 +30,9 @@ public final class ReplicaDisk {
   private static final long SLOW_NANOS =
       TimeUnit.MILLISECONDS.toNanos(RaftSettings.DEFAULT.electionMillis());
 
+  /** Time for which a slow commit shows that the disks of the followers are slow. */
+  private static final long SLOW_COMMIT_MEMORY_NANOS = 2 * SLOW_NANOS;
+
   /** An empty log, through which all logs of its storage are synced. */
   private static final String BARRIER = "barrier";
 
@@ -48,6 +52,7 @@ public final class ReplicaDisk {
   private volatile boolean written;
   private volatile boolean probing;
   private volatile long probeNanos;
+  private volatile long slowCommitNanos;
 
   /** Opens the storages of a service, or keeps all in memory if the node has none. Blocks. */
   public ReplicaDisk(KernelServices node, String name) {
@@ -58,6 +63,7 @@ public final class ReplicaDisk {
     this.logsBarrier = logs.log(BARRIER);
     this.snapshotsBarrier = snapshots.log(BARRIER);
     this.scheduler = node.scheduler();
+    this.slowCommitNanos = scheduler.nanoTime() - SLOW_COMMIT_MEMORY_NANOS;
     String setting = "cusinart." + name + ".min-free-space";
     boolean configured = directoryOf(logs).isPresent() && node.config().hasPath(setting);
     this.minFreeBytes = configured ? node.config().getBytes(setting) : 0;
@@ -173,6 +179,19 @@ public final class ReplicaDisk {
   /** Returns whether the disk takes longer than an election. */
   public boolean isSlow() {
     return probing && scheduler.nanoTime() - probeNanos > SLOW_NANOS;
+  }
+
+  /** Notes that a leader on this node has waited long for a majority. */
+  public void onSlowCommit() {
+    slowCommitNanos = scheduler.nanoTime();
+  }
+
+  /** Tests if the disk is slow without hanging, and those of the followers are slow as well. */
+  public boolean isSlowLikeOthers() {
+    long now = scheduler.nanoTime();
+    return isSlow()
+        && now - probeNanos < StallDetector.LIMIT.toNanos()
+        && now - slowCommitNanos < SLOW_COMMIT_MEMORY_NANOS;
   }
 
   /**
