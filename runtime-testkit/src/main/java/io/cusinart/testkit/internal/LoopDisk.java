@@ -7,7 +7,6 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,16 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoopDisk implements AutoCloseable {
 
-  private static final int TIMEOUT_SECONDS = 120;
-
-  private final Path image;
+  private final DiskShell shell;
   private final Path folder;
 
   /** A shell that thaws the disk when its input ends, and thus also if this JVM is killed. */
   private @Nullable Process thawer;
 
   private LoopDisk(Path image, Path folder) {
-    this.image = image;
+    this.shell = new DiskShell(image, folder);
     this.folder = folder;
   }
 
@@ -44,7 +41,7 @@ public final class LoopDisk implements AutoCloseable {
   public static LoopDisk mount(Path image, Path folder, int mebibytes) {
     var disk = new LoopDisk(image, folder);
     assumeTrue(
-        succeeds(disk.start("command -v mkfs.ext4")),
+        DiskShell.succeeds(disk.shell.start("command -v mkfs.ext4")),
         "needs mkfs.ext4 of Debian's package e2fsprogs on the PATH");
     try (var file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength((long) mebibytes << 20);
@@ -52,11 +49,11 @@ public final class LoopDisk implements AutoCloseable {
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
-    disk.run("mkfs.ext4 -q -F -e remount-ro \"$image\"");
+    disk.shell.run("mkfs.ext4 -q -F -e remount-ro \"$image\"");
     assumeTrue(
-        succeeds(disk.start("mount -o loop \"$image\" \"$folder\"")),
+        DiskShell.succeeds(disk.shell.start("mount -o loop \"$image\" \"$folder\"")),
         "mounting needs root and a loop device");
-    disk.run("chmod 700 \"$folder\"");
+    disk.shell.run("chmod 700 \"$folder\"");
     return disk;
   }
 
@@ -67,8 +64,8 @@ public final class LoopDisk implements AutoCloseable {
   public void freeze() {
     requireMounted();
     if (thawer == null) {
-      thawer = start("trap '' HUP INT TERM; read -r line; fsfreeze --unfreeze \"$folder\"");
-      run("fsfreeze --freeze \"$folder\"");
+      thawer = shell.start("trap '' HUP INT TERM; read -r line; fsfreeze --unfreeze \"$folder\"");
+      shell.run("fsfreeze --freeze \"$folder\"");
     }
   }
 
@@ -76,7 +73,7 @@ public final class LoopDisk implements AutoCloseable {
   public void thaw() {
     Process waiting = thawer;
     thawer = null;
-    if (waiting != null && !succeeds(waiting)) {
+    if (waiting != null && !DiskShell.succeeds(waiting)) {
       throw new IllegalStateException("%s cannot be thawed".formatted(folder));
     }
   }
@@ -84,7 +81,7 @@ public final class LoopDisk implements AutoCloseable {
   /** Makes all writes fail until {@link #restorePower}, as ext4 does after an I/O error. */
   public void turnReadOnly() {
     requireMounted();
-    run("mount -o remount,abort \"$folder\"");
+    shell.run("mount -o remount,abort \"$folder\"");
   }
 
   /** Cuts the power: what was not forced to the disk is lost, and writes fail. */
@@ -94,7 +91,7 @@ public final class LoopDisk implements AutoCloseable {
 
   /** Mounts the file system again, which replays its journal. No file may be open. */
   public void restorePower() {
-    run("umount \"$folder\" && mount -o loop \"$image\" \"$folder\"");
+    shell.run("umount \"$folder\" && mount -o loop \"$image\" \"$folder\"");
   }
 
   /** Thaws, unmounts and deletes the file system. Processes that use it may be ended afterwards. */
@@ -103,42 +100,12 @@ public final class LoopDisk implements AutoCloseable {
     try {
       thaw();
     } finally {
-      run("umount --lazy \"$folder\" && rm \"$image\"");
+      shell.run("umount --lazy \"$folder\" && rm \"$image\"");
     }
   }
 
   /** Keeps a fault away from the file system that contains the mount point. */
   private void requireMounted() {
-    run("findmnt -no SOURCE --mountpoint \"$folder\" | grep -q ^/dev/loop");
-  }
-
-  private void run(String script) {
-    if (!succeeds(start(script))) {
-      throw new IllegalStateException("[%s] has failed for %s".formatted(script, folder));
-    }
-  }
-
-  private Process start(String script) {
-    var shell =
-        new ProcessBuilder("sh", "-c", script)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
-    shell.environment().put("image", image.toString());
-    shell.environment().put("folder", folder.toString());
-    try {
-      return shell.start();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-  }
-
-  /** Ends the input of a shell and waits for its exit, even if the test has been interrupted. */
-  private static boolean succeeds(Process shell) {
-    try {
-      shell.getOutputStream().close();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-    return shell.onExit().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join().exitValue() == 0;
+    shell.run("findmnt -no SOURCE --mountpoint \"$folder\" | grep -q ^/dev/loop");
   }
 }
