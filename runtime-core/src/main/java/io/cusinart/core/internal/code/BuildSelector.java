@@ -67,7 +67,7 @@ public final class BuildSelector {
     this.own =
         new LocalBuild(
             classPath, Math.max(parts.settings().maxBuildBytes(), MIN_OWN_FOLDER_LIMIT), false);
-    this.ownSource = SourceProgram.of(classPath.loader()).map(SourceProgram::stamp).orElse(0L);
+    this.ownSource = UnshippedClasses.stampOf(classPath.loader());
     this.relay = new BuildRelay(parts.loader());
     this.peers = parts.kernel().peers().register(CodeMessage.PROTOCOL, this::onRequest);
     parts.loader().onUnload(() -> choices.values().removeIf(BuildSelector::isRetired));

@@ -64,7 +64,7 @@ public final class BuildServer {
   /**
    * Completes with whether all workers have the stamp of this build, and so use the same files.
    *
-   * @param source the stamp of the {@link SourceProgram}, or 0
+   * @param source see {@link UnshippedClasses#stampOf}
    */
   CompletableFuture<Boolean> sharesFilesWithWorkers(long source) {
     var replies =

@@ -24,8 +24,8 @@ sealed interface CodeMessage {
    * digest of its own classes, or with {@link Done} if {@code build} is their stamp.
    *
    * @param samplesSuffice true if a client may reply with {@link Samples} instead
-   * @param source the stamp of the asking {@link SourceProgram}, or 0. A worker replies to it with
-   *     {@link Done} only if it was started from the same file, and sends no checksums
+   * @param source the {@link UnshippedClasses#stampOf} of a client, or 0. A worker replies to it
+   *     with {@link Done} only if it has the same one, and sends no checksums
    */
   record GetDigest(long build, boolean samplesSuffice, long source) implements CodeMessage {
 

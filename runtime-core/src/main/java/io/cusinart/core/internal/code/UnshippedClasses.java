@@ -44,13 +44,20 @@ public final class UnshippedClasses {
           server.extend(extended);
           onExtended.accept(extended.stamp());
         };
-    this.sourceStamp = program.map(SourceProgram::stamp).orElse(0L);
+    this.sourceStamp = stampOf(classPath.loader());
     this.sources = program.map(each -> new SourceBuild(each, classPath, serve, ended));
   }
 
   /** Tests if a program may have classes that its jars and folders lack. */
   public static boolean mayExistBeside(ClassPath classPath) {
     return !classPath.problem().isEmpty() || isJShell(classPath.loader());
+  }
+
+  /** Identifies the source file or the JShell session of a loader; 0 if it has neither. */
+  static long stampOf(ClassLoader loader) {
+    return isJShell(loader)
+        ? ProcessHandle.current().pid()
+        : SourceProgram.of(loader).map(SourceProgram::stamp).orElse(0L);
   }
 
   private static boolean isJShell(@Nullable ClassLoader loader) {
