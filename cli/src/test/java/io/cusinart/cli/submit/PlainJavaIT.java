@@ -129,7 +129,9 @@ final class PlainJavaIT {
         .contains("1 233 c.Plugin @c.Mark() word 0", "length 200000", "[Late[] 233")
         .doesNotContain("WARNING:");
     assertThat(Files.readAllLines(directory.resolve("classes.log")))
-        .noneMatch(line -> line.contains("databind.ObjectMapper "));
+        .filteredOn(line -> line.contains("databind.ObjectMapper "))
+        .as("the mapper delays each start; -XX:LogClassLoadingCauseFor shows who loads it")
+        .isEmpty();
   }
 
   @Test

@@ -13,8 +13,12 @@ import java.util.function.UnaryOperator;
 
 /** The parameters and replies of the commands for debugging, as JSON. */
 public final class CommandJson {
-  private static final ObjectMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+  /** Created on first use, because a client registers commands but rarely gets one. */
+  private static final class Mapper {
+    private static final ObjectMapper JSON =
+        JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+  }
 
   private CommandJson() {}
 
@@ -26,7 +30,7 @@ public final class CommandJson {
   /** Returns a record or a list of records as JSON. */
   public static String write(Object value) {
     try {
-      return JSON.writeValueAsString(value);
+      return Mapper.JSON.writeValueAsString(value);
     } catch (JsonProcessingException impossible) {
       throw new UncheckedIOException(impossible);
     }
@@ -39,7 +43,7 @@ public final class CommandJson {
    */
   public static <T> T read(String json, Class<T> type) {
     try {
-      return Optional.ofNullable(JSON.readValue(json, type))
+      return Optional.ofNullable(Mapper.JSON.readValue(json, type))
           .orElseThrow(() -> new RuntimeFailure.Invalid("the JSON must not be null"));
     } catch (JsonProcessingException invalid) {
       throw new RuntimeFailure.Invalid("the JSON is invalid: " + JsonTextCodec.explain(invalid));
