@@ -164,6 +164,7 @@ public final class LocalCluster implements AutoCloseable {
     if (nodes.size() > 1) {
       // Each node would wait a second for the replies of those that have closed before it.
       nodes.forEach(node -> node.running().skipLastReplies());
+      nodes.forEach(node -> node.running().services().onClusterClosing());
     }
     nodes.reversed().forEach(Cusinart::close);
   }

@@ -57,6 +57,11 @@ public interface ActorAccess {
     return () -> {};
   }
 
+  /** Tests if all nodes are being closed, so that none needs to take over this node's data. */
+  default boolean isClusterClosing() {
+    return false;
+  }
+
   /** Registers a listener for the start and end of incarnations, and so of actor systems. */
   Registration onIncarnation(IncarnationListener listener);
 

@@ -64,6 +64,7 @@ public final class NodeServices implements KernelServices, ActorAccess {
   private final PluginHost plugins;
   private final CompletionStage<Void> ended;
   private final Map<String, InetSocketAddress> addresses = new ConcurrentSkipListMap<>();
+  private volatile boolean clusterClosing;
 
   NodeServices(
       RejoinState rejoinState,
@@ -134,6 +135,16 @@ public final class NodeServices implements KernelServices, ActorAccess {
   @Override
   public Registration delayLeaving(BooleanSupplier needed) {
     return shutdown.delayLeaving(needed)::run;
+  }
+
+  /** Records that all nodes of the cluster are about to be closed. */
+  public void onClusterClosing() {
+    clusterClosing = true;
+  }
+
+  @Override
+  public boolean isClusterClosing() {
+    return clusterClosing;
   }
 
   /** Reloads the TLS certificate and key at intervals, if their files have changed. */

@@ -61,8 +61,18 @@ final class LocalCondition {
         memoryOf(disk.memory().report(), disk.service(), reserve));
   }
 
-  /** Returns whether the disk has reached or left its reserve since a condition was measured. */
-  static boolean hasCrossedReserve(ReplicaDisk disk, MemberCondition reported) {
+  /**
+   * Returns whether the disk has reached or left its reserve since this node's last report. Writers
+   * could use up the whole reserve before the next regular one.
+   */
+  static boolean hasCrossedReserve(ReplicaDisk disk, MemberDirectory directory) {
+    return directory
+        .conditionOf(directory.self())
+        .filter(reported -> hasCrossedReserve(disk, reported))
+        .isPresent();
+  }
+
+  private static boolean hasCrossedReserve(ReplicaDisk disk, MemberCondition reported) {
     DiskReserve now = disk.measureReserve();
     return (round(now.freeBytes()) < now.reservedBytes()) != reported.lacksDiskSpace();
   }

@@ -282,7 +282,10 @@ final class ShardNode {
       }
       clients.forEach(each -> each.tick(now));
       boolean regular = probeDiskIfDue(now);
-      if (regular || closing.get() || (quick && pacer.mayStep(now)) || hasCrossedReserve()) {
+      if (regular
+          || closing.get()
+          || (quick && pacer.mayStep(now))
+          || LocalCondition.hasCrossedReserve(context.disk(), directory)) {
         takeStep(now, regular);
         pacer.onStep(now, node.scheduler().nanoTime());
       }
@@ -295,14 +298,6 @@ final class ShardNode {
     } finally {
       var _ = node.scheduler().after(quick ? QUICK_TICK : TICK, this::tick);
     }
-  }
-
-  /** Writers could use up the whole reserve before the next regular step. */
-  private boolean hasCrossedReserve() {
-    return directory
-        .conditionOf(directory.self())
-        .filter(reported -> LocalCondition.hasCrossedReserve(context.disk(), reported))
-        .isPresent();
   }
 
   private boolean probeDiskIfDue(long now) {
@@ -404,11 +399,16 @@ final class ShardNode {
     return handover.isRemoving() || (context.disk().isVolatile() && (leaving || closing.get()));
   }
 
+  private boolean handsOverAll() {
+    return context.disk().isVolatile()
+        && !(node instanceof ActorAccess access && access.isClusterClosing());
+  }
+
   /** Starts the handover of a node without a disk, and returns true until it is complete. */
   private boolean continueLeaving() {
     leaving = true;
     onChange();
-    return handover.isPending(node.membership().now(), automatic.isPresent());
+    return handsOverAll() && handover.isPending(node.membership().now(), automatic.isPresent());
   }
 
   private Availability availability() {
@@ -442,7 +442,7 @@ final class ShardNode {
   }
 
   private boolean isHandedOver(HashSpace space) {
-    return context.disk().isVolatile() ? !continueLeaving() : keeper.isHandedOver(space);
+    return handsOverAll() ? !continueLeaving() : keeper.isHandedOver(space);
   }
 
   /** Hands over what others can take, and stops. Blocks. */
@@ -455,7 +455,7 @@ final class ShardNode {
         assignment.serving().stream()
             .flatMap(each -> Stream.ofNullable(directory.peerOf(each)))
             .findFirst();
-    if (other.isEmpty() && context.disk().isVolatile() && continueLeaving()) {
+    if (other.isEmpty() && handsOverAll() && continueLeaving()) {
       other = node.membership().now().others().stream().findFirst();
     }
     if (other.isPresent() && directory.isWorker() && node.membership().now().joined()) {

@@ -129,6 +129,29 @@ final class SimulatedDeploymentTest {
   }
 
   @Test
+  void restartsWithTheSameNamesNeedNoOtherEvidence() {
+    SimulatedDeployment app = start(3);
+    List<SimulatedNode> killed = app.oldest(2);
+    app.advanceSeconds(1);
+    app.kill(killed);
+    killed.forEach(SimulatedNode::start);
+    killed.forEach(app::open);
+    app.settle();
+
+    assertThat(app.write()).isEqualTo(SHARDS);
+  }
+
+  @Test
+  void replicasThatAllStopDoNotWaitForEachOther() {
+    SimulatedDeployment app = start(3);
+    Duration before = app.cluster.now();
+
+    app.terminate(app.oldest(3));
+
+    assertThat(app.cluster.now().minus(before)).isLessThan(Duration.ofSeconds(1));
+  }
+
+  @Test
   void replicaRecoversFromTheEndOfMembersThatItHasNeverMet() {
     SimulatedDeployment app = start(3);
     List<SimulatedNode> first = app.oldest(3);
