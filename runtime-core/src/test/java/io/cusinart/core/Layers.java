@@ -40,7 +40,8 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("settings", "internal.mailbox"),
           Set.of("services", "json", "internal.files", "internal.exit"),
           Set.of("records", "program", "internal.heap", "internal.schemas"),
-          Set.of("internal.records", "internal.retries"));
+          Set.of("internal.records", "internal.retries"),
+          Set.of("internal.libraries"));
 
   private final String root;
 
