@@ -21,8 +21,8 @@ public final class LibraryConflicts {
   /** A class that Kryo 5 has moved to another package. */
   private static final String OLD_KRYO = "com/esotericsoftware/kryo/io/UnsafeInput.class";
 
-  /** The class that corrupts frames with Netty 4.1.111 and later (grpc/grpc-java#11284). */
-  private static final String GRPC_CUMULATOR = "io/grpc/netty/NettyAdaptiveCumulator.class";
+  /** A class of the transport that shares our Netty; see grpc/grpc-java#11284. */
+  private static final String GRPC_NETTY = "io/grpc/netty/NettyChannelBuilder.class";
 
   private static final String GRPC_CONSTANTS = "io/grpc/internal/GrpcUtil.class";
   private static final String GRPC_FLOOR = "1.65.1";
@@ -61,7 +61,7 @@ public final class LibraryConflicts {
   }
 
   static Optional<String> ofGrpc(ClassLoader loader) {
-    if (loader.getResource(GRPC_CUMULATOR) == null) {
+    if (loader.getResource(GRPC_NETTY) == null) {
       return Optional.empty();
     }
     return grpcVersion(loader)

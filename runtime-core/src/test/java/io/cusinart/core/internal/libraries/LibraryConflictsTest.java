@@ -52,7 +52,7 @@ final class LibraryConflictsTest {
       writeClass(root, "io/grpc/internal/GrpcUtil", "1.62.2");
       assertThat(LibraryConflicts.ofGrpc(loader)).isEmpty();
 
-      writeClass(root, "io/grpc/netty/NettyAdaptiveCumulator", "");
+      writeClass(root, "io/grpc/netty/NettyChannelBuilder", "");
       assertThat(LibraryConflicts.ofGrpc(loader).orElseThrow())
           .contains("[1.62.2]", "grpc-netty-shaded");
 
