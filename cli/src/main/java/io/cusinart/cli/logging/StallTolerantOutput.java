@@ -41,6 +41,7 @@ public final class StallTolerantOutput extends OutputStream {
   private long progressNanos;
   private long second;
   private int writesInSecond;
+  private boolean stopped;
 
   private StallTolerantOutput(PrintStream target, Duration bufferAfter, Duration dropAfter) {
     this.target = target;
@@ -65,7 +66,7 @@ public final class StallTolerantOutput extends OutputStream {
     return new PrintStream(output, false, target.charset());
   }
 
-  /** Starts to copy to a target, until the thread is interrupted. */
+  /** Starts to copy to a target, until {@link #stop}. */
   static StallTolerantOutput start(
       PrintStream target, Duration bufferAfter, Duration dropAfter, Executor thread) {
     var output = new StallTolerantOutput(target, bufferAfter, dropAfter);
@@ -132,28 +133,47 @@ public final class StallTolerantOutput extends OutputStream {
     return written >= position;
   }
 
+  /** Ends the thread once the buffer is empty. An interrupt does not, since a task may send one. */
+  synchronized void stop() {
+    stopped = true;
+    notifyAll();
+  }
+
   private void copy() {
-    try {
-      for (int at = 0; ; ) {
-        int count = Math.min(awaitBytes(), Math.min(MAX_WRITE_BYTES, BUFFER_BYTES - at));
+    for (int at = 0, buffered; (buffered = awaitBytes()) > 0; ) {
+      int count = Math.min(buffered, Math.min(MAX_WRITE_BYTES, BUFFER_BYTES - at));
+      try {
         target.write(ring, at, count);
         target.flush();
-        at = (at + count) % BUFFER_BYTES;
-        long lost = markWritten(count);
-        if (lost > 0) {
-          target.printf(
-              "%n%s bytes of output were dropped, because its disk or its reader did not respond%n",
-              lost);
-        }
+      } catch (OutOfMemoryError _) {
+        // These bytes are lost, but later ones must still be written.
       }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+      at = (at + count) % BUFFER_BYTES;
+      long lost = markWritten(count);
+      if (lost > 0) {
+        reportDropped(lost);
+      }
     }
   }
 
-  private synchronized int awaitBytes() throws InterruptedException {
-    while (accepted == written) {
-      wait();
+  private void reportDropped(long bytes) {
+    try {
+      target.printf(
+          "%n%s bytes of output were dropped, because its disk or its reader did not respond%n",
+          bytes);
+    } catch (OutOfMemoryError _) {
+      // The output matters more than this note.
+    }
+  }
+
+  /** Returns the number of buffered bytes, which is 0 only after {@link #stop}. */
+  private synchronized int awaitBytes() {
+    while (accepted == written && !stopped) {
+      try {
+        wait();
+      } catch (InterruptedException | OutOfMemoryError _) {
+        // With a full heap, an interrupt arrives as an OutOfMemoryError.
+      }
     }
     return (int) (accepted - written);
   }

@@ -7,6 +7,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,6 +23,7 @@ final class StallTolerantOutputTest {
   private static final Duration NEVER = Duration.ofHours(1);
   private static final String TEXT = IntStream.range(0, 200_000).boxed().toList().toString();
 
+  private final List<StallTolerantOutput> outputs = new ArrayList<>();
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final CompletableFuture<Boolean> thawed = new CompletableFuture<>();
   private final ByteArrayOutputStream file =
@@ -35,20 +38,24 @@ final class StallTolerantOutputTest {
   @AfterEach
   void stop() {
     thawed.complete(true);
-    thread.shutdownNow();
+    outputs.forEach(StallTolerantOutput::stop);
+    thread.close();
   }
 
   private StallTolerantOutput start(Duration bufferAfter, Duration dropAfter) {
-    return StallTolerantOutput.start(
-        new PrintStream(file, false, UTF_8), bufferAfter, dropAfter, thread);
+    outputs.add(
+        StallTolerantOutput.start(
+            new PrintStream(file, false, UTF_8), bufferAfter, dropAfter, thread));
+    return outputs.getLast();
   }
 
   @Test
-  void writeReturnsWhenTheTargetHasItEvenIfTheThreadIsInterrupted() throws IOException {
+  void writeReturnsWhenTheTargetHasItEvenIfBothThreadsAreInterrupted() throws IOException {
     thawed.complete(true);
     StallTolerantOutput output = start(NEVER, NEVER);
     Thread.currentThread().interrupt();
     output.write('>');
+    thread.shutdownNow();
     output.write(TEXT.getBytes(UTF_8));
     assertThat(Thread.interrupted()).isTrue();
     assertThat(file.toString(UTF_8)).isEqualTo(">" + TEXT);
