@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.cusinart.core.internal.retries.Polling;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -30,6 +31,7 @@ final class Blocking extends ArchCondition<JavaClass> {
           Condition.class, Set.of("await", "awaitNanos", "awaitUntil"),
           Semaphore.class, Set.of("acquire"),
           BlockingQueue.class, Set.of("take", "put"),
+          Polling.class, Set.of("until"),
           LockSupport.class, Set.of("park", "parkNanos", "parkUntil"));
 
   private final Set<String> allowed;

@@ -61,6 +61,7 @@ final class HouseRulesTest {
           "ThinIncarnation.awaitListed",
           "RunningNode.await",
           "OwnAddress.find",
+          "Polling.until",
           "ProfileSeeds.findDirect",
           "ProfileSeeds.close",
           "SshTunnel.closeAndAwaitEnd",
