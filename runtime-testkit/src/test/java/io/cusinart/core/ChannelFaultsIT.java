@@ -166,6 +166,28 @@ final class ChannelFaultsIT {
   }
 
   @Test
+  void ordersOfAMemberThatAreLostWithAConnectionAreSentAgain() throws Exception {
+    var member = List.of("node.port=" + FreePorts.pick(1).getFirst());
+    var budget = new RetryBudget(System.nanoTime());
+    try (var scenario = new ChannelScenario(trace, cluster.workers(), member, budget, SHALLOW)) {
+      scenario.finish();
+      var once = new AtMostOnceLoad(scenario.engine());
+      cluster.relay().freeze();
+      var jobs = once.submitAnywhere(30);
+      scenario.await(
+          "a job has ended elsewhere",
+          () -> jobs.stream().anyMatch(job -> once.ended(List.of(job))));
+
+      cluster.relay().cut();
+      cluster.relay().thaw();
+
+      scenario.await("all jobs have ended", () -> once.ended(jobs));
+      assertThat(jobs).map(once::outcome).hasOnlyElementsOfType(Outcome.Completed.class);
+      assertThat(jobs).noneMatch(job -> cluster.workers().printed(job.startedLine()) > 1);
+    }
+  }
+
+  @Test
   void frozenChannelOfAThinClientIsClosedAndItsTasksCompleteElsewhere() throws Exception {
     try (ChannelScenario scenario = scenario()) {
       long relayed = scenario.incarnation(RELAYED);
