@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Records that the disk of the journal hangs or has failed. Thread-safe; never blocks. */
-public final class JournalHealth {
+final class JournalHealth {
 
   private final StallDetector stalls;
   private volatile Optional<String> failure = Optional.empty();
@@ -29,7 +29,7 @@ public final class JournalHealth {
    * @param hasAlternative tests if another worker could take the write; otherwise it waits for a
    *     disk that hangs
    */
-  public Optional<String> findRefusal(BooleanSupplier hasAlternative) {
+  Optional<String> findRefusal(BooleanSupplier hasAlternative) {
     return failure.or(() -> stalls.findStall().filter(_ -> hasAlternative.getAsBoolean()));
   }
 }

@@ -1,6 +1,8 @@
 package io.cusinart.state.journal;
 
 import io.cusinart.core.services.Metrics;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -47,8 +49,16 @@ public final class JournalMetrics implements Extension {
             "cusinart_state_journal_bytes", "Size of the journal of durable state", () -> bytes);
   }
 
-  /** Returns the health of the journal's disk. */
-  public JournalHealth health() {
+  /**
+   * Returns the reason to refuse a durable write, if the disk hangs or has failed.
+   *
+   * @param hasAlternative tests if another worker could take the write
+   */
+  public Optional<String> findRefusal(BooleanSupplier hasAlternative) {
+    return health.findRefusal(hasAlternative);
+  }
+
+  JournalHealth health() {
     return health;
   }
 

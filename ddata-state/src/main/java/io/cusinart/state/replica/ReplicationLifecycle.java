@@ -18,7 +18,6 @@ import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
 import io.cusinart.state.internal.UpgradeGate;
-import io.cusinart.state.journal.JournalHealth;
 import io.cusinart.state.journal.JournalMetrics;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,7 +145,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   private void startReplication() {
     JournalMetrics journal = JournalMetrics.of(node.actors());
     journal.reportTo(metrics);
-    replica.setDiskRejection(() -> findDiskRejection(journal.health()));
+    replica.setDiskRejection(() -> findDiskRejection(journal));
     Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
     ActorRef<StateSynchronizer.Command> actor =
         node.actors()
@@ -182,7 +181,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   }
 
   /** Clients and tasks turn to another worker after this failure. */
-  private Optional<RuntimeException> findDiskRejection(JournalHealth journal) {
+  private Optional<RuntimeException> findDiskRejection(JournalMetrics journal) {
     return journal
         .findRefusal(() -> !membership.now().trustedOthers().isEmpty())
         .map(why ->
