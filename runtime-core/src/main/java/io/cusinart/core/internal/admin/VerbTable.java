@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -18,7 +19,7 @@ public final class VerbTable implements Admin.Handler {
   /** The table to which a service adds its verbs. */
   public static final VerbTable EMPTY = new VerbTable(Map.of());
 
-  private record Verb(boolean changes, UnaryOperator<String> function) {}
+  private record Verb(boolean changes, Function<String, CompletionStage<String>> function) {}
 
   private final Map<String, Verb> verbs;
 
@@ -28,11 +29,11 @@ public final class VerbTable implements Admin.Handler {
 
   /** Returns this table with a verb that needs the role {@code observe}. */
   public VerbTable withQuery(String name, UnaryOperator<String> function) {
-    return with(name, new Verb(false, function));
+    return with(name, new Verb(false, function.andThen(CompletableFuture::completedStage)));
   }
 
-  /** Returns this table with a verb that needs the role {@code operate}. */
-  public VerbTable withChange(String name, UnaryOperator<String> function) {
+  /** Returns this table with a verb that needs the role {@code operate}, and may reply later. */
+  public VerbTable withChange(String name, Function<String, CompletionStage<String>> function) {
     return with(name, new Verb(true, function));
   }
 
@@ -56,7 +57,7 @@ public final class VerbTable implements Admin.Handler {
       throw new RuntimeFailure.Invalid(
           "the verb must be %s but is [%s]".formatted(listNames(), command.verb()));
     }
-    return CompletableFuture.completedStage(verb.function().apply(command.json()));
+    return verb.function().apply(command.json());
   }
 
   private String listNames() {

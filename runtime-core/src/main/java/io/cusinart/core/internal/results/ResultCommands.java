@@ -3,7 +3,6 @@ package io.cusinart.core.internal.results;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.cusinart.api.ResultStore;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.Stages;
 import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.json.JsonTextCodec;
 import io.cusinart.core.services.KernelServices;
@@ -53,12 +52,12 @@ public final class ResultCommands {
                     .withChange(DELETE, json -> commands.delete(prefixOf(json))));
   }
 
-  private String create() {
-    return Stages.join(awaitReply(node.service(ResultStore.class), CREATE_LOOKUPS));
+  private CompletionStage<String> create() {
+    return awaitReply(node.service(ResultStore.class), CREATE_LOOKUPS);
   }
 
-  private String delete(String prefix) {
-    return Stages.join(node.service(ResultStore.class).deleteByPrefix(prefix)).toString();
+  private CompletionStage<String> delete(String prefix) {
+    return node.service(ResultStore.class).deleteByPrefix(prefix).thenApply(String::valueOf);
   }
 
   /** The first use has begun to create the store, and a reply for any key shows that it exists. */

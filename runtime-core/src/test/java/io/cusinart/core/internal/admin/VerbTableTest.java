@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.services.Admin.Command;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class VerbTableTest {
   private final VerbTable one = VerbTable.EMPTY.withQuery("list", _ -> "[]");
   private final VerbTable three =
-      one.withQuery("echo", json -> json).withChange("delete", _ -> "1");
+      one.withQuery("echo", json -> json)
+          .withChange("delete", _ -> CompletableFuture.completedStage("1"));
 
   @Test
   void eachVerbHasItsFunctionAndItsRole() {
