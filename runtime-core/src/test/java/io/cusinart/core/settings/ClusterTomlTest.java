@@ -35,7 +35,7 @@ final class ClusterTomlTest {
     return OtherValues.keys().stream()
         .filter(key ->
             !key.matches(
-                "node\\.(services|wait-for-cluster)|serialization\\.exceptions|(client|code|shared)\\..*"))
+                "node\\.(services|wait-for-cluster)|serialization\\.(exceptions|application-classes)|(client|code|shared)\\..*"))
         .toList();
   }
 
@@ -63,6 +63,15 @@ final class ClusterTomlTest {
     assertThat(file.values().getBoolean("cusinart.client.join")).isTrue();
     assertThat(file.values().getBoolean("cusinart.node.wait-for-cluster")).isFalse();
     assertThat(file.of(ListedExceptions::from)).containsExactly("shop.*");
+  }
+
+  @Test
+  void applicationClassesCanBeSetInAClusterToml() {
+    var file =
+        ClusterToml.parse("cluster.toml", "serialization.application-classes = [\"shop.*\"]\n");
+
+    assertThat(file.values().getStringList("cusinart.serialization.application-classes"))
+        .containsExactly("shop.*");
   }
 
   @Test

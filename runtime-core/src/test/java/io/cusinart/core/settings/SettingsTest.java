@@ -104,7 +104,7 @@ final class SettingsTest {
     return keys()
         .filter(key ->
             !key.matches(
-                "cusinart\\.(node\\.(services|wait-for-cluster)|serialization\\.exceptions|(client|code|shared)\\..*)"));
+                "cusinart\\.(node\\.(services|wait-for-cluster)|serialization\\.(exceptions|application-classes)|(client|code|shared)\\..*)"));
   }
 
   static Stream<String> keysOfSharedResults() {
