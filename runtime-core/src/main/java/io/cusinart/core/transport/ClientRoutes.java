@@ -98,7 +98,7 @@ final class ClientRoutes {
     CompletableFuture<RawSocket> socket =
         parts.reverse().reaches(node.incarnation())
             ? requestReverse(node).thenApply(ClientRoutes::acceptDirect)
-            : dial(node, advertised, !pool.hasOverdueAttempt());
+            : dial(node, advertised);
     var connected = new CompletableFuture<Connection>();
     var _ =
         socket
@@ -123,8 +123,8 @@ final class ClientRoutes {
   }
 
   /** Returns a socket whose other end is this node, with TLS from end to end. */
-  private CompletableFuture<RawSocket> dial(PeerId node, HostPort advertised, boolean patient) {
-    return search(node, advertised, patient)
+  private CompletableFuture<RawSocket> dial(PeerId node, HostPort advertised) {
+    return search(node, advertised)
         .thenCompose(found -> secureIf(found.relayed(), found.socket(), false));
   }
 
@@ -136,11 +136,10 @@ final class ClientRoutes {
     return parts.pipelines().secure(socket, server);
   }
 
-  private CompletableFuture<RouteSearch.Found> search(
-      PeerId node, HostPort advertised, boolean patient) {
+  private CompletableFuture<RouteSearch.Found> search(PeerId node, HostPort advertised) {
     Choice last = choices.get(node.incarnation());
     var destination =
-        new RouteSearch.Destination(node, advertised, last != null && last.isAdvertised(), patient);
+        new RouteSearch.Destination(node, advertised, last != null && last.isAdvertised());
     return new RouteSearch(
             parts,
             destination,
@@ -201,7 +200,7 @@ final class ClientRoutes {
   CompletableFuture<StreamManager.Reachability> probe(PeerId node, HostPort advertised) {
     // The search's own timeout does not fire if the event loops end in the meantime.
     long lastResort = 2 * parts.pipelines().times().negotiateTimeout().toMillis();
-    return search(node, advertised, true)
+    return search(node, advertised)
         .handle((found, failed) -> {
           if (failed != null) {
             return Connector.isRefusal(failed)
@@ -217,7 +216,7 @@ final class ClientRoutes {
   /** Opens the connection that a worker has asked for, and accepts its streams on it. */
   void openReverse(PeerId worker, HostPort advertised, long token) {
     var _ =
-        dial(worker, advertised, true)
+        dial(worker, advertised)
             .thenCompose(socket -> presentToken(socket, token))
             .whenComplete((_, failed) -> {
               if (failed != null) {

@@ -47,14 +47,7 @@ final class ConnectionPool {
   private final Deque<Connection> idle = new ArrayDeque<>();
   private final Set<Connection> open = new HashSet<>();
   private final Queue<CompletableFuture<Connection>> waiting = new ArrayDeque<>();
-
-  /** The numbers of the attempts to connect that requests rely on, oldest first. */
-  private final Deque<Long> awaited = new ArrayDeque<>();
-
-  /** The number of running attempts, including the overdue ones. */
   private int connecting;
-
-  private long attempts;
   private boolean closed;
 
   /** Creates an empty pool. */
@@ -126,81 +119,56 @@ final class ConnectionPool {
     }
   }
 
-  /**
-   * Called when a request has timed out without a connection. The oldest attempt continues, since
-   * the peer may be overloaded, but later requests do not rely on it, since it may never be
-   * answered.
-   */
-  synchronized void markOverdue() {
-    awaited.poll();
-  }
-
-  /**
-   * Tests if an attempt has outlasted its request. Further attempts must then be brief, so that
-   * they do not pile up at an overloaded peer.
-   */
-  synchronized boolean hasOverdueAttempt() {
-    return connecting > awaited.size();
-  }
-
   private void connectIfNeeded() {
-    long attempt;
     synchronized (this) {
       waiting.removeIf(CompletableFuture::isDone);
       if (closed
-          || waiting.size() <= awaited.size()
+          || waiting.size() <= connecting
           || open.size() + connecting >= limit.connections()) {
         return;
       }
       connecting++;
-      attempt = ++attempts;
-      awaited.add(attempt);
     }
     var _ =
         connector
             .connect(this)
             .whenComplete((connection, failed) -> {
               if (failed == null) {
-                connected(attempt, connection);
+                connected(connection);
               } else {
-                failed(attempt, failed);
+                failed(failed);
               }
             });
   }
 
-  private void connected(long attempt, Connection connection) {
+  private void connected(Connection connection) {
     boolean late;
     boolean taken;
     synchronized (this) {
       late = closed;
       // The connection may already be closed, in which case `closed` was called before this method.
       taken = !late && !connection.isClosed() && open.add(connection);
-      if (late || taken) {
-        connecting--;
-        awaited.remove(attempt);
-      }
+      connecting -= late || taken ? 1 : 0;
     }
     if (taken) {
       idle(connection);
     } else if (late) {
       connection.goodbye("no longer needed");
     } else {
-      failed(
-          attempt, failure(NegotiationFailure.Kind.UNREACHABLE, "it closes connections at once"));
+      failed(failure(NegotiationFailure.Kind.UNREACHABLE, "it closes connections at once"));
     }
   }
 
   /**
    * Fails the first waiting request, or all of them if no connection is open, because the peer is
-   * then unreachable. The request of an overdue attempt has already failed.
+   * then unreachable.
    */
-  private void failed(long attempt, Throwable why) {
+  private void failed(Throwable why) {
     List<CompletableFuture<Connection>> failing = new ArrayList<>();
     synchronized (this) {
       connecting--;
       waiting.removeIf(CompletableFuture::isDone);
-      int affected = open.isEmpty() ? waiting.size() : 1;
-      int count = awaited.remove(attempt) ? affected : 0;
+      int count = open.isEmpty() ? waiting.size() : 1;
       for (CompletableFuture<Connection> next;
           failing.size() < count && (next = waiting.poll()) != null; ) {
         failing.add(next);

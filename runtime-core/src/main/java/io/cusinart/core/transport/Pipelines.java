@@ -39,9 +39,9 @@ final class Pipelines {
   /** Initializes a new socket, as an inbound connection if {@code pool} is null. */
   void initialize(Channel channel, @Nullable ConnectionPool pool) {
     // Thin clients may arrive in bursts. A member's pool must soon try a restarted peer again.
-    boolean patient = pool != null && !longestPause.isZero() && !pool.hasOverdueAttempt();
+    boolean thin = pool != null && !longestPause.isZero();
     Duration timeout = times().negotiateTimeout();
-    bootstraps.addTls(channel, pool == null, patient ? Handshakes.patient(timeout) : timeout);
+    bootstraps.addTls(channel, pool == null, thin ? Handshakes.patient(timeout) : timeout);
     var _ = addConnection(channel, pool);
   }
 

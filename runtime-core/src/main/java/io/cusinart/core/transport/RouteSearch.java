@@ -39,9 +39,8 @@ final class RouteSearch {
    * The wanted node.
    *
    * @param wasDirect whether it was last reached at its advertised address
-   * @param patient whether that address gets the time that an overloaded node needs
    */
-  record Destination(PeerId node, HostPort advertised, boolean wasDirect, boolean patient) {}
+  record Destination(PeerId node, HostPort advertised, boolean wasDirect) {}
 
   private final ClientRoutes.Parts parts;
   private final Destination destination;
@@ -77,7 +76,7 @@ final class RouteSearch {
    * this node connects to may be a forwarded port, whose refusal says nothing about the node.
    */
   CompletableFuture<Found> start() {
-    Duration timeout = timeoutAt(destination.advertised());
+    Duration timeout = Handshakes.patient(parts.pipelines().times().negotiateTimeout());
     after(timeout, result, () -> giveUp("no answer within " + timeout.toMillis() + " ms"));
     tryNext();
     return result;
@@ -129,9 +128,7 @@ final class RouteSearch {
   /** Any other address may be that of a load balancer, where a new attempt reaches another node. */
   private Duration timeoutAt(HostPort entry) {
     Duration timeout = parts.pipelines().times().negotiateTimeout();
-    return destination.patient() && entry.equals(destination.advertised())
-        ? Handshakes.patient(timeout)
-        : timeout;
+    return entry.equals(destination.advertised()) ? Handshakes.patient(timeout) : timeout;
   }
 
   private CompletableFuture<Void> ask(HostPort entry, RawSocket plain) {

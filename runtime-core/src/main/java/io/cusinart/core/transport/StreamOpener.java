@@ -117,9 +117,6 @@ final class StreamOpener<L extends StreamListener> {
     var failure =
         new NegotiationFailure(
             kind, "no stream to %s within %d ms: %s".formatted(pool.peer(), millis, why));
-    if (silent == null && !outcome.isDone()) {
-      pool.markOverdue();
-    }
     if (outcome.completeExceptionally(failure)) {
       // This flag is set before the two fields are read. A thread that sets one of the fields later
       // sees the flag and cleans up itself.

@@ -50,21 +50,6 @@ final class ConnectionPoolTest {
   }
 
   @Test
-  void requestDoesNotRelyOnAnAttemptThatHasOutlastedAnEarlierOne() {
-    new StreamOpener<>(pool, _ -> new CompletableFuture<>()).start().timeOut(5_000);
-
-    var next = pool.acquire();
-    assertThat(connecting).hasSize(2);
-    assertThat(pool.hasOverdueAttempt()).isTrue();
-    connecting.remove().completeExceptionally(new IllegalStateException("never answered"));
-    var connection = connection();
-    connecting.remove().complete(connection);
-
-    assertThat(next).isCompletedWithValue(connection);
-    assertThat(pool.hasOverdueAttempt()).isFalse();
-  }
-
-  @Test
   void connectionForACancelledRequestGoesToTheNext() {
     var late = pool.acquire();
     late.cancel(false);
