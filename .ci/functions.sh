@@ -70,6 +70,33 @@ step() {
   printf '\n== %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
 }
 
+# Runs a command. If it fails, records it in the file $failures and continues.
+check() { # COMMAND...
+  "$@" || echo "$*" >>"${failures:?}"
+}
+
+# Prints the result of all checks, and fails if one has failed. Repeats the failed and skipped tests
+# of these copies of the project, so that the end of a log explains it.
+conclude() { # PROJECT...
+  [[ -s ${failures:?} ]] || {
+    step "passed"
+    return
+  }
+  step "failed"
+  local project
+  for project in "$@"; do
+    (
+      cd "$project"
+      list_skipped_tests '*'
+      find . \( -path '*/target/*-reports/*.txt' -o -path '*/target/long-tests/*.txt' \) \
+        -not -name '*-output.txt' -exec grep -hvE '^\s+at (java|jdk|org|scala)\.' {} + |
+        grep -E -A12 '<<< (FAILURE|ERROR)!$' | cut -c1-300
+    ) || true
+  done
+  sed 's/^/failed: /' "$failures"
+  return 1
+}
+
 # Runs Maven without the optimizing JIT compiler, whose work would compete with the tests.
 # The long tests use the fixed seed too, unless TEST_SEED is set.
 maven() { # ARGUMENT...
