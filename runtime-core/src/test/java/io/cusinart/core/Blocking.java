@@ -31,7 +31,7 @@ final class Blocking extends ArchCondition<JavaClass> {
           Condition.class, Set.of("await", "awaitNanos", "awaitUntil"),
           Semaphore.class, Set.of("acquire"),
           BlockingQueue.class, Set.of("take", "put"),
-          Polling.class, Set.of("until"),
+          Polling.class, Set.of("until", "await"),
           LockSupport.class, Set.of("park", "parkNanos", "parkUntil"));
 
   private final Set<String> allowed;

@@ -61,6 +61,7 @@ final class HouseRulesTest {
           "ThinIncarnation.awaitListed",
           "RunningNode.await",
           "OwnAddress.find",
+          "Polling.await",
           "Polling.until",
           "ProfileSeeds.findDirect",
           "ProfileSeeds.close",

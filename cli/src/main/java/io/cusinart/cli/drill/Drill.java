@@ -7,6 +7,7 @@ import io.cusinart.cli.up.ClusterFile;
 import io.cusinart.cli.up.NodeStatus;
 import io.cusinart.cli.up.SupervisorClient;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -198,10 +198,6 @@ public final class Drill {
   }
 
   private static boolean await(BooleanSupplier condition, Duration limit) {
-    long startNanos = System.nanoTime();
-    while (!condition.getAsBoolean() && System.nanoTime() - startNanos < limit.toNanos()) {
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-    return condition.getAsBoolean();
+    return Polling.await(limit, POLL_INTERVAL, condition);
   }
 }

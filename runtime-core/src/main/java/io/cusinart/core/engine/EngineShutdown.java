@@ -2,11 +2,11 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.Outcome;
 import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.submission.PendingTasks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 
 /** Closes an engine: waits for its tasks, and cancels those that remain. Thread-safe. */
 final class EngineShutdown {
@@ -90,14 +90,7 @@ final class EngineShutdown {
   }
 
   private boolean awaitEmpty(Duration timeout) {
-    long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    while (pendingTasks.tasksOut() > 0 && System.nanoTime() - deadlineNanos < 0 && !isAbortOver()) {
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-      if (Thread.interrupted()) {
-        Thread.currentThread().interrupt();
-        return false;
-      }
-    }
+    Polling.await(timeout, POLL_INTERVAL, () -> pendingTasks.tasksOut() == 0 || isAbortOver());
     return pendingTasks.tasksOut() == 0;
   }
 

@@ -6,6 +6,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.core.health.HealthRules.Utilization;
 import io.cusinart.core.health.MetricsCollector;
 import io.cusinart.core.health.WorkerPoolLoad;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.ReplySender;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -441,12 +441,8 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     draining = true;
     returnUnstarted(cpu.drain());
     returnUnstarted(blocking.drain());
-    long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    while (!(attempts.isEmpty() && repliesDelivered.getAsBoolean())
-        && System.nanoTime() - deadlineNanos < 0
-        && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
+    Polling.await(
+        timeout, POLL_INTERVAL, () -> attempts.isEmpty() && repliesDelivered.getAsBoolean());
   }
 
   private void returnUnstarted(List<TaskAttempt> waiting) {

@@ -15,6 +15,7 @@ import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -33,7 +34,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -385,14 +385,7 @@ public final class RunningNode implements AutoCloseable {
 
   /** Polls the condition, because the view of placement follows the registry with a short delay. */
   private static boolean await(BooleanSupplier condition, Duration timeout) {
-    long deadlineNanos = System.nanoTime() + timeout.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadlineNanos >= 0 || Thread.currentThread().isInterrupted()) {
-        return false;
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-    }
-    return true;
+    return Polling.await(timeout, POLL_INTERVAL, condition);
   }
 
   /** Returns the node's engine, which lasts through all incarnations. */

@@ -3,6 +3,7 @@ package io.cusinart.testkit.junit;
 import io.cusinart.api.ExecutionEngine;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -183,14 +183,10 @@ public abstract sealed class ClusterExtension
    * @throws AssertionError after {@link #PATIENCE}, or if the thread is interrupted
    */
   public final void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
-        throw new AssertionError(
-            "not fulfilled within %d s: %s; the nodes seen are %s"
-                .formatted(PATIENCE.toSeconds(), what, describeViews()));
-      }
-      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+    if (!Polling.await(PATIENCE, POLL_INTERVAL, condition)) {
+      throw new AssertionError(
+          "not fulfilled within %d s: %s; the nodes seen are %s"
+              .formatted(PATIENCE.toSeconds(), what, describeViews()));
     }
     trace.event(what);
   }

@@ -3,6 +3,7 @@ package io.cusinart.core.internal.retries;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** The wait for something that sends no notification. */
 public final class Polling {
@@ -13,6 +14,12 @@ public final class Polling {
   }
 
   private Polling() {}
+
+  /** Waits as {@link #until} does, and returns whether the condition has become true. */
+  public static boolean await(Duration timeout, Duration interval, BooleanSupplier condition) {
+    return until(timeout, interval, () -> Optional.of(condition.getAsBoolean()).filter(met -> met))
+        .isPresent();
+  }
 
   /**
    * Repeats an attempt until it has a result, and makes at least one. Blocks.
