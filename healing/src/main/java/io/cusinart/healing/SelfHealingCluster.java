@@ -1,11 +1,11 @@
 package io.cusinart.healing;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.console.AtomicSettings;
 import io.cusinart.core.console.LiveSetting;
 import io.cusinart.core.console.RecordConfigurator;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.node.NodeControl;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
@@ -147,7 +147,7 @@ public final class SelfHealingCluster implements AutoCloseable {
         throw new RuntimeFailure.Invalid(
             "healing has no command [%s]; it has status".formatted(command.verb()));
       }
-      return CompletableFuture.completedStage(new ObjectMapper().valueToTree(status()).toString());
+      return CompletableFuture.completedStage(CommandJson.write(status()));
     }
   }
 }

@@ -1,12 +1,10 @@
 package io.cusinart.cli.admin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.options.ServiceDirectory;
 import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.healing.HealingStatus;
 import io.cusinart.healing.SelfHealingCluster;
@@ -36,15 +34,13 @@ public final class HealCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws JsonProcessingException {
+  public Integer call() {
     String reply = endpoint.ask(HealCommand::askStatus);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       out.println(reply);
     } else {
-      var mapper =
-          JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
-      print(mapper.readValue(reply, HealingStatus.class), out);
+      print(CommandJson.read(reply, HealingStatus.class), out);
     }
     return ExitStatus.DONE;
   }

@@ -7,6 +7,7 @@ import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.core.operator.OperatorReply.NodeLine;
 import io.cusinart.core.operator.OperatorReply.Status;
@@ -251,6 +252,6 @@ public final class ShardList {
 
   /** Returns the shards as a JSON array. */
   String toJson() {
-    return JsonMapper.builder().build().valueToTree(all()).toString();
+    return CommandJson.write(all());
   }
 }

@@ -1,8 +1,7 @@
 package io.cusinart.cli.ca;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.security.TlsIdentity;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -41,14 +40,11 @@ final class ShowCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws JsonProcessingException {
+  public Integer call() {
     List<CertificateSummary> found = files().stream().map(CertificateSummary::of).toList();
     var out = spec.commandLine().getOut();
     if (json) {
-      out.println(
-          JsonMapper.builder()
-              .build()
-              .writeValueAsString(found.stream().map(ShowCommand::toJson).toList()));
+      out.println(CommandJson.write(found.stream().map(ShowCommand::toJson).toList()));
     } else {
       Instant now = Instant.now();
       found.forEach(each -> each.lines(now).forEach(out::println));

@@ -1,7 +1,6 @@
 package io.cusinart.cli.demo;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.cusinart.core.internal.debug.CommandJson;
 import java.io.Console;
 import java.util.Locale;
 import java.util.Optional;
@@ -45,7 +44,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws InterruptedException, JsonProcessingException {
+  public Integer call() throws InterruptedException {
     DemoPlan plan = DemoPlan.of(nodes, below, !noKill);
     var out = spec.commandLine().getOut();
     DemoReport report;
@@ -53,7 +52,7 @@ public final class DemoCommand implements Callable<Integer> {
       report = new DemoRun(plan, view, tls).run();
     }
     if (json) {
-      out.println(JsonMapper.builder().build().writeValueAsString(report));
+      out.println(CommandJson.write(report));
     } else {
       report.lines().forEach(out::println);
     }

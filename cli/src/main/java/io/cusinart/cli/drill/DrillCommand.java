@@ -1,10 +1,10 @@
 package io.cusinart.cli.drill;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.cli.options.TlsOption;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.internal.client.ClusterFinder;
 import io.cusinart.core.internal.client.UpClusters;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.settings.NodeSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ public final class DrillCommand implements Callable<Integer> {
     DrillReport report = drill.run(tls.applyTo(NodeSettings.defaults()));
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(new ObjectMapper().valueToTree(report).toString());
+      out.println(CommandJson.write(report));
     } else {
       report.lines().forEach(out::println);
     }

@@ -1,6 +1,6 @@
 package io.cusinart.cli.kvs;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.kvs.KvsStore.CompareAndSetResult;
@@ -10,6 +10,7 @@ import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.cli.terminal.Terminals;
 import io.cusinart.cli.terminal.TextInput;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.sharding.BackupFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -260,11 +261,11 @@ public final class KvsCommand implements Callable<Integer> {
   }
 
   private static ObjectNode object(String key) {
-    return JsonMapper.builder().build().createObjectNode().put("key", key);
+    return JsonNodeFactory.instance.objectNode().put("key", key);
   }
 
   private static String text(String key) {
-    return JsonMapper.builder().build().getNodeFactory().textNode(key).toString();
+    return CommandJson.write(key);
   }
 
   private static String printable(String key) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.internal.replica.CommandId;
@@ -48,15 +49,16 @@ final class ShardCommands implements Admin.Handler {
     return switch (command.verb()) {
       case "list" ->
           CompletableFuture.completedStage(
-              toJson(new ShardStatus.Listing(inspector.describeAll(), inspector.storeName())));
-      case "recover" -> recovery.recover(shardOf(command.json())).thenApply(ShardCommands::toJson);
+              CommandJson.write(
+                  new ShardStatus.Listing(inspector.describeAll(), inspector.storeName())));
+      case "recover" -> recovery.recover(shardOf(command.json())).thenApply(CommandJson::write);
       case "faults" ->
-          CompletableFuture.completedStage(toJson(Map.of("faults", recovery.faults())));
+          CompletableFuture.completedStage(CommandJson.write(Map.of("faults", recovery.faults())));
       case "skip" ->
           recovery
               .skip(shardOf(command.json()), commandOf(command.json()))
-              .thenApply(ShardCommands::toJson);
-      case "discard" -> recovery.discard(shardOf(command.json())).thenApply(ShardCommands::toJson);
+              .thenApply(CommandJson::write);
+      case "discard" -> recovery.discard(shardOf(command.json())).thenApply(CommandJson::write);
       default ->
           throw new RuntimeFailure.Invalid(
               "shards have no command [%s], only list, recover, faults, skip and discard"
@@ -89,9 +91,5 @@ final class ShardCommands implements Admin.Handler {
     }
     throw new RuntimeFailure.Invalid(
         "skip needs a command from faults, such as {\"shard\":3,\"command\":{\"entry\":41,\"position\":0}}");
-  }
-
-  private static String toJson(Object value) {
-    return JSON.valueToTree(value).toString();
   }
 }

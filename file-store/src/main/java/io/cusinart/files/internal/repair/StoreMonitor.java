@@ -1,8 +1,8 @@
 package io.cusinart.files.internal.repair;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
@@ -29,7 +29,6 @@ public final class StoreMonitor implements Admin.Handler {
 
   private static final String NAME = DirectoryClient.SERVICE;
   private static final Duration INTERVAL = Duration.ofSeconds(2);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final KernelServices node;
   private final FileStore store;
@@ -151,6 +150,6 @@ public final class StoreMonitor implements Admin.Handler {
     Stages.join(store.nodes().exchange());
     List<Summary> shards = store.directory().queryAll(new Summarize(), Summary.class);
     return CompletableFuture.completedStage(
-        JSON.valueToTree(StoreStatus.of(shards, store.nodes().all())).toString());
+        CommandJson.write(StoreStatus.of(shards, store.nodes().all())));
   }
 }
