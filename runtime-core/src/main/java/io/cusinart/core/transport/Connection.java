@@ -117,6 +117,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return closed;
   }
 
+  /** Returns the reason for a message. Thread-safe once {@link #isClosed} has returned true. */
+  String whyClosed() {
+    CloseReason known = reason;
+    return known == null || known.detail().equals(NO_GOODBYE)
+        ? NO_GOODBYE + TLS_HINT
+        : known.detail();
+  }
+
   /**
    * Returns whether no stream was ever requested on this connection. One that was used before may
    * have failed while it was idle.

@@ -155,7 +155,8 @@ final class ConnectionPool {
     } else if (late) {
       connection.goodbye("no longer needed");
     } else {
-      failed(failure(NegotiationFailure.Kind.UNREACHABLE, "it closes connections at once"));
+      String why = "it closes connections at once: " + connection.whyClosed();
+      failed(failure(NegotiationFailure.Kind.UNREACHABLE, why));
     }
   }
 

@@ -5,6 +5,7 @@ import io.cusinart.core.settings.PoolSettings;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -67,12 +68,25 @@ final class Connector {
     return connected;
   }
 
+  /**
+   * Starts the attempt on its channel's event loop. Another thread could add its listener too late,
+   * when the channel has already closed and lost its handlers.
+   */
   private void connect(Attempt attempt) {
+    EventLoop loop = group.next();
+    try {
+      loop.execute(() -> connect(attempt, loop));
+    } catch (RejectedExecutionException gone) {
+      attempt.connected().completeExceptionally(closedFailure());
+    }
+  }
+
+  private void connect(Attempt attempt, EventLoop loop) {
     if (closed.getAsBoolean()) {
       attempt.connected().completeExceptionally(closedFailure());
       return;
     }
-    ChannelBootstraps.connecting(group, attempt.times().connectTimeout())
+    ChannelBootstraps.connecting(loop, attempt.times().connectTimeout())
         .handler(
             new ChannelInitializer<>() {
               @Override

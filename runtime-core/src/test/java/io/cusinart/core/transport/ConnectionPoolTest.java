@@ -2,7 +2,9 @@ package io.cusinart.core.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -47,6 +49,22 @@ final class ConnectionPoolTest {
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withMessageContaining("it closes connections at once");
+  }
+
+  @Test
+  void goodbyeThatArrivesBeforeTheConnectionIsPooledIsReported() {
+    var wanted = pool.acquire();
+    var refused = connection();
+    ((EmbeddedChannel) refused.channel())
+        .writeInbound(
+            new TransportFrame(
+                FrameKind.GOODBYE, Unpooled.copiedBuffer("full", StandardCharsets.UTF_8)));
+    connecting.remove().complete(refused);
+
+    assertThat(wanted)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining("the peer said: full");
   }
 
   @Test

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.transport.NegotiationFailure.Kind;
 import io.cusinart.core.transport.Peers.RecordingListener;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -139,6 +142,83 @@ final class ConnectorTest {
     try (var listening = Peers.listening(1)) {
       assertThat(resultOf(client.probe(Peers.addressOf(listening))))
           .isEqualTo(StreamManager.Reachability.ACCEPTS);
+    }
+  }
+
+  @Test
+  void connectionThatClosesWhileItsCallerIsDescheduledFailsTheRequest() throws Exception {
+    var loop = new OvertakingLoop();
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var connector =
+          new Connector(
+              loop,
+              () -> false,
+              (channel, pool) ->
+                  channel
+                      .pipeline()
+                      .addLast(
+                          loop.closer, new Connection(new RejectingOwner(), Peers.pool(), pool)));
+      var peer = (InetSocketAddress) server.getLocalSocketAddress();
+      var pool =
+          new ConnectionPool(
+              "peer",
+              new ConnectionPool.Limit(1, "one"),
+              each -> connector.connect(peer, each, Peers.pool()));
+
+      assertThat(pool.acquire())
+          .failsWithin(Duration.ofSeconds(20))
+          .withThrowableThat()
+          .withMessageContaining("it closes connections at once");
+    } finally {
+      loop.shutdownGracefully(0, 20, TimeUnit.SECONDS).sync();
+    }
+  }
+
+  /** Delays the thread that starts a connection until that connection has opened and closed. */
+  private static final class OvertakingLoop extends SingleThreadIoEventLoop {
+    private final Thread caller = Thread.currentThread();
+    private final CompletableFuture<Boolean> removed = new CompletableFuture<>();
+    private volatile boolean connecting;
+
+    final ChannelDuplexHandler closer =
+        new ChannelDuplexHandler() {
+          @Override
+          public void connect(
+              ChannelHandlerContext context,
+              SocketAddress remote,
+              SocketAddress local,
+              ChannelPromise promise) {
+            connecting = true;
+            var _ = context.connect(remote, local, promise);
+          }
+
+          @Override
+          public void channelActive(ChannelHandlerContext context) {
+            var _ = context.close();
+          }
+
+          @Override
+          public void handlerRemoved(ChannelHandlerContext context) {
+            removed.complete(true);
+          }
+        };
+
+    OvertakingLoop() {
+      super(null, Thread.ofPlatform().factory(), NioIoHandler.newFactory());
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      if (!Thread.currentThread().equals(caller) || removed.isDone()) {
+        super.execute(task);
+        return;
+      }
+      CompletableFuture.runAsync(task, super::execute).join();
+      // The task may have queued the call of connect.
+      CompletableFuture.runAsync(() -> {}, super::execute).join();
+      if (connecting) {
+        removed.join();
+      }
     }
   }
 }
