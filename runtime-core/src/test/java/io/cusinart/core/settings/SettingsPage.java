@@ -38,12 +38,6 @@ final class SettingsPage {
       setting [while the node runs](live-settings.md).
 
       Only the `cusinart` command has the sections [`[log]`](#log) and [`[drivers]`](#drivers).
-
-      This page is generated from `reference.conf` and from the range checks in the code. To update it, run:
-
-      ```text
-      mvn -pl chat-server,ddata-state,healing,kvs-sample,commit-log,file-store,dashboard -am test -Dtest='*SettingsPageTest' -Dsurefire.failIfNoSpecifiedTests=false -Dsettings.write=true
-      ```
       """;
 
   private static final Map<KeyType, String> KINDS =

@@ -173,8 +173,8 @@ public final class ProcessClusterExtension extends ClusterExtension {
 
   /**
    * Cuts the connection between two nodes in both directions, without notifying either. Data that
-   * is sent in the meantime arrives after {@link #heal}. Other nodes reach both, so no majority can
-   * tell which of the two is at fault, and the cluster removes one or both.
+   * is sent in the meantime arrives after {@link #heal}. If the cut between two workers lasts, the
+   * cluster removes the one that joined later.
    *
    * @param a a worker, or {@link #CLIENT}
    */
