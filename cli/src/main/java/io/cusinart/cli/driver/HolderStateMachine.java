@@ -149,6 +149,19 @@ final class HolderStateMachine {
     return isHolder() && !record.settled() && !record.isCancelled();
   }
 
+  /** Tests if the program would have too few holders without this worker. */
+  boolean isNeeded() {
+    return needsFiles() || awaitsReplacement();
+  }
+
+  /** A removed holder follows the record until its replacement is added, for at most a lease. */
+  private boolean awaitsReplacement() {
+    return record.holders().size() < HolderRecord.HOLDERS
+        && !record.settled()
+        && !record.isCancelled()
+        && silenceMillis() < record.leaseMillis();
+  }
+
   /** Returns the time since this holder has last heard of a leader. */
   long silenceMillis() {
     return clock.getAsLong() - heardMillis;
@@ -241,7 +254,8 @@ final class HolderStateMachine {
     }
     var call = new Call(record, leading, asked);
     return others().stream()
-        .filter(holder -> isHolder() && !(record.settled() && hasSameRecord(holder)))
+        .filter(_ -> isHolder() || awaitsReplacement())
+        .filter(holder -> !(record.settled() && hasSameRecord(holder)))
         .map(holder -> new Outgoing(holder, call, nowMillis))
         .toList();
   }

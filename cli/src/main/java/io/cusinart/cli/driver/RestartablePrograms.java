@@ -217,7 +217,7 @@ final class RestartablePrograms {
 
   /** Returns the programs that keep this worker from leaving yet. */
   List<ProgramName> findDependents() {
-    return holders.select(HolderStateMachine::needsFiles, each -> each.machine().record()).stream()
+    return holders.select(HolderStateMachine::isNeeded, each -> each.machine().record()).stream()
         .filter(this::dependsOnThisWorker)
         .map(record -> ProgramName.parse(record.status().name()))
         .toList();

@@ -218,6 +218,24 @@ final class HolderSimulationTest {
   }
 
   @Test
+  void aDrainedHolderIsNeededUntilTheProgramCanSurviveAnotherLoss() {
+    var cluster = new SimulatedHolders(random, 4, 1);
+    Worker drained = cluster.worker("w2");
+    HolderStateMachine holder = drained.machine().orElseThrow();
+    drained.leaving = true;
+    for (int millis = 0; holder.isNeeded(); millis += 100) {
+      assertThat(millis).as("simulated time").isLessThan(10_000);
+      cluster.run(100);
+    }
+    assertThat(holder.record().holders()).containsExactly("w0", "w1", "w3");
+
+    drained.kill();
+    cluster.host().kill();
+    cluster.run(RECOVERY_MILLIS);
+    assertThat(cluster.running()).singleElement().matches(each -> each.status.attemptNumber() == 2);
+  }
+
+  @Test
   void aMoveUsesNoRestartAndWaitsForNoLease() {
     var cluster = new SimulatedHolders(random, 4, 1);
     cluster.host().leaving = true;
