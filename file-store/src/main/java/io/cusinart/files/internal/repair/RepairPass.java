@@ -160,9 +160,10 @@ final class RepairPass {
     return held;
   }
 
-  /** Returns whether work is left that another pass can do soon. */
+  /** Returns whether work may be left that another pass can do soon. */
   boolean isIncomplete() {
-    return incomplete;
+    // The monitor overlooks a copy that goes missing while a pass lowers their total.
+    return incomplete || fetched > 0;
   }
 
   /** Returns the result, after asking the directory for the keys of lost chunks. */
