@@ -42,9 +42,6 @@ final class ChannelFaultsIT {
   private static final int DEEP = 900;
   private static final int SHALLOW = 60;
 
-  /** Initial retry budget, far smaller than the number of open tasks. */
-  private static final double SMALL_RESERVE = 50;
-
   private static final double NO_LIMIT = 1e9;
 
   private static final Duration PAUSE = Duration.ofSeconds(10);
@@ -75,49 +72,24 @@ final class ChannelFaultsIT {
 
   // Fails if a single refused connection is proof of death: a living node would be removed.
   @Test
-  void flappingChannelLosesNoTaskAndKeepsWithinTheRetryBudget() throws Exception {
-    flap(10, SMALL_RESERVE);
-  }
-
-  @Test
-  void minuteOfFlappingLosesNoTaskAndKeepsWithinTheRetryBudget() throws Exception {
-    flap(60, SMALL_RESERVE);
-  }
-
-  // Fails if tasks queue on the workers: each interruption would move hundreds of them.
-  @Test
-  void flappingMovesFewTasksEvenWithoutARetryBudget() throws Exception {
-    flap(8, NO_LIMIT);
-  }
-
-  private void flap(int times, double reserve) throws Exception {
-    long beganNanos = System.nanoTime();
-    try (ChannelScenario scenario = scenario(new RetryBudget(beganNanos, reserve), DEEP)) {
+  void minuteOfFlappingLosesAndMovesNoTask() throws Exception {
+    try (ChannelScenario scenario = scenario(new RetryBudget(System.nanoTime(), NO_LIMIT), DEEP)) {
       long relayed = scenario.incarnation(RELAYED);
-      long loadedNanos = System.nanoTime();
       List<Integer> eachSecond = new ArrayList<>();
       try (FlappingRelay flapping = new FlappingRelay(cluster.relay())) {
-        for (int flap = 1; flap <= times; flap++) {
+        for (int flap = 1; flap <= 60; flap++) {
           int wanted = flap;
           int before = scenario.load().received();
           scenario.await("flap " + wanted, () -> flapping.flaps() >= wanted);
           eachSecond.add(scenario.load().received() - before);
         }
+        scenario.awaitMoreOn(relayed, 100);
       }
-      double seconds = (System.nanoTime() - loadedNanos) / 1e9;
       trace.event("completed between flaps: %s".formatted(eachSecond));
       scenario.finish();
       verifySteadyThroughput(eachSecond);
       verifyStillAMember(scenario, relayed);
-      double most =
-          SMALL_RESERVE
-              + RetryBudget.FRACTION * scenario.load().given()
-              + RetryBudget.PER_SECOND * seconds;
-      trace.event("budget: %.0f in %.1f s".formatted(most, seconds));
-      assertThat((double) scenario.engine().redispatchedAttempts())
-          .as("moves on suspicion, of %d jobs", scenario.load().given())
-          .isPositive()
-          .isLessThanOrEqualTo(most);
+      assertThat(scenario.engine().redispatchedAttempts()).as("moved tasks").isZero();
     }
   }
 
