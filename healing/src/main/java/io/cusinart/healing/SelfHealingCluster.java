@@ -5,9 +5,9 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.console.AtomicSettings;
 import io.cusinart.core.console.LiveSetting;
 import io.cusinart.core.console.RecordConfigurator;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.node.NodeControl;
-import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
@@ -49,11 +49,14 @@ public final class SelfHealingCluster implements AutoCloseable {
     this.agents = new HealingAgents(services, agent, peers);
     this.reconciler = new Reconciler(services, agents, provisioner, settings);
     started.complete(reconciler);
+    VerbTable verbs =
+        VerbTable.refusingWith("healing has no command [%s]; it has %s")
+            .withQuery("status", _ -> CommandJson.write(status()));
     registrations.addAll(
         List.of(
             reconciler,
             peers,
-            services.admin().register(SERVICE, new CommandHandler()),
+            services.admin().register(SERVICE, verbs),
             services.addHealthCheck(SERVICE, reconciler::findIssue)));
     registrations.add(services.beforeLeaving(this::close));
     reconciler.scheduleCycle(Duration.ofSeconds(1));
@@ -132,22 +135,6 @@ public final class SelfHealingCluster implements AutoCloseable {
     @Override
     public boolean blocks() {
       return true;
-    }
-  }
-
-  private final class CommandHandler implements Admin.Handler {
-    @Override
-    public boolean changes(String verb) {
-      return false;
-    }
-
-    @Override
-    public CompletionStage<String> handle(Admin.Command command) {
-      if (!command.verb().equals("status")) {
-        throw new RuntimeFailure.Invalid(
-            "healing has no command [%s]; it has status".formatted(command.verb()));
-      }
-      return CompletableFuture.completedStage(CommandJson.write(status()));
     }
   }
 }

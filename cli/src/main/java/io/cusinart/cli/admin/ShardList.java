@@ -1,8 +1,5 @@
 package io.cusinart.cli.admin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.RuntimeFailure;
@@ -101,16 +98,7 @@ public final class ShardList {
 
   /** Reads a node's reply, without the fields that only later versions know. */
   public static <T> T parse(String reply, Class<T> type) {
-    try {
-      return JsonMapper.builder()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .build()
-          .readValue(reply, type);
-    } catch (JsonProcessingException invalid) {
-      throw new RuntimeFailure.Invalid(
-          "the node has replied with invalid JSON (%s); use the `cusinart` of its version"
-              .formatted(invalid.getOriginalMessage()));
-    }
+    return CommandJson.readReply(reply, type);
   }
 
   void add(Report report) {

@@ -1,10 +1,10 @@
 package io.cusinart.cli.kvs;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.kvs.store.BackupCodec;
 import io.cusinart.kvs.store.Bytes;
@@ -34,7 +34,7 @@ public final class KvsStore {
   private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
   private static final int MAX_SHARD_ATTEMPTS = 6;
   private static final int PIECE_BYTES = 64 * 1_024;
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private final OperatorClient node;
 
@@ -108,7 +108,7 @@ public final class KvsStore {
       }
       LockSupport.parkNanos(RETRY_PAUSE.toNanos());
       beforeRetry.run();
-      return JSON.createObjectNode();
+      return JSON.objectNode();
     }
   }
 
@@ -151,7 +151,7 @@ public final class KvsStore {
   public void scan(String pattern, Consumer<String> keys) {
     String cursor = "";
     do {
-      ObjectNode parameters = JSON.createObjectNode();
+      ObjectNode parameters = JSON.objectNode();
       parameters.put("pattern", pattern).put("cursor", cursor);
       JsonNode page = query("scan", parameters, Duration.ZERO);
       page.path("keys")
@@ -178,8 +178,7 @@ public final class KvsStore {
     int failures = 0;
     while (true) {
       try {
-        JsonNode page =
-            query("backup", JSON.createObjectNode().put("cursor", cursor), Duration.ZERO);
+        JsonNode page = query("backup", JSON.objectNode().put("cursor", cursor), Duration.ZERO);
         pieces.accept(bytes(page.path("data")));
         cursor = page.path("cursor").asText();
         if (cursor.isEmpty() || page.path("endsShard").asBoolean()) {
@@ -214,11 +213,11 @@ public final class KvsStore {
 
   /** Sets the keys of a piece of a copy. */
   void restore(byte[] piece) {
-    var _ = change("restore", JSON.createObjectNode().put("data", piece));
+    var _ = change("restore", JSON.objectNode().put("data", piece));
   }
 
   private static ObjectNode parameters(String key) {
-    return JSON.createObjectNode().put("key", key.getBytes(StandardCharsets.UTF_8));
+    return JSON.objectNode().put("key", key.getBytes(StandardCharsets.UTF_8));
   }
 
   private JsonNode query(String verb, ObjectNode parameters, Duration wait) {
@@ -230,13 +229,7 @@ public final class KvsStore {
   }
 
   private static JsonNode parse(String json) {
-    try {
-      return JSON.readTree(json);
-    } catch (JsonProcessingException invalid) {
-      throw new RuntimeFailure.Invalid(
-          "the node has replied with invalid JSON (%s); use the `cusinart` of its version"
-              .formatted(invalid.getOriginalMessage()));
-    }
+    return CommandJson.readReply(json, JsonNode.class);
   }
 
   private static byte[] bytes(JsonNode base64) {

@@ -2,12 +2,12 @@ package io.cusinart.cli.log;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.cli.remote.Endpoint;
+import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.log.internal.client.LogConnection;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class LogTarget implements AutoCloseable {
   /** A part of a larger body, which fits into a command in base64. */
   private static final int PART_BYTES = MAX_BODY_BYTES / 4 * 3;
 
-  private static final JsonMapper JSON = JsonMapper.builder().build();
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   @Mixin private Endpoint endpoint = new Endpoint().orPreset(DEFAULT_NODE);
 
@@ -53,7 +53,7 @@ final class LogTarget implements AutoCloseable {
   private boolean answered;
 
   static ObjectNode object() {
-    return JSON.createObjectNode();
+    return JSON.objectNode();
   }
 
   boolean json() {
@@ -134,12 +134,7 @@ final class LogTarget implements AutoCloseable {
             ? node.query(LogConnection.NAME, method, request.toString(), TIMEOUT)
             : node.change(LogConnection.NAME, method, request.toString(), TIMEOUT);
     answered = true;
-    try {
-      return JSON.readTree(reply);
-    } catch (JsonProcessingException _) {
-      throw new RuntimeFailure.Invalid(
-          "the node has replied with invalid JSON; use the `cusinart` of its version");
-    }
+    return CommandJson.readReply(reply, JsonNode.class);
   }
 
   /**

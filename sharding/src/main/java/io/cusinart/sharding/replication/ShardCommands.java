@@ -1,22 +1,23 @@
 package io.cusinart.sharding.replication;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.internal.replica.CommandId;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The commands with which operators look at the shards of a node, and recover them. Thread-safe.
  */
-final class ShardCommands implements Admin.Handler {
+final class ShardCommands {
 
   private static final String SERVICE = "shards";
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -32,38 +33,29 @@ final class ShardCommands implements Admin.Handler {
   /** Registers the commands; those of a node's second service get its name added. */
   Registration register(Admin admin, String name) {
     try {
-      return admin.register(SERVICE, this);
+      return admin.register(SERVICE, verbs());
     } catch (IllegalStateException _) {
-      return admin.register(SERVICE + "-" + name, this);
+      return admin.register(SERVICE + "-" + name, verbs());
     }
   }
 
-  @Override
-  public boolean changes(String verb) {
-    // The faults show user data, so they need the same role as changes.
-    return Set.of("recover", "faults", "skip", "discard").contains(verb);
+  private VerbTable verbs() {
+    return VerbTable.refusingWith(
+            "shards have no command [%s], only list, recover, faults, skip and discard")
+        .withQuery(
+            "list",
+            _ ->
+                CommandJson.write(
+                    new ShardStatus.Listing(inspector.describeAll(), inspector.storeName())))
+        .withChange("recover", json -> reply(recovery.recover(shardOf(json))))
+        // The faults show user data, so they need the same role as changes.
+        .withChange("faults", _ -> reply(completedStage(Map.of("faults", recovery.faults()))))
+        .withChange("skip", json -> reply(recovery.skip(shardOf(json), commandOf(json))))
+        .withChange("discard", json -> reply(recovery.discard(shardOf(json))));
   }
 
-  @Override
-  public CompletionStage<String> handle(Admin.Command command) {
-    return switch (command.verb()) {
-      case "list" ->
-          CompletableFuture.completedStage(
-              CommandJson.write(
-                  new ShardStatus.Listing(inspector.describeAll(), inspector.storeName())));
-      case "recover" -> recovery.recover(shardOf(command.json())).thenApply(CommandJson::write);
-      case "faults" ->
-          CompletableFuture.completedStage(CommandJson.write(Map.of("faults", recovery.faults())));
-      case "skip" ->
-          recovery
-              .skip(shardOf(command.json()), commandOf(command.json()))
-              .thenApply(CommandJson::write);
-      case "discard" -> recovery.discard(shardOf(command.json())).thenApply(CommandJson::write);
-      default ->
-          throw new RuntimeFailure.Invalid(
-              "shards have no command [%s], only list, recover, faults, skip and discard"
-                  .formatted(command.verb()));
-    };
+  private static CompletionStage<String> reply(CompletionStage<?> result) {
+    return result.thenApply(CommandJson::write);
   }
 
   private static int shardOf(String json) {

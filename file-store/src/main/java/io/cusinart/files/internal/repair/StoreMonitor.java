@@ -1,9 +1,8 @@
 package io.cusinart.files.internal.repair;
 
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
-import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
@@ -16,8 +15,6 @@ import io.cusinart.files.internal.objects.FileStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
@@ -25,7 +22,7 @@ import java.util.function.ToLongFunction;
  * Reads the totals of the directory every few seconds, for the limit of its size, the health check,
  * the metrics and {@code cusinart files status}. Thread-safe.
  */
-public final class StoreMonitor implements Admin.Handler {
+public final class StoreMonitor {
 
   private static final String NAME = DirectoryClient.SERVICE;
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -55,8 +52,11 @@ public final class StoreMonitor implements Admin.Handler {
 
   /** Adds the command, the health check and the gauges to the node. */
   public List<Registration> register() {
+    VerbTable verbs =
+        VerbTable.refusingWith("the file store does not know [%s]; it knows %s")
+            .withQuery("status", _ -> CommandJson.write(readStatus()));
     return List.of(
-        node.admin().register(NAME, this),
+        node.admin().register(NAME, verbs),
         node.addHealthCheck(NAME, () -> findProblem().map(text -> HealthIssue.warns(NAME, text))),
         gauge("cusinart_files_objects", "Objects in the whole store.", StoreStatus::objects),
         gauge("cusinart_files_stored_bytes", "Size of all objects.", StoreStatus::bytes),
@@ -136,20 +136,9 @@ public final class StoreMonitor implements Admin.Handler {
                 .filter(_ -> foreignFiles > 0));
   }
 
-  @Override
-  public boolean changes(String verb) {
-    return false;
-  }
-
-  @Override
-  public CompletionStage<String> handle(Admin.Command command) {
-    if (!command.verb().equals("status")) {
-      throw new RuntimeFailure.Invalid(
-          "the file store does not know [%s]; it knows status".formatted(command.verb()));
-    }
+  private StoreStatus readStatus() {
     Stages.join(store.nodes().exchange());
     List<Summary> shards = store.directory().queryAll(new Summarize(), Summary.class);
-    return CompletableFuture.completedStage(
-        CommandJson.write(StoreStatus.of(shards, store.nodes().all())));
+    return StoreStatus.of(shards, store.nodes().all());
   }
 }

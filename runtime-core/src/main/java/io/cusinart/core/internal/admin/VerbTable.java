@@ -16,15 +16,22 @@ import java.util.function.UnaryOperator;
  */
 public final class VerbTable implements Admin.Handler {
 
-  /** The table to which a service adds its verbs. */
-  public static final VerbTable EMPTY = new VerbTable(Map.of());
+  /** The table to which a service adds its verbs. Released commands match its refusal. */
+  public static final VerbTable EMPTY = refusingWith("the verb must be %2$s but is [%1$s]");
 
   private record Verb(boolean changes, Function<String, CompletionStage<String>> function) {}
 
   private final Map<String, Verb> verbs;
+  private final String refusal;
 
-  private VerbTable(Map<String, Verb> verbs) {
+  private VerbTable(Map<String, Verb> verbs, String refusal) {
     this.verbs = verbs;
+    this.refusal = refusal;
+  }
+
+  /** Returns an empty table that formats this message with an unknown verb and the known ones. */
+  public static VerbTable refusingWith(String format) {
+    return new VerbTable(Map.of(), format);
   }
 
   /** Returns this table with a verb that needs the role {@code observe}. */
@@ -40,7 +47,7 @@ public final class VerbTable implements Admin.Handler {
   private VerbTable with(String name, Verb verb) {
     var all = new LinkedHashMap<>(verbs);
     all.put(name, verb);
-    return new VerbTable(all);
+    return new VerbTable(all, refusal);
   }
 
   @Override
@@ -53,9 +60,7 @@ public final class VerbTable implements Admin.Handler {
   public CompletionStage<String> handle(Admin.Command command) {
     Verb verb = verbs.get(command.verb());
     if (verb == null) {
-      // Released commands recognize an unknown verb by the beginning of this message.
-      throw new RuntimeFailure.Invalid(
-          "the verb must be %s but is [%s]".formatted(listNames(), command.verb()));
+      throw new RuntimeFailure.Invalid(refusal.formatted(command.verb(), listNames()));
     }
     return verb.function().apply(command.json());
   }

@@ -36,6 +36,17 @@ public final class CommandJson {
     }
   }
 
+  /** Parses a node's reply, without the fields that only later versions know. */
+  public static <T> T readReply(String reply, Class<T> type) {
+    try {
+      return Mapper.JSON.readValue(reply, type);
+    } catch (JsonProcessingException invalid) {
+      throw new RuntimeFailure.Invalid(
+          "the node has replied with invalid JSON (%s); use the `cusinart` of its version"
+              .formatted(invalid.getOriginalMessage()));
+    }
+  }
+
   /**
    * Parses a value.
    *

@@ -1,9 +1,9 @@
 package io.cusinart.core.internal.memory;
 
-import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.internal.admin.VerbTable;
 import io.cusinart.core.internal.debug.CommandJson;
 import io.cusinart.core.internal.memory.MemoryReport.Usage;
-import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +29,7 @@ import java.util.stream.Collectors;
  * to {@code cusinart status}. Workers send their report when an allowance changes; clients ask for
  * the reports. Thread-safe.
  */
-public final class MemoryMonitor implements Admin.Handler {
+public final class MemoryMonitor {
 
   private static final String HEALTH_CHECK = "memory-budget";
   private static final Duration TICK = Duration.ofMillis(100);
@@ -72,7 +73,10 @@ public final class MemoryMonitor implements Admin.Handler {
   public static void start(KernelServices node) {
     var monitor = new MemoryMonitor(node);
     NodeMemory memory = monitor.memory;
-    var _ = node.admin().register(MemoryReport.SERVICE, monitor);
+    VerbTable verbs =
+        VerbTable.refusingWith("the memory budget does not know [%s]; it knows %s")
+            .withQuery("list", _ -> CommandJson.write(monitor.listReports()));
+    var _ = node.admin().register(MemoryReport.SERVICE, verbs);
     var _ =
         node.addHealthCheck(
             HEALTH_CHECK,
@@ -162,33 +166,15 @@ public final class MemoryMonitor implements Admin.Handler {
                 service);
   }
 
-  @Override
-  public boolean changes(String verb) {
-    return false;
-  }
-
-  /** Returns the reports of this node and of the workers that reply within a second. */
-  @Override
-  public CompletionStage<String> handle(Admin.Command command) {
-    if (!command.verb().equals("list")) {
-      throw new RuntimeFailure.Invalid(
-          "the memory budget does not know [%s]; it knows list".formatted(command.verb()));
-    }
-    CompletionStage<List<MemoryReport>> all =
-        CompletableFuture.completedStage(List.of(memory.report()));
-    for (PeerId each : node.membership().now().trustedOthers()) {
-      CompletionStage<List<MemoryReport>> one =
-          peers
-              .call(each, new Exchange(List.of()), SLOW_TICK)
-              .handle((reply, failed) -> failed == null ? List.of(reply) : List.of());
-      all = all.thenCombine(one, MemoryMonitor::concatenate);
-    }
-    return all.thenApplyAsync(CommandJson::write, node.scheduler()::execute);
-  }
-
-  private static List<MemoryReport> concatenate(List<MemoryReport> one, List<MemoryReport> other) {
-    var both = new ArrayList<>(one);
-    both.addAll(other);
-    return both;
+  /** Returns the reports of this node and of the workers that reply within a second. Blocks. */
+  private List<MemoryReport> listReports() {
+    var all = new ArrayList<>(List.of(memory.report()));
+    List<CompletionStage<Optional<MemoryReport>>> calls =
+        node.membership().now().trustedOthers().stream()
+            .map(each -> peers.call(each, new Exchange(List.of()), SLOW_TICK))
+            .map(call -> call.handle((reply, _) -> Optional.ofNullable(reply)))
+            .toList();
+    calls.forEach(call -> Stages.join(call).ifPresent(all::add));
+    return all;
   }
 }

@@ -26,5 +26,7 @@ final class VerbTableTest {
         .hasMessage("the verb must be list but is [lst]");
     assertThatThrownBy(() -> three.handle(new Command("lst", "{}")))
         .hasMessage("the verb must be list, echo or delete but is [lst]");
+    VerbTable own = VerbTable.refusingWith("no [%s], only %s").withQuery("list", _ -> "[]");
+    assertThatThrownBy(() -> own.handle(new Command("%d", "{}"))).hasMessage("no [%d], only list");
   }
 }
