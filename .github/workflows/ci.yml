@@ -20,7 +20,7 @@ jobs:
       matrix:
         part: >-
           ${{ fromJSON(github.event_name == 'schedule'
-          && '["runtime", "faults", "stores", "commands", "archive", "benchmarks", "recipes"]' || '[""]') }}
+          && '["core", "runtime", "faults", "shards", "stores", "commands", "archive", "benchmarks", "recipes"]' || '[""]') }}
     steps:
       - uses: actions/checkout@v4
         with:
