@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.tomlj.Toml;
 import org.tomlj.TomlArray;
@@ -35,6 +36,9 @@ final class TomlParser {
    */
   private static final int MAX_DEPTH = 8;
 
+  /** The zeros of a run beyond the 18 that a {@code long} can have. */
+  private static final Pattern EXCESS_ZEROS = Pattern.compile("(?<=0{18})0+");
+
   private final String file;
 
   private TomlParser(String file) {
@@ -53,7 +57,13 @@ final class TomlParser {
               "%s: a settings file may have at most %d brackets [ and {; remove some"
                   .formatted(file, MAX_BRACKETS)));
     }
-    TomlParseResult result = parse(file, text);
+    // In an array, the parser needs quadratic time for a number's leading zeros, which are invalid.
+    // A text with shorter runs of zeros has the same syntax errors, so it is checked first.
+    String shortened = EXCESS_ZEROS.matcher(text).replaceAll("");
+    TomlParseResult result = parse(file, shortened);
+    if (!result.hasErrors() && !shortened.equals(text)) {
+      result = parse(file, text);
+    }
     if (result.hasErrors()) {
       throw new WrongSettingsException(
           result.errors().stream().map(each -> line(file, each)).toList());

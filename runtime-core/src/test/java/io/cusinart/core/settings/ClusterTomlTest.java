@@ -282,6 +282,16 @@ final class ClusterTomlTest {
   }
 
   @Test
+  void longRunsOfZerosAreKeptWhereTomlAllowsThem() {
+    String zeros = "0".repeat(30);
+
+    assertThat(settings("node.name = \"n" + zeros + "\"\nnode.port = 0x" + zeros + "10"))
+        .isEqualTo(DEFAULTS.withName("n" + zeros).withPort(16));
+    assertThat(errorsIn("# " + zeros + "\nx = [" + zeros).getFirst())
+        .startsWith("cluster.toml:2: column 7: Unexpected '0'");
+  }
+
+  @Test
   void unknownSystemPropertyWithThePrefixOfSettingsIsRejected() {
     System.setProperty("cusinart.node.prot", "7000");
     System.setProperty("cusinart.log.level", "DEBUG");
