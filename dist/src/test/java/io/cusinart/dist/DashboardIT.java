@@ -22,6 +22,9 @@ final class DashboardIT {
           "CUSINART_CACHE", "/dev/null",
           "JAVA_TOOL_OPTIONS", "-Xmx256m -XX:TieredStopAtLevel=1");
 
+  /** Without the optimizing compiler, the README's job needs almost four times the CPU time. */
+  private static final Map<String, String> DEFAULT_JVM = Map.of("CUSINART_CACHE", "/dev/null");
+
   private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
   /** First shows that node-3 is slow, then runs a job that waits for the file "go". */
@@ -63,12 +66,13 @@ final class DashboardIT {
       """
           .replace("MARKUP", MARKUP);
 
-  private static Started startCluster(Installation installation, Browser browser, String options)
+  private static Started startCluster(
+      Installation installation, Browser browser, Map<String, String> environment, String options)
       throws IOException {
     Path settings =
         Files.writeString(installation.work().resolve("cluster.toml"), "dashboard.port = 0\n");
     installation.exec("chmod", "644", settings.toString()).awaitExit(0);
-    Started up = installation.cusinart(QUICK_START, "up --nodes 3 --config cluster.toml" + options);
+    Started up = installation.cusinart(environment, "up --nodes 3 --config cluster.toml" + options);
     String url = up.awaitOutput("dashboard at (\\S+)\n").group(1);
     up.awaitOutput("3 nodes are up");
     assertThat(clusterFile(installation).path("dashboard").asText()).isEqualTo(url);
@@ -95,7 +99,8 @@ final class DashboardIT {
       @TempDir Path directory) throws IOException {
     try (var browser = new Browser();
         var installation = new Installation(directory)) {
-      Started up = startCluster(installation, browser, " --service log --service files");
+      Started up =
+          startCluster(installation, browser, QUICK_START, " --service log --service files");
       browser.awaitText("logs", "default");
       installation.cusinart(QUICK_START, "log produce a").awaitExit(0);
       installation.cusinart(QUICK_START, "log consume --group billing").awaitExit(0);
@@ -156,7 +161,7 @@ final class DashboardIT {
       throws IOException {
     try (var browser = new Browser();
         var installation = new Installation(directory)) {
-      startCluster(installation, browser, "");
+      startCluster(installation, browser, DEFAULT_JVM, "");
       Path program = installation.home().resolve("examples/Collatz.java");
       installation.exec("install", "-m", "644", program.toString(), "Collatz.java").awaitExit(0);
       Started job = installation.cusinart(QUICK_START, "submit Collatz.java");
