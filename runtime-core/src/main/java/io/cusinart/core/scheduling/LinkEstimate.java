@@ -48,13 +48,17 @@ final class LinkEstimate {
    *     earlier sample
    */
   void observeLatency(long nanos, boolean upperBound) {
-    long sample = nanos < MIN_LATENCY_NANOS ? 0 : nanos;
+    long sample = withoutNoise(nanos);
     if (sample < latencyNanos) {
       latencyNanos = sample;
     }
     if (!upperBound && (sample > 0 || rising)) {
       addLatencySample(sample);
     }
+  }
+
+  private static long withoutNoise(long roundTripNanos) {
+    return roundTripNanos < MIN_LATENCY_NANOS ? 0 : roundTripNanos;
   }
 
   /** Returns a number that changes with each sample of the latency. */
@@ -83,7 +87,7 @@ final class LinkEstimate {
 
   /** Halves what was not measured since the last call, so that a slow link is tried again. */
   synchronized void decay() {
-    latencyNanos = latencyIsFresh ? latencyNanos : latencyNanos / 2;
+    latencyNanos = latencyIsFresh ? latencyNanos : withoutNoise(latencyNanos / 2);
     double halved = nanosPerByte < 1 ? 0 : nanosPerByte / 2;
     nanosPerByte = rateIsFresh ? nanosPerByte : halved;
     latencyIsFresh = false;
@@ -93,10 +97,14 @@ final class LinkEstimate {
   /** Returns the time in transit of an attempt, with assumed values for what is not measured. */
   long transferNanos(long bytes, double assumedLatencyNanos, double assumedNanosPerByte) {
     double measured = nanosPerByte;
+    double assumedNanos = assumedNanosPerByte * (double) bytes;
     double sendNanos =
-        measured == 0
-            ? assumedNanosPerByte * (double) bytes
-            : measured * (double) (bytes + bytesInFlight.get());
+        measured == 0 ? assumedNanos : measured * (double) (bytes + bytesInFlight.get());
+    if (bytes <= SMALL_BYTES && sendNanos < assumedLatencyNanos) {
+      // Small blocking tasks add neither a queue wait nor bytes in flight. A link that measured
+      // nanoseconds faster would get them all, so such links must tie.
+      sendNanos = Math.min(assumedNanos, assumedLatencyNanos);
+    }
     return ClampedNanos.of(Math.max(assumedLatencyNanos, (double) latencyNanos) + sendNanos);
   }
 

@@ -11,6 +11,8 @@ import io.cusinart.api.Target;
 import io.cusinart.core.scheduling.LateBinding.Demand;
 import io.cusinart.core.scheduling.LateBinding.Position;
 import io.cusinart.core.scheduling.ManualSubmitter.Sent;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +91,40 @@ final class LinkEstimateTest {
         .forEach(sent -> sent.reservation().observeTransit(300 * Views.MILLI, 0));
 
     assertThat(submitter.windows.link(1).measuredNanos(0)).isZero();
+  }
+
+  private List<Long> placeBlockingTasks(int bytes) {
+    ComputationCost cost = ComputationCost.UNKNOWN.asBlocking();
+    var task = new TaskRequest(NAME, 0, bytes, cost, Target.anywhere(), Set.of());
+    return Stream.generate(() -> submitter.hedge(task)).limit(100).toList();
+  }
+
+  @Test
+  void smallBlockingTasksAreSpreadOverLinksThatHardlyDiffer() {
+    transfer("w1", LARGE, 11);
+    transfer("w2", LARGE, 10);
+
+    assertThat(placeBlockingTasks(200)).contains(1L, 2L, 3L);
+  }
+
+  @Test
+  void smallBlockingTasksAvoidALinkOnWhichTheyTakeLong() {
+    transfer(LARGE, 3_200);
+
+    assertThat(placeBlockingTasks(10_000)).containsOnly(2L, 3L);
+  }
+
+  @Test
+  void aLatencyThatHasDecayedToNoiseIsForgotten() {
+    for (int i = 0; i < 4; i++) {
+      transfer(0, 8);
+    }
+    assertThat(placeBlockingTasks(0)).containsOnly(2L, 3L);
+
+    submitter.windows.link(1).decay();
+    submitter.windows.link(1).decay();
+
+    assertThat(placeBlockingTasks(0)).contains(1L, 2L, 3L);
   }
 
   @Test
