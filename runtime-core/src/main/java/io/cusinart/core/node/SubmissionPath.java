@@ -5,6 +5,7 @@ import io.cusinart.core.engine.ClusterExecutionEngine;
 import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.facts.Fact;
 import io.cusinart.core.health.HealthMonitor;
+import io.cusinart.core.health.LoadReport;
 import io.cusinart.core.health.MetricsCollector;
 import io.cusinart.core.health.WorkerPoolLoad;
 import io.cusinart.core.internal.context.StateSession;
@@ -116,7 +117,7 @@ final class SubmissionPath {
     PendingTasks submissions = createPendingTasks(self, outstanding, views);
     ClusterExecutionEngine engine = createEngine(submissions);
     this.submitter = startSubmitter(self, submissions, views, streams, environment);
-    this.monitor = startHealthMonitor(self, submitter, environment);
+    this.monitor = startHealthMonitor(self, submitter, views, environment);
     this.components =
         new Incarnation.Components(
             dependencies.live().now(),
@@ -183,7 +184,10 @@ final class SubmissionPath {
   }
 
   private Mailbox<HealthMonitor.Command> startHealthMonitor(
-      NodeInfo self, Mailbox<SubmitterActor.Command> reports, Environment environment) {
+      NodeInfo self,
+      Mailbox<SubmitterActor.Command> reports,
+      ClusterViewBuilder views,
+      Environment environment) {
     MetricsCollector metrics =
         environment.pools().map(WorkerPools::metrics).orElseGet(() -> clientMetrics(self));
     HealthProtocol protocol = diagnostics.healthProtocol();
@@ -199,10 +203,20 @@ final class SubmissionPath {
                 diagnostics.healthReports()),
             (worker, timeout) ->
                 kernel.transport().enabled() && environment.answersCalls().test(worker)
-                    ? protocol.check(worker, timeout)
+                    ? checkAndTime(worker, timeout, views)
                     : HealthProtocol.unavailable());
     protocol.setReporter(() -> HealthMonitor.answerCall(started));
     return started;
+  }
+
+  private CompletionStage<LoadReport> checkAndTime(
+      NodeInfo worker, Duration timeout, ClusterViewBuilder views) {
+    long sentNanos = System.nanoTime();
+    CompletionStage<LoadReport> reply = diagnostics.healthProtocol().check(worker, timeout);
+    var _ =
+        reply.thenRun(
+            () -> views.recordRoundTrip(worker.incarnation(), System.nanoTime() - sentNanos));
+    return reply;
   }
 
   private MetricsCollector clientMetrics(NodeInfo self) {

@@ -237,6 +237,14 @@ public final class WorkerWindows {
     return of(incarnation).link;
   }
 
+  /** Lowers the latency of a link to the round trip of a message that was not an attempt. */
+  public void boundLatency(long incarnation, long roundTripNanos) {
+    Window window = windows.get(incarnation);
+    if (window != null) {
+      window.link.observeLatency(roundTripNanos, true);
+    }
+  }
+
   /** Lets the estimates of unused links decay. Must be called regularly, by one thread. */
   public void ageLinks(long nowNanos) {
     long period = Math.floorDiv(nowNanos, LINK_HALF_LIFE_NANOS);

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 /**
  * Builds the cluster view that placement reads from the members and their latest load reports. Only
@@ -45,6 +47,7 @@ public final class ClusterViewBuilder {
   private final Outstanding outstanding;
   private final Map<Long, Reported> reports = new HashMap<>();
   private final Map<Long, NodeInfo> known = new HashMap<>();
+  private final Map<Long, Long> roundTrips = new ConcurrentHashMap<>();
   private volatile ClusterView view = ClusterView.EMPTY;
   private volatile Set<Long> interrupted = Set.of();
 
@@ -71,6 +74,7 @@ public final class ClusterViewBuilder {
     known.clear();
     known.putAll(fresh);
     reports.keySet().retainAll(fresh.keySet());
+    roundTrips.keySet().retainAll(fresh.keySet());
     rebuild();
     return changes;
   }
@@ -108,6 +112,16 @@ public final class ClusterViewBuilder {
     long out = outstanding.nanosOn(report.incarnation());
     reports.put(report.incarnation(), new Reported(report, out));
     rebuild();
+  }
+
+  /** Records the round trip of a worker's latest health check. Thread-safe. */
+  public void recordRoundTrip(long incarnation, long nanos) {
+    roundTrips.put(incarnation, nanos);
+  }
+
+  /** Passes on the round trips that were recorded since the last call, by incarnation. */
+  void drainRoundTrips(BiConsumer<Long, Long> action) {
+    roundTrips.forEach(action.andThen(roundTrips::remove));
   }
 
   /** Returns whether the node was a member at the last update. */

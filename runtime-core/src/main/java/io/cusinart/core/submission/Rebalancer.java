@@ -48,6 +48,8 @@ final class Rebalancer {
 
   void sweep(Collection<PendingTask> entries, long nowNanos) {
     placer.windows.ageLinks(nowNanos);
+    // A worker that seems far may get no attempts, which would show that it is near again.
+    dependencies.views().drainRoundTrips(placer.windows::boundLatency);
     var policy = new RecallPolicy(placer.windows, dependencies.views().view());
     boolean reportDue = !subscribed || nowNanos - reportedNanos >= REPORT_INTERVAL_NANOS;
     boolean waiting = false;

@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import static io.cusinart.core.submission.TestNodes.worker;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.ComputationCost;
@@ -146,6 +147,32 @@ final class LateBindingTest {
     completeLast();
 
     assertThat(sent()).extracting(AttemptKey::incarnation).containsExactly(A, B, B);
+  }
+
+  private List<Long> placeBlockingTasks() {
+    requests.clear();
+    for (int i = 0; i < 60; i++) {
+      submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT);
+    }
+    return sent().stream().map(AttemptKey::incarnation).toList();
+  }
+
+  @Test
+  void aWorkerThatSeemedFarIsUsedAgainOnlyAfterAQuickHealthCheck() {
+    workers(A);
+    for (int i = 0; i < 4; i++) {
+      PendingTask entry = submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT);
+      requireNonNull(entry.onlyCharge()).reservation().observeTransit(60_000_000, 0);
+    }
+    workers(A, B);
+
+    views.recordRoundTrip(A, 50_000_000);
+    sweepAfter(Duration.ZERO);
+    assertThat(placeBlockingTasks()).containsOnly(B);
+
+    views.recordRoundTrip(A, 1_000_000);
+    sweepAfter(Duration.ZERO);
+    assertThat(placeBlockingTasks()).contains(A, B);
   }
 
   @Test
