@@ -59,11 +59,15 @@ install_tools() {
 install_from_conda_forge() { # PROGRAM PACKAGE
   local prefix=${XDG_CACHE_HOME:-$HOME/.cache}/cusinart-ci/$1 client=micromamba
   command -v micromamba >/dev/null || client=${CONDA:+$CONDA/bin/}conda
-  PATH=$prefix/bin:$PATH
   [[ -x $prefix/bin/$1 ]] ||
     "$client" create -y -q -p "$prefix" --override-channels -c conda-forge "$2" ||
     command -v "$1" >/dev/null ||
     echo "$1 is not installed (needs micromamba or conda): its tests are skipped"
+  [[ -x $prefix/bin/$1 ]] || return 0
+  # Only the program itself goes on the PATH. Gradle's package has a JDK, which Maven would use.
+  mkdir -p "$prefix/link"
+  ln -sf "$prefix/bin/$1" "$prefix/link/$1"
+  PATH=$prefix/link:$PATH
 }
 
 step() {
