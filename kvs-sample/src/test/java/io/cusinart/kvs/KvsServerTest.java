@@ -13,6 +13,7 @@ import io.cusinart.kvs.resp.RawClient;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.InProcessShards;
 import io.cusinart.testkit.certificates.NodeCertificates;
+import io.cusinart.testkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +25,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cluster")
 @Tag("client")
@@ -118,8 +121,9 @@ final class KvsServerTest {
     }
   }
 
-  @Test
-  void javaClientWithACertificateWritesToAnEncryptedStore(@TempDir Path directory) {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void javaClientWithACertificateWritesToAnEncryptedStore(boolean member, @TempDir Path directory) {
     var certificates = new NodeCertificates(directory);
     certificates.issue("node-1", "127.0.0.1");
     certificates.issue("client", "127.0.0.1");
@@ -127,7 +131,12 @@ final class KvsServerTest {
 
     try (Cusinart node = Cusinart.start(plain.withName("node-1").withTls(directory.toString()));
         KvsServer server = KvsServer.start(node.services(), SETTINGS)) {
-      NodeSettings outside = plain.withName("client").withSeeds(List.of(node.self().address()));
+      // A client with a fixed port joins as a member.
+      NodeSettings outside =
+          plain
+              .withName("client")
+              .withPort(member ? FreePorts.pick(1).getFirst() : 0)
+              .withSeeds(List.of(node.self().address()));
       try (KvsClient client = KvsClient.connect(outside.withTls(directory.toString()))) {
         client.asMap().put("greeting", "hello");
       }

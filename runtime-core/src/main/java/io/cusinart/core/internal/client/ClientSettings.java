@@ -195,7 +195,7 @@ public final class ClientSettings implements AutoCloseable {
   private static <T> T askSeeds(NodeSettings client, Function<OperatorClient, T> question) {
     List<String> seeds = SeedResolver.expand(client.seeds());
     for (int i = 0; ; i++) {
-      try (OperatorClient node = OperatorClient.of(seeds.get(i), client)) {
+      try (OperatorClient node = OperatorClient.of(seeds.get(i), withOwnCertificate(client))) {
         return question.apply(node);
       } catch (RuntimeFailure silent) {
         if (i == seeds.size() - 1) {
