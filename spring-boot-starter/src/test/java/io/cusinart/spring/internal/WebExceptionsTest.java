@@ -132,8 +132,12 @@ final class WebExceptionsTest {
                   .configureClient()
                   .responseTimeout(Duration.ofMinutes(1))
                   .build();
-          STATUSES.forEach((kind, status) ->
-              web.get().uri("/later/" + kind).exchange().expectStatus().isEqualTo(status));
+          // expectStatus() is not binary compatible between Spring 6 and 7, and this runs on both.
+          STATUSES.forEach((kind, status) -> {
+            var reply = web.get().uri("/later/" + kind).exchange().returnResult(String.class);
+
+            assertThat(reply.getStatus().value()).as(kind).isEqualTo(status);
+          });
         });
   }
 
