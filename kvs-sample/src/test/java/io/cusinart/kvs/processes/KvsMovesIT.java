@@ -2,8 +2,13 @@ package io.cusinart.kvs.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.internal.debug.CommandJson;
+import io.cusinart.core.operator.OperatorClient;
+import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.kvs.KvsClient;
 import io.cusinart.kvs.store.Bytes;
+import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.replication.ShardStatus;
 import io.cusinart.testkit.junit.ProcessClusterExtension;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +48,7 @@ final class KvsMovesIT {
           moveAwayAndBack(workload, client, round % 2 == 0);
         }
         InspectedKvs.awaitThreeEqualReplicas(CLUSTER, client);
+        awaitDeletionOfOldReplicas();
       }
       assertScanIsComplete(client);
     }
@@ -76,6 +82,24 @@ final class KvsMovesIT {
     }
     CLUSTER.awaitMembers(4);
     workload.awaitProgress(CLUSTER.workers());
+  }
+
+  /** A worker that still has its old replica reuses it in the next move, and opens none. */
+  private static void awaitDeletionOfOldReplicas() {
+    InspectedKvs.patiently()
+        .untilAsserted(() ->
+            assertThat(CLUSTER.workers().stream().mapToLong(KvsMovesIT::heldReplicas).sum())
+                .isEqualTo(3L * HashSpace.DEFAULT_SHARDS));
+  }
+
+  private static long heldReplicas(String worker) {
+    String address = InspectedKvs.addressesOf(CLUSTER, worker).node();
+    try (var node = OperatorClient.of(address, NodeSettings.defaults())) {
+      String reply = node.query("shards", "list", "{}", Duration.ofSeconds(10));
+      return CommandJson.readReply(reply, ShardStatus.Listing.class).shards().stream()
+          .filter(shard -> shard.last().index() > 0)
+          .count();
+    }
   }
 
   private static long openedReplicas(String worker) {
