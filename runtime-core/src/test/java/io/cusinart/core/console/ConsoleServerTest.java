@@ -272,7 +272,7 @@ final class ConsoleServerTest {
    * command.
    */
   @Test
-  void commandBeyondTheLengthLimitIsRefusedAndTheNextOneCarriedOut() throws IOException {
+  void commandBeyondTheLengthLimitIsRefusedAndTheNextOneCarriedOut() throws Exception {
     start(LONG_TIMEOUTS);
     SocketChannel client = connect();
     Thread writer =
@@ -288,7 +288,7 @@ final class ConsoleServerTest {
 
     List<String> lines = readAll(client).lines().toList();
 
-    assertThat(writer.isAlive()).isFalse();
+    assertThat(writer.join(LONG)).isTrue();
     assertThat(lines)
         .hasSize(6)
         .startsWith("no 1", "a command may have at most 8192 bytes; this one was longer", "ok 1")

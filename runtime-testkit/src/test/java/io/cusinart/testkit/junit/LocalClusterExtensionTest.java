@@ -8,8 +8,6 @@ import io.cusinart.core.Cusinart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,14 +95,6 @@ class LocalClusterExtensionTest {
     return TestClassRun.run(tests);
   }
 
-  /** Returns the threads of nodes, by the prefixes of their names. */
-  private static Set<String> threads() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .map(Thread::getName)
-        .filter(name -> name.startsWith("cusinart") || name.startsWith("pekko"))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
   @Test
   void staticFieldSharesOneClusterAndResetsRandomBeforeEachTest() {
     TestClassRun run = launch(SharedCase.class);
@@ -160,7 +150,7 @@ class LocalClusterExtensionTest {
   void closedClusterLeavesNoThread() {
     launch(OwnCase.class);
 
-    assertThat(threads()).isEmpty();
+    NodeThreads.awaitExit();
   }
 
   @Test

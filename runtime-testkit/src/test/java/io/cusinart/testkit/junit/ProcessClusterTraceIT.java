@@ -45,8 +45,6 @@ class ProcessClusterTraceIT {
         .containsPattern("down: worker-2 .*\\(seen by client, worker-1, worker-3\\)")
         .contains("FAILED: java.lang.AssertionError: on purpose");
     assertThat(children()).isEmpty();
-    assertThat(Thread.getAllStackTraces().keySet())
-        .extracting(Thread::getName)
-        .noneMatch(name -> name.startsWith("pekko") || name.startsWith("cusinart"));
+    NodeThreads.awaitExit();
   }
 }
