@@ -52,7 +52,7 @@ final class LauncherTest {
       """
       #!/usr/bin/env bash
       [[ -z ${FAILS:-} ]] || { echo "[ERROR] it does not compile"; exit 1; }
-      echo "[INFO] Building runtime-core 1.0-SNAPSHOT          [4/18]"
+      echo "[INFO] Building Cusinart Process Tools 1.0-SNAPSHOT          [4/18]"
       echo "[INFO] Downloading from central: a.pom"
       echo "[INFO] Downloading from central: a.jar"
       echo "[INFO] Building jar: runtime-core.jar"
@@ -256,7 +256,7 @@ final class LauncherTest {
         .filteredOn(line -> line.startsWith("cusinart: ") || line.startsWith("[INFO]"))
         .containsExactly(
             "cusinart: compiling cli and what it needs",
-            "cusinart: module 4 of 18: runtime-core",
+            "cusinart: module 4 of 18: Cusinart Process Tools",
             "cusinart: downloading libraries and Maven plugins");
   }
 
