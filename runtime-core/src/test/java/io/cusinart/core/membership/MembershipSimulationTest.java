@@ -163,6 +163,22 @@ final class MembershipSimulationTest {
     assertThat(cluster.removedAt().keySet()).as("seed %d", seed).isEqualTo(minority);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5, 24})
+  void workerThatIsPartitionedSoonAfterAnOutageLeavesOnTime(int workers) {
+    var cluster = new SimulatedDetectors(workers, workers, 0);
+    cluster.partition(Set.of(1));
+    cluster.run(6);
+    cluster.heal();
+    cluster.run(2);
+
+    cluster.partition(Set.of(1));
+    cluster.run(26);
+
+    assertThat(cluster.removedAt()).containsOnlyKeys(1);
+    assertThat(cluster.running()).doesNotContain(1);
+  }
+
   @Test
   void partitionThatHealsWithinFifteenSecondsRemovesNobody() {
     var cluster = new SimulatedDetectors(9, 24, 2);

@@ -3,6 +3,7 @@ package io.cusinart.core.membership;
 import io.cusinart.core.internal.monitoring.Deadlines;
 import io.cusinart.core.internal.monitoring.Evidence;
 import io.cusinart.core.internal.monitoring.MonitoringRing;
+import io.cusinart.core.internal.monitoring.PortState;
 import io.cusinart.core.internal.monitoring.RingMember;
 import io.cusinart.core.internal.monitoring.SwimDetector;
 import io.cusinart.core.membership.ReachabilityGraph.Report;
@@ -291,6 +292,9 @@ final class SimulatedDetectors {
     @Override
     public void probePort(long member) {
       messages++;
+      PortState found =
+          dropped[index()][node(member).index()] ? PortState.SILENT : PortState.ACCEPTS;
+      inbox.add(() -> detector.onPortProbed(member, found));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.cusinart.core.internal.heartbeats;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.core.internal.monitoring.Deadlines;
 import io.cusinart.core.internal.monitoring.Evidence;
+import io.cusinart.core.internal.monitoring.PortState;
 import io.cusinart.core.internal.monitoring.SwimDetector;
 import io.cusinart.core.membership.DeathWitness;
 import io.cusinart.core.membership.MemberObserver;
@@ -51,7 +52,7 @@ public final class HeartbeatMonitor extends AbstractMatchingBehavior<HeartbeatMo
 
   private record HelperReplied(long helper, long member, boolean reached) implements Command {}
 
-  private record PortProbed(long member, InetSocketAddress address, boolean refused)
+  private record PortProbed(long member, InetSocketAddress address, PortState found)
       implements Command {}
 
   private record HelpRequested(long member, CompletableFuture<CompletionStage<Boolean>> result)
@@ -151,8 +152,8 @@ public final class HeartbeatMonitor extends AbstractMatchingBehavior<HeartbeatMo
   }
 
   private void onPortProbed(PortProbed probed) {
-    detector.onPortProbed(probed.member(), probed.refused());
-    if (probed.refused()) {
+    detector.onPortProbed(probed.member(), probed.found());
+    if (probed.found() == PortState.REFUSES) {
       InetSocketAddress address = probed.address();
       collaborators
           .witness()
@@ -197,13 +198,18 @@ public final class HeartbeatMonitor extends AbstractMatchingBehavior<HeartbeatMo
     }
 
     private CompletionStage<PortProbed> probe(long member, InetSocketAddress address) {
-      return address.isUnresolved()
-          ? CompletableFuture.completedStage(new PortProbed(member, address, false))
-          : collaborators
-              .streams()
-              .probe(address)
-              .thenApply(found ->
-                  new PortProbed(member, address, found == StreamManager.Reachability.REFUSES));
+      return collaborators
+          .streams()
+          .probe(address)
+          .thenApply(found -> new PortProbed(member, address, stateOf(found)));
+    }
+
+    private static PortState stateOf(StreamManager.Reachability found) {
+      return switch (found) {
+        case ACCEPTS -> PortState.ACCEPTS;
+        case REFUSES -> PortState.REFUSES;
+        case SILENT -> PortState.SILENT;
+      };
     }
 
     private Optional<NodeInfo> describe(long member) {

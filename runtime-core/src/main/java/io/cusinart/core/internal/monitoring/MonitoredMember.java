@@ -40,6 +40,7 @@ final class MonitoredMember {
   private boolean everAnswered;
   private boolean helperFailed;
   private boolean refused;
+  private boolean portWasSilent;
   private boolean unreachable;
   private OptionalLong voucher = OptionalLong.empty();
   private OptionalLong awaitedSince = OptionalLong.empty();
@@ -98,6 +99,7 @@ final class MonitoredMember {
     everAnswered = true;
     helperFailed = false;
     refused = false;
+    portWasSilent = false;
     unreachable = false;
     voucher = OptionalLong.empty();
     helpersAsked = 0;
@@ -117,9 +119,10 @@ final class MonitoredMember {
     }
   }
 
-  /** Records whether the member's port has refused a connection. */
-  void onPortProbed(boolean newRefused) {
-    refused = newRefused;
+  /** Records the result of a connection to the member's port. */
+  void onPortProbed(PortState found) {
+    refused = found == PortState.REFUSES;
+    portWasSilent |= found == PortState.SILENT;
   }
 
   /** Returns whether a heartbeat is due, and records that it is sent. */
@@ -141,9 +144,13 @@ final class MonitoredMember {
     }
   }
 
-  /** Returns the {@link LocalHealth#runningNanos} of the first heartbeat without an answer. */
+  /**
+   * Returns the {@link LocalHealth#runningNanos} of the first heartbeat without an answer. Returns
+   * nothing if the member's port has been silent since then: the kernel of an overloaded machine
+   * still accepts connections, so the network has caused that delay.
+   */
   OptionalLong awaitedSince() {
-    return awaitedSince;
+    return portWasSilent ? OptionalLong.empty() : awaitedSince;
   }
 
   /**

@@ -264,11 +264,11 @@ public final class SwimDetector {
     }
   }
 
-  /** Records whether a member's port has refused a connection. */
-  public void onPortProbed(long member, boolean refused) {
+  /** Records the result of a connection to a member's port. */
+  public void onPortProbed(long member, PortState found) {
     MonitoredMember known = monitored.get(member);
     if (known != null && known.isLate(nowNanos)) {
-      known.onPortProbed(refused);
+      known.onPortProbed(found);
     }
   }
 

@@ -27,7 +27,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   private final Set<Long> silent = new HashSet<>();
   private Map<Long, Integer> reports = Map.of();
   private Set<Long> suspected = Set.of();
-  private boolean refuses;
+  private PortState port = PortState.ACCEPTS;
   private boolean fullMesh;
 
   @Override
@@ -47,7 +47,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
 
   @Override
   public void probePort(long member) {
-    replies.add(() -> detector.onPortProbed(member, refuses));
+    replies.add(() -> detector.onPortProbed(member, port));
   }
 
   private Evidence tick(Duration elapsed) {
@@ -114,7 +114,7 @@ final class SwimDetectorTest implements SwimDetector.Effects {
   void refusedPortMakesAMemberOverdueAsSoonAsItIsUnreachable() {
     run(1);
     silent.add(1L);
-    refuses = true;
+    port = PortState.REFUSES;
 
     assertThat(run(3).overdue()).containsExactly(1L);
   }
@@ -157,6 +157,23 @@ final class SwimDetectorTest implements SwimDetector.Effects {
 
     run(30);
     assertThat(detector.slowdown()).isOne();
+  }
+
+  @Test
+  void answersThatAnOutageOfTheNetworkHasDelayedDoNotExtendTheDeadlines() {
+    List<Long> all = List.of(1L, 2L, 3L, 4L);
+    run(1);
+
+    silent.addAll(all);
+    port = PortState.SILENT;
+    run(3);
+    // TCP's back-off delays the answers even after the ports have become reachable.
+    port = PortState.ACCEPTS;
+    answerAfter(3, all);
+    assertThat(detector.slowdown()).isOne();
+
+    answerAfter(2, all);
+    assertThat(detector.slowdown()).isGreaterThan(4);
   }
 
   @Test
