@@ -12,10 +12,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SilentDeathIT {
 
   private static final List<String> NAMES = List.of("w1", "w2", "w3");
@@ -44,8 +46,7 @@ final class SilentDeathIT {
   private NetworkNamespaces namespaces;
   private Workers workers;
 
-  // The tests share no workers, because one that returns from a partition extends its deadlines.
-  @BeforeEach
+  @BeforeAll
   void start(@TempDir Path made) {
     certificates = made;
     assumeTrue(
@@ -71,7 +72,7 @@ final class SilentDeathIT {
                                     "-Dcusinart.tls.directory=" + certificates)))));
   }
 
-  @AfterEach
+  @AfterAll
   void stop() {
     if (workers != null) {
       workers.close();
