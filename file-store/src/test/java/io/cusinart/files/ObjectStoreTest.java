@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Java API on a client and in tasks, with two nodes that hold the data. */
 @Tag("cluster")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("client")
 final class ObjectStoreTest {

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The life of programs in real child processes, on a worker without a cluster. */
 @Tag("cluster")
+@Tag("slow")
 @Timeout(120)
 final class DriverHostTest {
 
