@@ -150,15 +150,12 @@ final class ClientStarter implements IncarnationStarter {
   }
 
   private Incarnation leaseUnderFreeName(Duration timeout) {
-    try {
-      return lease(timeout);
-    } catch (LeaseRefusedException refused) {
-      if (refused.kind() != LeaseRefusedException.Kind.NAME_TAKEN) {
-        throw refused;
-      }
-      takeAnotherName();
-      return lease(timeout);
-    }
+    return FreeName.start(
+        () -> lease(timeout),
+        failed ->
+            failed instanceof LeaseRefusedException refused
+                && refused.kind() == LeaseRefusedException.Kind.NAME_TAKEN,
+        this::takeAnotherName);
   }
 
   private Incarnation lease(Duration timeout) {
@@ -195,22 +192,23 @@ final class ClientStarter implements IncarnationStarter {
   }
 
   private Incarnation startMember(Function<MemberStarter, Incarnation> start) {
-    Incarnation started;
-    try {
-      started = start.apply(state.member());
-    } catch (RuntimeFailure.Invalid refused) {
-      boolean mayRename =
-          refused.getCause() instanceof MemberIncarnation.NameTakenException taken
-              && (taken.suffixAccepted || state.identity().isEmpty());
-      if (joined || !mayRename) {
-        throw refused;
-      }
-      state.prepareNextStart();
-      takeAnotherName();
-      started = start.apply(state.member());
-    }
+    Incarnation started =
+        FreeName.start(
+            () -> start.apply(state.member()),
+            this::mayRenameMember,
+            () -> {
+              state.prepareNextStart();
+              takeAnotherName();
+            });
     joined = true;
     return started;
+  }
+
+  private boolean mayRenameMember(RuntimeException failed) {
+    return !joined
+        && failed instanceof RuntimeFailure.Invalid
+        && failed.getCause() instanceof MemberIncarnation.NameTakenException taken
+        && (taken.suffixAccepted || state.identity().isEmpty());
   }
 
   private void takeAnotherName() {
