@@ -17,7 +17,7 @@ final class FreeName {
 
   /**
    * Returns the result of the first start that succeeds. Throws the failure of the last attempt, or
-   * any failure that another name would not cure.
+   * any failure that another name would not fix.
    *
    * @param needsAnotherName tests if a start has failed only because of its name
    * @param rename chooses the name for the next attempt

@@ -35,7 +35,7 @@ final class FreeNameTest {
   }
 
   @Test
-  void failureThatAnotherNameWouldNotCureIsThrownAtOnce() {
+  void failureThatAnotherNameWouldNotFixIsThrownAtOnce() {
     assertThatThrownBy(() -> start(_ -> true, false)).hasMessage("1 is taken");
   }
 }
