@@ -62,8 +62,7 @@ record BenchPlan(
   /** Describes the conditions of the run, for readers of the table. */
   List<String> lines() {
     return List.of(
-        String.format(
-            Locale.ROOT, "workers: %d; one client; all on this machine; compression none", nodes),
+        String.format(Locale.ROOT, "workers: %d; one client; all on this machine", nodes),
         "JVMs of workers and echo: " + String.join(" ", jvmArgs()),
         String.format(
             Locale.ROOT,

@@ -11,18 +11,14 @@ public final class ClusterConfig {
 
   private ClusterConfig() {}
 
-  /** Returns the configuration for a column, which allows inputs of 1 MiB. */
+  /** Returns the configuration for a column: the defaults, except for the route of the tasks. */
   public static Map<String, String> of(Column subject) {
     return new TreeMap<>(
         Map.of(
             "cusinart.cluster.name",
             "bench",
-            "cusinart.serialization.max-bytes",
-            "2MiB",
             "cusinart.transport.enabled",
-            subject == Column.ARTERY ? "off" : "on",
-            "cusinart.transport.compression",
-            "none"));
+            subject == Column.ARTERY ? "off" : "on"));
   }
 
   /** Returns the settings of a node in this JVM. */

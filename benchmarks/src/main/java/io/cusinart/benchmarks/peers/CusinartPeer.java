@@ -44,8 +44,7 @@ public final class CusinartPeer implements Peer {
             "cpu lane of %d threads a member; costs of tasks are declared LIGHT",
             MemberAddress.bodyThreads()),
         "bulk: ExecutionEngine.map over an endless iterable, unlimited demand",
-        "cusinart.transport.compression = none, as the payload is random;"
-            + " cusinart.serialization.max-bytes = 2MiB; other settings are defaults; all members are seeds");
+        "default settings, so frames of more than 16 KiB pass through LZ4; all members are seeds");
   }
 
   @Override
