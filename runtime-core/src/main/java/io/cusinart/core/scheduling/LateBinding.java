@@ -208,10 +208,14 @@ public final class LateBinding {
     return failures.of(computation) != null || computation.equals(limited);
   }
 
-  /** Returns whether a worker gets only one task for each thread, because they may all fail. */
+  /**
+   * Returns whether a worker gets only one task for each thread, because they may all fail: its
+   * latest attempts have thrown, or it has not yet completed a task of the computation.
+   */
   public boolean isDoubtful(String computation, long incarnation) {
     ComputationHealth health = failures.of(computation);
-    return health != null && health.standing(incarnation) == Standing.DOUBTFUL;
+    return !failures.hasSucceeded(computation, incarnation)
+        || (health != null && health.standing(incarnation) == Standing.DOUBTFUL);
   }
 
   private Optional<Decision> placeOrProbe(

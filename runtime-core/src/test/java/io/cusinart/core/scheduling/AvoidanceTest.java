@@ -66,6 +66,44 @@ final class AvoidanceTest {
   }
 
   @Test
+  void shortTasksQueueOnlyOnWorkersThatHaveCompletedOne() {
+    for (int i = 0; i < 10; i++) {
+      completeShortTask(1);
+    }
+    var workers = submitter.fill(TASK);
+    assertThat(workers).filteredOn(worker -> worker == 1).hasSizeGreaterThan(100);
+    assertThat(workers)
+        .filteredOn(worker -> worker != 1)
+        .containsExactlyInAnyOrder(2L, 2L, 3L, 3L, 4L, 4L);
+
+    submitter = new ManualSubmitter(2);
+    for (int i = 0; i < 10; i++) {
+      completeShortTask(1);
+    }
+    completeShortTask(2);
+    assertThat(submitter.fill(TASK)).filteredOn(worker -> worker == 2).hasSizeGreaterThan(100);
+  }
+
+  @Test
+  void successesAreForgottenWithTheirWorkerOrAfterManyOtherComputations() {
+    completeShortTask(1);
+    completeShortTask(2);
+
+    submitter.failures.forget(1);
+    assertThat(submitter.failures.hasSucceeded(NAME, 1)).isFalse();
+    assertThat(submitter.failures.hasSucceeded(NAME, 2)).isTrue();
+
+    IntStream.range(0, 1_024).forEach(i -> submitter.failures.succeeded("other" + i, 2, 0));
+    assertThat(submitter.failures.hasSucceeded(NAME, 2)).isFalse();
+    assertThat(submitter.failures.hasSucceeded("other1023", 2)).isTrue();
+  }
+
+  private void completeShortTask(long worker) {
+    submitter.costs.observe(NAME, 0, ComputationCost.UNKNOWN, worker, 50_000);
+    submitter.failures.succeeded(NAME, worker, ++submitter.now);
+  }
+
+  @Test
   void anExplanationNamesAnAvoidedWorkerOutsideTheSample() {
     submitter = new ManualSubmitter(100);
     failOn(1, 3);

@@ -25,6 +25,7 @@ final class LinkEstimateTest {
   private void learnRun(long millis) {
     for (int i = 0; i < 30; i++) {
       submitter.costs.observe(NAME, 0, ComputationCost.UNKNOWN, 1 + i % 3, millis * Views.MILLI);
+      submitter.failures.succeeded(NAME, 1 + i % 3, submitter.now);
     }
   }
 

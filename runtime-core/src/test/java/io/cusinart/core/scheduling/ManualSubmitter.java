@@ -52,7 +52,13 @@ final class ManualSubmitter {
     return binding
         .place(scheduler, view, demand, random)
         .map(Decision.Chosen.class::cast)
-        .map(chosen -> new Sent(chosen, windows.reserve(chosen, demand.lane(), true), ++now));
+        .map(chosen -> new Sent(chosen, reserve(chosen, demand), ++now));
+  }
+
+  private WorkerWindows.Reservation reserve(Decision.Chosen chosen, LateBinding.Demand demand) {
+    String computation = demand.request().computation();
+    return windows.reserve(
+        chosen, demand.lane(), !binding.isDoubtful(computation, chosen.node().incarnation()));
   }
 
   /** Sends tasks until one is held, and returns their workers. */

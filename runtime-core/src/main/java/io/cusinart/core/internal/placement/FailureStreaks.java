@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The computations of one submitter that have recently failed on some worker. Thread-safe. For any
- * other computation, no method takes a lock or reads the clock.
+ * The computations of one submitter that have recently failed on some worker, and the workers on
+ * which each has succeeded. Thread-safe. For a computation without failures, no method reads the
+ * clock, and only its first success on a worker takes a lock.
  *
  * <p>Memory is bounded: beyond 1,024 computations, the least recently used one is removed.
  */
@@ -18,6 +19,7 @@ public final class FailureStreaks {
   static final int MAX_COMPUTATIONS = 1_024;
 
   private final Map<String, ComputationHealth> computations = new ConcurrentHashMap<>();
+  private final ProvenWorkers proven = new ProvenWorkers(MAX_COMPUTATIONS);
   private final LongSupplier clock;
 
   /** Creates an empty record, with the clock by which the sending of attempts is timed. */
@@ -36,8 +38,14 @@ public final class FailureStreaks {
     return health != null && health.hasStreaks() ? health : null;
   }
 
+  /** Returns whether an attempt of the computation has returned a result on this worker. */
+  public boolean hasSucceeded(String computation, long incarnation) {
+    return proven.contains(computation, incarnation);
+  }
+
   /** Records an attempt that has returned a result. */
   public void succeeded(String computation, long incarnation, long sentNanos) {
+    proven.add(computation, incarnation);
     ComputationHealth health = computations.get(computation);
     if (health != null && health.succeeded(incarnation, sentNanos)) {
       computations.remove(computation, health);
@@ -71,5 +79,6 @@ public final class FailureStreaks {
   /** Forgets a node that has left the cluster for good. */
   public void forget(long incarnation) {
     computations.values().forEach(health -> health.forget(incarnation));
+    proven.forget(incarnation);
   }
 }
