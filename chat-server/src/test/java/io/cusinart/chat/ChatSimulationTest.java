@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * failure names the seed that repeats it: {@code -Dcusinart.test.seed=…}.
  */
 @Tag("pure")
+@Tag("slow")
 final class ChatSimulationTest {
 
   private static final int SEEDS = TestSeed.count(100);

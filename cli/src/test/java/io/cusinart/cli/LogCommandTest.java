@@ -46,6 +46,7 @@ import org.junit.jupiter.api.parallel.Resources;
 
 /** {@code cusinart log} with a real node in this process. */
 @Tag("cluster")
+@Tag("slow")
 @Timeout(120)
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Elements of an ordinary class that all refer to one table of 16 KB. */
 @Tag("cluster")
+@Tag("slow")
 final class CommonTableTest {
 
   @RegisterExtension

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests sets and maps that outgrow the bucket of their name. */
 @Tag("cluster")
+@Tag("slow")
 @Timeout(120)
 final class LargeCollectionTest {
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Copies between local files and a store of one node. */
 @Tag("cluster")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FileCopyTest {
 

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a client is thin, and that it then behaves like one that is a member. */
 @Tag("cluster")
+@Tag("slow")
 @Timeout(180)
 final class ThinClientTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * appear. {@code -Dcusinart.test.seed} repeats a scenario.
  */
 @Tag("pure")
+@Tag("slow")
 final class JournalCrashTest {
 
   private static final int SOME = 3_000;

@@ -3,10 +3,12 @@ package io.cusinart.core.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufAllocator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Shows that the detection of leaked buffers works. */
+@Tag("slow")
 @ExtendWith(NoLeaks.class)
 final class NoLeaksTest {
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests replicated shards on real nodes in this JVM. */
 @Tag("cluster")
+@Tag("slow")
 final class RaftShardsTest {
 
   @Test

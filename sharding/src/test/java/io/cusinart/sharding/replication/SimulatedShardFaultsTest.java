@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * off. {@code -Dcusinart.test.seed=N} begins with another seed.
  */
 @Tag("pure")
+@Tag("slow")
 final class SimulatedShardFaultsTest {
 
   private static final ShardSettings SMALL_LOGS =
