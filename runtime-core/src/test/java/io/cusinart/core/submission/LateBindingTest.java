@@ -113,10 +113,14 @@ final class LateBindingTest {
   }
 
   private void completeLast() {
+    completeLast(2_000_000_000);
+  }
+
+  private void completeLast(long runNanos) {
     tasks.attemptEnded(
         sent().getLast(),
         new AttemptResult.Returned(),
-        new Reply.Timing(0, 2_000_000_000),
+        new Reply.Timing(0, runNanos),
         Payload.EMPTY);
     tasks.dispatchHeld();
   }
@@ -270,9 +274,24 @@ final class LateBindingTest {
   }
 
   @Test
+  void shortTasksAreSentAheadOnlyAfterTheWorkerHasCompletedOne() {
+    workers(B);
+    learn(Duration.ofNanos(1_000));
+    submit(100, Options.DEFAULT);
+    assertThat(sent()).hasSize(1);
+
+    completeLast(1_000);
+
+    assertThat(sent()).hasSize(100);
+  }
+
+  @Test
   void anAtMostOnceTaskMovesOnlyAfterItsRecallIsConfirmed() {
     workers(A);
     learn(Duration.ofNanos(1_000));
+    submit(1, Options.DEFAULT);
+    completeLast(1_000);
+    requests.clear();
     submit(2, Options.DEFAULT.withDelivery(Delivery.atMostOnce()));
     workers(A, B);
     sweepAfter(Duration.ofSeconds(3));
