@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
+@Tag("slow")
 final class ChatServerStartTest {
 
   private static ChatServer start(Cusinart node) {

@@ -62,6 +62,7 @@ final class DistributionIT {
   }
 
   @Test
+  @Tag("slow")
   void installedStoreLogsJsonAndFillsEveryPanelOfTheDashboardInPrometheus() throws IOException {
     Started server =
         installation.cusinart(

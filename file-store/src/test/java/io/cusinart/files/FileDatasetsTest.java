@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FileDatasetsTest {
 

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * repeats a scenario.
  */
 @Tag("pure")
+@Tag("slow")
 final class LogCrashTest {
 
   private static final int SOME = 1_000;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
 /** Feeds random bytes to the readers of a connection: frames, streams, messages and fields. */
+@Tag("slow")
 @ExtendWith(NoLeaks.class)
 final class TransportFuzzTest {
 

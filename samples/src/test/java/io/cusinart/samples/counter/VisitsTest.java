@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
 @Tag("cluster")
+@Tag("slow")
 class VisitsTest {
 
   @Test
