@@ -1,144 +1,39 @@
 package io.cusinart.core.submission;
 
-import static io.cusinart.core.submission.TestNodes.worker;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.Delivery;
 import io.cusinart.api.NodeId;
-import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.Priority;
 import io.cusinart.api.Target;
-import io.cusinart.api.TaskId;
 import io.cusinart.core.LogRecorder;
 import io.cusinart.core.balancing.BalancingStrategy;
 import io.cusinart.core.balancing.ScoredNode;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
-import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.serialization.Payload;
-import io.cusinart.core.settings.KernelSettings;
-import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.task.AttemptResult;
-import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskOutcome;
-import io.cusinart.core.task.TaskStateMachine;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Holding, dispatching and recalling tasks, with workers of one thread and no network. */
-final class LateBindingTest {
-  private static final long A = 1;
-  private static final long B = 2;
-  private static final Reply.Pool IDLE = new Reply.Pool(1, 1, 0);
-
-  private final List<Request> requests = new ArrayList<>();
-  private final List<TaskOutcome> outcomes = new ArrayList<>();
-  private final KernelSettings kernel = NodeSettings.defaults().kernel();
-  private final OutstandingWork outstanding = new OutstandingWork();
-  private final ClusterViewBuilder views =
-      new ClusterViewBuilder(new NodeId("client"), outstanding);
-  private final CostModel costs = CostModel.create(kernel.scheduling());
-  private TaskScheduler scheduler = TaskScheduler.create(kernel.scheduling());
-  private final PendingTasks tasks =
-      new PendingTasks(
-          new PendingTasks.Dependencies(
-              9,
-              kernel.execution(),
-              () -> scheduler,
-              costs,
-              outstanding,
-              views,
-              new RetryBudget(0),
-              TaskStateMachine::new));
-  private @Nullable TaskGroup group;
+/** Holding, dispatching and recalling tasks. */
+final class LateBindingTest extends SubmitterFixture {
 
   @RegisterExtension final LogRecorder log = new LogRecorder(TaskWarnings.class.getName());
-
-  private void workers(long... incarnations) {
-    var routes = new HashMap<Long, ExecutorRoute>();
-    LongStream.of(incarnations).forEach(each -> routes.put(each, requests::add));
-    tasks.updateRoutes(new Routes(routes));
-    views
-        .updateNodes(
-            routes.keySet().stream().map(each -> worker("w" + each, each, NodeState.UP)).toList())
-        .gone()
-        .forEach(tasks::nodeGone);
-    tasks.clusterChanged();
-    tasks.dispatchHeld();
-  }
-
-  private PendingTask submit(ComputationCost cost, Options options) {
-    return submit(cost, options, Set.of());
-  }
-
-  private PendingTask submit(ComputationCost cost, Options options, Set<NodeId> holders) {
-    var task = EncodedTask.single("x", Payload.EMPTY, Payload.EMPTY, cost, options);
-    var terms = new PendingTask.Terms(group, 0, holders, null, PendingTask.Start.NORMAL);
-    PendingTask entry =
-        tasks.createTask(tasks.nextId(task), task, terms, (outcome, _, _) -> outcomes.add(outcome));
-    tasks.submitOrReject(entry);
-    return entry;
-  }
-
-  private void submit(int count, Options options) {
-    for (int i = 0; i < count; i++) {
-      submit(ComputationCost.UNKNOWN, options);
-    }
-    tasks.dispatchHeld();
-  }
-
-  private <T> List<T> requests(Class<T> kind) {
-    return requests.stream().filter(kind::isInstance).map(kind::cast).toList();
-  }
-
-  private List<AttemptKey> sent() {
-    return requests(Request.RunTask.class).stream().map(Request.RunTask::key).toList();
-  }
-
-  private void completeLast() {
-    completeLast(2_000_000_000);
-  }
-
-  private void completeLast(long runNanos) {
-    tasks.attemptEnded(
-        sent().getLast(),
-        new AttemptResult.Returned(),
-        new Reply.Timing(0, runNanos),
-        Payload.EMPTY);
-    tasks.dispatchHeld();
-  }
-
-  private void sweepAfter(Duration time) {
-    tasks.sweep(System.nanoTime() + time.toNanos());
-  }
-
-  private void learn(Duration run) {
-    for (int i = 0; i < 10; i++) {
-      costs.observe("x", 0, ComputationCost.UNKNOWN, A, run.toNanos());
-    }
-  }
-
-  private void report(long worker, Reply.Pool cpu) {
-    tasks.capacityReported(
-        new Reply.Capacity(new AttemptKey(new TaskId(9, 0), 0, worker), cpu, IDLE));
-  }
 
   @Test
   void heldTasksGoToAWorkerThatJoins() {
@@ -375,44 +270,6 @@ final class LateBindingTest {
     submit(3, Options.DEFAULT);
 
     assertThat(outcomes).hasSize(3).allMatch(each -> each.toString().contains("NO_ELIGIBLE_NODE"));
-  }
-
-  private void fillHeapOfAUnderThreeTasks(int suspects, boolean proven) {
-    workers(A);
-    IntStream.range(0, 3)
-        .forEach(_ -> submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT));
-    for (int i = 0; i < 3; i++) {
-      tasks.heapWarning(new Reply.HeapWarning(sent().get(i), i < suspects, i < suspects && proven));
-    }
-    requests.clear();
-  }
-
-  @Test
-  void theTaskThatFilledAHeapFailsAlone() {
-    fillHeapOfAUnderThreeTasks(1, true);
-    workers(B);
-
-    assertThat(outcomes).singleElement().asString().contains("w1 ran out of memory");
-    assertThat(sent()).extracting(key -> key.task().sequence()).containsExactlyInAnyOrder(2L, 3L);
-  }
-
-  @Test
-  void aLargeTaskIsRetriedIfItsWorkerDiesLongAfterTheWarning() {
-    fillHeapOfAUnderThreeTasks(1, true);
-    sweepAfter(Duration.ofMinutes(1));
-    workers(B);
-
-    assertThat(sent()).hasSize(3);
-  }
-
-  @Test
-  void tasksThatMayHaveFilledAHeapAreRetriedApart() {
-    fillHeapOfAUnderThreeTasks(3, false);
-    workers(B);
-    assertThat(sent()).hasSize(1);
-
-    completeLast();
-    assertThat(sent()).hasSize(2);
   }
 
   @Test
