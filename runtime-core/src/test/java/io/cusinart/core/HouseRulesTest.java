@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static io.cusinart.core.Code.condition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.esotericsoftware.kryo.serializers.JavaSerializer;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaField;
@@ -199,6 +200,13 @@ final class HouseRulesTest {
                           || type.isAssignableTo(ObjectOutput.class)
                           || type.getName().equals("java.io.Externalizable")));
 
+  private static final ArchRule NO_JAVA_SERIALIZATION_IN_KRYO =
+      noClasses()
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(
+              "com\\.esotericsoftware\\.kryo\\.serializers\\.(Java|Externalizable|Closure).*");
+
   private static boolean isFactory(JavaMethod method) {
     return method.getName().equals("create")
         && method.getModifiers().contains(JavaModifier.STATIC)
@@ -286,4 +294,13 @@ final class HouseRulesTest {
 
     Code.assertFires(NO_JAVA_SERIALIZATION, ReadsObjects.class);
   }
+
+  @Test
+  void mainCodeNeverUsesKryoSerializersBasedOnJavaSerialization() {
+    NO_JAVA_SERIALIZATION_IN_KRYO.check(Code.MAIN);
+
+    Code.assertFires(NO_JAVA_SERIALIZATION_IN_KRYO, UsesJavaSerializer.class);
+  }
+
+  private record UsesJavaSerializer(JavaSerializer serializer) {}
 }

@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.acme.Shop;
 import com.esotericsoftware.kryo.io.Output;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import io.cusinart.api.RuntimeFailure;
 import java.util.Base64;
 import java.util.function.Consumer;
@@ -308,22 +305,6 @@ class MalformedInputTest {
   void bytesAfterTheValueAreRejected() {
     assertThatThrownBy(() -> codec.decode(new byte[] {0, 0}))
         .hasMessage("cannot decode 2 bytes at value: 1 bytes are left over");
-  }
-
-  @Test
-  void mainCodeNeverUsesKryoSerializersBasedOnJavaSerialization() {
-    var classes =
-        new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.cusinart");
-
-    // HouseRulesTest covers the JDK's own classes for Java serialization.
-    ArchRuleDefinition.noClasses()
-        .should()
-        .dependOnClassesThat()
-        .haveNameMatching(
-            "com\\.esotericsoftware\\.kryo\\.serializers\\.(Java|Externalizable|Closure).*")
-        .check(classes);
   }
 
   private static byte[] valueOfClass(String name) {
