@@ -1,5 +1,7 @@
 package io.cusinart.core;
 
+import java.util.Random;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
@@ -29,6 +31,14 @@ public final class TestSeed implements TestWatcher {
       throw new IllegalArgumentException(
           "%s must be a whole number but is [%s]".formatted(PROPERTY, value), wrong);
     }
+  }
+
+  /**
+   * Returns the generator for one of several consecutive seeds. With {@code new Random(seed)}, the
+   * first {@code nextBoolean()} or {@code nextInt(4)} is the same for thousands of them.
+   */
+  public static Random random(long seed) {
+    return new Random(new SplittableRandom(seed).nextLong());
   }
 
   /** Returns the number of seeds to try: all of them, or a tenth in the profile {@code fast}. */

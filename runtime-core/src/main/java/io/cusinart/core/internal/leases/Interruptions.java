@@ -16,9 +16,6 @@ final class Interruptions {
   /** The time in which the transport replaces a silent connection, and health checks pass again. */
   static final Duration RECOVERY = Duration.ofSeconds(15);
 
-  /** The number of workers that detect the death of another sooner than a client does. */
-  private static final int WITNESSES = 2;
-
   private final RunningClock clock;
 
   /** The last time at which each worker was late. */
@@ -42,9 +39,9 @@ final class Interruptions {
       outageNanos = nowNanos;
     }
     boolean outage = !clock.hasPassed(RECOVERY, outageNanos);
-    boolean witnessed = used.size() > WITNESSES;
+    // Without an outage, another worker is punctual, and would report the death of a silent one.
     return used.stream()
-        .filter(each -> outage || isPunctual(each) || (witnessed && !each.isSilentFor(RECOVERY)))
+        .filter(each -> outage || !each.isSilentFor(RECOVERY))
         .map(Grantor::incarnation)
         .filter(lateNanos::containsKey)
         .collect(Collectors.toUnmodifiableSet());

@@ -205,12 +205,16 @@ class LeaseRulesTest {
   }
 
   @Test
-  void tasksDoNotWaitForTheSuspicionOfASingleOtherWorker() {
+  void tasksStayOnASilentWorkerUntilTheOnlyOtherWorkerSuspectsIt() {
     LeaseSimulation.Client client = connect(false);
     cluster.remove(second);
     hosts.cut(client.host, third.host);
+    cluster.runFor(6);
+    assertThat(client.stateOf(third)).contains(NodeState.SUSPECTED);
+    assertThat(client.abandonedWorkers()).isEmpty();
 
-    cluster.runFor(5.5);
+    first.nodes.suspect(third.info.incarnation(), Suspicion.UNREACHABLE);
+    cluster.runFor(0.1);
 
     assertThat(client.abandonedWorkers()).containsExactly(third.info.incarnation());
   }

@@ -38,7 +38,7 @@ class LeaseSimulationTest {
 
     Run(long seed) {
       this.seed = seed;
-      this.random = new Random(seed);
+      this.random = TestSeed.random(seed);
       this.cluster = new LeaseSimulation(random, 2 + random.nextInt(4));
       this.client = cluster.startClient("c", false, "w0:1", "w1:1");
       cluster.runFor(2);
@@ -207,9 +207,7 @@ class LeaseSimulationTest {
         () -> assertThat(run.client.abandonedWorkers()).as("seed %s", seed).isEmpty());
     for (int fault = 0; fault < FAULTS / 2; fault++) {
       run.breakConnections(
-          run.cluster.members.size() < 3 || run.random.nextBoolean()
-              ? run.cluster.members
-              : List.of(run.anyWorker(0)));
+          run.random.nextBoolean() ? run.cluster.members : List.of(run.anyWorker(0)));
       run.cluster.runFor(12 + 10 * run.random.nextDouble());
     }
     run.healAndSettle();
