@@ -105,8 +105,7 @@ final class ReplicaStartSimulationTest {
     int formed;
 
     Simulation(long seed) {
-      // The first numbers of Random are similar for consecutive seeds.
-      random = new Random(new Random(seed).nextLong());
+      random = TestSeed.random(seed);
       cacheMillis = random.nextBoolean() ? 1 + random.nextInt(5_000) : MAX_CACHE_MILLIS;
       int spreadMillis = random.nextBoolean() ? 300 : 15_000;
       int size = random.nextInt(2, random.nextBoolean() ? 4 : 8);

@@ -138,7 +138,7 @@ final class TaskStateMachineSimulationTest {
     private final Queue<String> trace = new ArrayDeque<>();
 
     World(long seed, Function<Options, TaskStateMachine> stateMachines) {
-      random = new Random(seed);
+      random = TestSeed.random(seed);
       options =
           random.nextInt(4) == 0 ? Options.DEFAULT.withDelivery(Delivery.atMostOnce()) : several();
       machine = stateMachines.apply(options);
