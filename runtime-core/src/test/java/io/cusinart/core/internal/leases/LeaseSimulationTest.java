@@ -56,7 +56,17 @@ class LeaseSimulationTest {
     void replace(LeaseSimulation.Worker worker) {
       if (random.nextBoolean()) {
         worker.host.kill();
+      } else {
+        worker.host.after(Duration.ZERO, () -> worker.nodes.forget(worker.info.incarnation()));
       }
+      removeAndReplace(worker);
+    }
+
+    /**
+     * Replaces a worker, which may not know that yet. The others no longer answer it, as in a
+     * partition, so it can end a lease together with those that have a stale view.
+     */
+    void removeAndReplace(LeaseSimulation.Worker worker) {
       cluster.remove(worker);
       cluster.startWorker(random.nextBoolean() ? worker.info.id().value() : "n" + started++);
     }
@@ -230,6 +240,7 @@ class LeaseSimulationTest {
         case 1 -> run.partition();
         case 2, 3, 4 -> run.cluster.hosts.heal();
         case 5 -> run.breakConnections(run.cluster.members);
+        case 6 -> run.removeAndReplace(run.anyWorker(0));
         default -> run.disturb(run.anyWorker(0));
       }
       run.cluster.runFor(10 * run.random.nextDouble());
