@@ -18,8 +18,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The workers a, b and c of a sample of {@link ReleasedFiles}, on free ports. Not thread-safe. */
@@ -59,10 +62,12 @@ final class ReleasedCluster implements AutoCloseable {
     for (int i = 0; i < 3; i++) {
       String name = Character.toString('a' + i);
       Path members = directory.resolve(name).resolve("members");
+      // Another process may have the port of a member that is not started.
+      String started = Files.readString(members).replaceAll("member .*[^123\\n]\\n", "");
       Files.writeString(
           members,
-          Pattern.compile("23[45]3([123])")
-              .matcher(Files.readString(members))
+          Pattern.compile("23[456]3([123])")
+              .matcher(started)
               .replaceAll(old -> "" + ports.get(Integer.parseInt(old.group(1)) - 1)));
       JavaCommand worker =
           command(
@@ -119,6 +124,19 @@ final class ReleasedCluster implements AutoCloseable {
     JavaProcess process = processes.start(command(arguments));
     assertThat(process.awaitExit(TIMEOUT)).as("%s", process.lines()).isEqualTo(status);
     return process.lines();
+  }
+
+  /** Returns the owner, state, attempt and remaining restarts of each program. */
+  Map<String, String> describePrograms() throws IOException {
+    var programs = new TreeMap<String, String>();
+    for (JsonNode each : new ObjectMapper().readTree(run("jobs", at(), "--programs", "--json"))) {
+      programs.put(
+          each.path("name").asText(),
+          Stream.of("/owner", "/state", "/attempt/number", "/attempt/restartsLeft")
+              .map(field -> each.at(field).asText("-"))
+              .collect(Collectors.joining(" ")));
+    }
+    return programs;
   }
 
   private HttpResponse<String> send(String method, String path, String body) {

@@ -15,9 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -232,18 +230,6 @@ final class UnfinishedWorkCompatibilityIT {
 
     await()
         .atMost(ReleasedCluster.TIMEOUT)
-        .untilAsserted(() -> assertThat(describePrograms()).isEqualTo(expected));
-  }
-
-  private static Map<String, String> describePrograms() throws IOException {
-    var programs = new TreeMap<String, String>();
-    for (JsonNode each : JSON.readTree(cluster.run("jobs", cluster.at(), "--programs", "--json"))) {
-      programs.put(
-          each.path("name").asText(),
-          Stream.of("/owner", "/state", "/attempt/number", "/attempt/restartsLeft")
-              .map(field -> each.at(field).asText("-"))
-              .collect(Collectors.joining(" ")));
-    }
-    return programs;
+        .untilAsserted(() -> assertThat(cluster.describePrograms()).isEqualTo(expected));
   }
 }

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.cli.ReleasedFiles;
 import io.cusinart.core.internal.client.ClusterProfile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens the profile that {@code up --hosts} and {@code down} of commit a5481d3d have written. */
+/** Opens the profiles that {@code up --hosts} and {@code down} of earlier releases have written. */
 final class ProfileCompatibilityTest {
 
   @Test
@@ -55,6 +56,38 @@ final class ProfileCompatibilityTest {
       assertThat(inventory.options().settings())
           .isEqualTo(
               Map.of("node.port", "23450", "cluster.name", "\"sample\"", "kvs.port", "23470"));
+    }
+  }
+
+  @Test
+  void profileOfVersionOneFindsItsHostAndKeepsAllOptionsWhenItIsSaved(@TempDir Path directory)
+      throws IOException {
+    ReleasedFiles.unpack("profiles-634a59b8", directory);
+    Path owner = directory.resolve("owner/cusinart/profiles/default");
+    Path hosts = owner.resolve("hosts.json");
+    Files.writeString(hosts, Files.readString(hosts).replace("@SAMPLE@", ""));
+
+    ClusterProfile profile = ClusterProfile.read(owner).orElseThrow();
+    assertThat(profile.nodes())
+        .containsExactly(new ClusterProfile.Node("ada", "127.0.0.1:23650", "ada"));
+
+    try (var store = ProfileStore.open(owner)) {
+      HostInventory inventory = store.inventory().orElseThrow();
+      assertThat(inventory.user()).isEqualTo("dev");
+      assertThat(inventory.size()).isOne();
+      assertThat(inventory.hosts())
+          .containsExactly(
+              new SshHost("ada", "127.0.0.1", "/hosts/.local/share/cusinart/default/ada"));
+      assertThat(inventory.options().services()).containsExactly("kvs");
+      assertThat(inventory.options().jvm()).containsExactly("-Xmx128m", "-XX:TieredStopAtLevel=1");
+      assertThat(inventory.options().paths()).isEqualTo(HostPaths.NONE);
+      assertThat(inventory.options().settings())
+          .isEqualTo(
+              Map.of("node.port", "23650", "cluster.name", "\"sample\"", "kvs.port", "23670"));
+
+      assertThat(store.save(inventory, new HostedSettings(inventory.options()), true))
+          .isEqualTo(profile);
+      assertThat(store.inventory()).contains(inventory);
     }
   }
 
