@@ -49,8 +49,8 @@ import java.util.stream.Stream;
  * one that was read before, the operation fails with {@link RuntimeFailure.ResultLost}.
  *
  * <p>A reader or a function may <b>reuse an object</b> for the next element, because the operations
- * of this class encode or copy what they keep. It may have captured that object: no two partitions
- * use one copy of a function at the same time.
+ * of this class encode or copy what they keep. It may have captured that object: each partition
+ * begins with its own copy of the functions, unless they exceed an eighth of a worker's heap.
  *
  * <p><b>Keys</b> are compared with {@code equals}, and hashed by their content. A key is a string,
  * a primitive's wrapper, a big number, a {@code UUID}, a value of {@code java.time}, an enum, or a

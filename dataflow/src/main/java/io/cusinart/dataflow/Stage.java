@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 
 /**
  * The computation that runs all steps between two shuffles on one partition, as one stream. A
- * failure gets the {@link InputPosition}. No two partitions use one copy of the functions at the
- * same time. Thread-safe.
+ * failure gets the {@link InputPosition}. Each partition has its own copy of the functions.
+ * Thread-safe.
  *
  * @param <R> type of a partition's result
  * @param reader opens the source of a partition

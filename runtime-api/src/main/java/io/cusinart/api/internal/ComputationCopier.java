@@ -18,9 +18,8 @@ public interface ComputationCopier {
   }
 
   /**
-   * Returns a new copy of a small value. For a large one, it returns the value or a copy that an
-   * earlier task may have used, and waits for one if the heap has no room for more. Must be called
-   * by the thread of the task.
+   * Returns a new copy, and waits while the heap has no room for a further one. Tasks take turns
+   * with a value that is too large to copy. Must be called by the thread of the task.
    *
    * @param shared a computation or its input, which all tasks use only through leases
    * @param sizeOf estimates the heap that a copy takes

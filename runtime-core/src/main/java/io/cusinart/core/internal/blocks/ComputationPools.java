@@ -1,17 +1,18 @@
 package io.cusinart.core.internal.blocks;
 
 import io.cusinart.api.internal.ComputationCopier.Lease;
+import io.cusinart.core.security.RateLimitedLog;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The copies of a node's {@link io.cusinart.api.internal.ComputationCopier}. Only leases refer to a
@@ -34,9 +35,19 @@ final class ComputationPools {
   /** The size of an encoded value, with the means to decode a copy. */
   record Encoded(long bytes, Supplier<Object> decoder) {}
 
-  /** A value with its instances that are not leased, and a permit for each further copy. */
-  private record Pool(Object original, BlockingQueue<Object> idle, Semaphore copies) {}
+  /**
+   * A large value, with a permit for each task that may use it at the same time.
+   *
+   * @param instances returns a new copy, or the original if that cannot be copied
+   */
+  private record Pool(Object original, Supplier<Object> instances, int size, Semaphore permits) {
+    Pool(Object original, Supplier<Object> instances, int size) {
+      this(original, instances, size, new Semaphore(size, /* fair= */ true));
+    }
+  }
 
+  private final RateLimitedLog log =
+      new RateLimitedLog(LoggerFactory.getLogger(ComputationPools.class));
   private final long heapBytes;
   private final List<WeakReference<Pool>> pools = new ArrayList<>();
 
@@ -63,25 +74,21 @@ final class ComputationPools {
         } else if (encoded != null && bytes <= SMALL_BYTES) {
           return new Lease(encoded.decoder().get(), () -> {});
         }
-        pool = addPool(shared, bytes);
+        pool = addPool(shared, bytes, encoded);
       }
     }
-    return leaseFrom(pool, encoder, hasRoom);
+    // While the heap is nearly full, there is only one copy at a time.
+    return leaseFrom(pool, hasRoom.getAsBoolean() ? 1 : pool.size());
   }
 
-  /** An instance in use cannot be copied, so the task that takes the last one leaves a copy. */
-  private static Lease leaseFrom(
-      Pool pool, Function<Object, Optional<Encoded>> encoder, BooleanSupplier hasRoom)
-      throws InterruptedException {
-    Object own = pool.idle().take();
-    var lease = new Lease(own, () -> pool.idle().add(own));
+  /** A copy is never used again: its task may have modified it, or returned a part of it. */
+  private static Lease leaseFrom(Pool pool, int permits) throws InterruptedException {
+    pool.permits().acquire(permits);
+    Runnable release = () -> pool.permits().release(permits);
     try {
-      if (pool.idle().isEmpty() && pool.copies().tryAcquire() && hasRoom.getAsBoolean()) {
-        encoder.apply(own).ifPresent(each -> pool.idle().add(each.decoder().get()));
-      }
-      return lease;
-    } catch (RuntimeException | Error failed) { // other tasks may wait for the instance
-      lease.close();
+      return new Lease(pool.instances().get(), release);
+    } catch (RuntimeException | Error failed) { // other tasks may wait for the permits
+      release.run();
       throw failed;
     }
   }
@@ -102,11 +109,16 @@ final class ComputationPools {
     return bytes > heapBytes / VALUE_DIVISOR;
   }
 
-  private synchronized Pool addPool(Object shared, long bytes) {
-    int copies =
-        isTooLarge(bytes) ? 0 : (int) (heapBytes / POOL_DIVISOR / Math.max(bytes, SMALL_BYTES));
-    var pool = new Pool(shared, new LinkedBlockingQueue<>(copies + 1), new Semaphore(copies));
-    pool.idle().add(shared);
+  private synchronized Pool addPool(Object shared, long bytes, @Nullable Encoded encoded) {
+    Pool pool;
+    if (encoded == null || isTooLarge(bytes)) {
+      log.add(
+          "The functions of a dataset cannot be copied (about %s MiB; the limit is %s MiB, an eighth of the heap), so its partitions run one at a time and see each other's changes to captured objects; pass read-only data with ExecutionEngine.share, and create other objects in the function"
+              .formatted(Math.ceilDiv(bytes, 1 << 20), (heapBytes / VALUE_DIVISOR) >> 20));
+      pool = new Pool(shared, () -> shared, 1);
+    } else {
+      pool = new Pool(shared, encoded.decoder(), (int) (heapBytes / POOL_DIVISOR / bytes));
+    }
     pools.add(new WeakReference<>(pool));
     return pool;
   }
