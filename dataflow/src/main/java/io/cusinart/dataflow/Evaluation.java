@@ -147,7 +147,10 @@ final class Evaluation implements AutoCloseable {
   private List<?> sourcesOf(Plan plan, Visibility visibility) {
     return switch (plan.input()) {
       case Plan.Listed listed -> listed.sources();
-      case Plan.Tunable tunable -> tunable.sources();
+      case Plan.Tunable tunable -> {
+        tunable.onDeclared().run();
+        yield tunable.sources();
+      }
       case Plan.Cached cached -> cached.stored().parts(0);
       case Union union -> branchesOf(union, visibility.before(plan));
       case Shuffle shuffle ->

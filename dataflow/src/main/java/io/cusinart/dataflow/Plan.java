@@ -54,8 +54,10 @@ record Plan(
    * One partition for each source, unless the {@link Planner} chooses the alternative.
    *
    * @param alternative reads the same elements from the tuned sources
+   * @param onDeclared as in {@link TunableReader}
    */
-  record Tunable(List<?> sources, Layout layout, Plan alternative) implements Input {
+  record Tunable(List<?> sources, Layout layout, Plan alternative, Runnable onDeclared)
+      implements Input {
     @Override
     public Extent declared() {
       return Extent.of(sources.size());
@@ -113,7 +115,8 @@ record Plan(
   private static <U, T> Plan ofTunable(
       List<?> sources, TunableReader<?, U, T> tunable, CallSite site) {
     Plan tuned = ofSources(tunable.tunedSources(), tunable.tunedReader(), site);
-    var input = new Tunable(sources, new Layout(tunable.packs(), tunable.maxPieces()), tuned);
+    var layout = new Layout(tunable.packs(), tunable.maxPieces());
+    var input = new Tunable(sources, layout, tuned, tunable.onDeclared());
     return of(input, new PartitionReaders.OfSource<>(tunable.reader()), site);
   }
 

@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -102,6 +103,7 @@ final class FileDatasetsTest {
     // tag::csv
     Dataset<List<String>> rows =
         FileDatasets.records(engine, store.splits("tables", SplitOptions.ofPrefix("in/")))
+            .withShufflePartitions(4) // the result has 4 files, however many are read
             .reduceByKey(row -> row.get("city"), row -> Long.valueOf(row.get("cents")), Long::sum)
             .map(total -> List.of(total.getKey(), total.getValue().toString()));
     FileDatasets.writeRecords(rows, List.of("city", "total"), "tables", "out/");
@@ -231,6 +233,49 @@ final class FileDatasetsTest {
     Dataset<CsvRecord> broken =
         FileDatasets.records(engine, putInSplits("large", table + "3\n" + table, 3_001));
     assertThatThrownBy(broken::count).hasMessageContaining("line 3002 of [tables/large] has 1");
+  }
+
+  private List<String> warningsOf(String prefix) {
+    return warnings.lines().stream().filter(line -> line.contains("[tables/" + prefix)).toList();
+  }
+
+  @Test
+  void aDatasetWarnsOnceIfOneTaskGetsATableOfSeveralSplits() {
+    List<Split> splits = putInSplits("undivided", "a,b\n" + "1,2\n".repeat(2_000), 3_001);
+    List<Split> whole =
+        store.splits("tables", SplitOptions.ofPrefix("undivided").withWholeObjects());
+    List<Consumer<Dataset<CsvRecord>>> operations =
+        List.of(
+            rows -> rows.aggregate(Stream::count, Long::sum),
+            rows -> rows.mapPartitions((_, part, _) -> part).groupBy(_ -> 0).count(),
+            rows -> rows.union(rows).cache().close(),
+            rows -> FileDatasets.write(rows.map(row -> row.get("a")), "tables", "column/"));
+
+    for (int i = 0; i < operations.size(); i++) {
+      Consumer<Dataset<CsvRecord>> operation = operations.get(i);
+      Dataset<CsvRecord> rows = FileDatasets.records(engine, splits);
+      operation.accept(rows.repartition(3));
+      operation.accept(FileDatasets.records(engine, whole));
+      assertThat(warningsOf("undivided")).hasSize(i);
+
+      operation.accept(rows);
+      operation.accept(rows);
+      assertThat(warningsOf("undivided"))
+          .hasSize(i + 1)
+          .allMatch(line -> line.contains("repartition(3)"));
+    }
+  }
+
+  @Test
+  void eachObjectWithMergedRowsGetsOneWarning() {
+    String table = "id;title;kind\n1;\"Night Train;song\n2;Blue;song\n3;Single 12\";record\n";
+    List<String> keys = List.of("merged/1", "merged/2");
+    keys.forEach(key -> store.put("tables", key, table.getBytes(UTF_8)));
+    Dataset<CsvRecord> rows = FileDatasets.records(engine, store.splits("tables", "merged/"));
+
+    assertThat(rows.union(rows).count()).isEqualTo(4);
+
+    assertThat(keys).allSatisfy(key -> assertThat(warningsOf(key)).hasSize(1));
   }
 
   @Test

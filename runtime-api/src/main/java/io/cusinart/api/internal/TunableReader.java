@@ -15,14 +15,26 @@ import java.util.stream.Stream;
  * @param <T> type of the elements
  * @param packs the numbers of consecutive declared sources that are small enough for one task
  * @param maxPieces the most pieces into which tuning divides one declared source
+ * @param onDeclared runs in the program whenever a stage is submitted for the declared sources
  */
 public record TunableReader<S, U, T>(
     DistributedComputation<S, Stream<T>> reader,
     List<Integer> packs,
     int maxPieces,
     List<U> tunedSources,
-    DistributedComputation<U, Stream<T>> tunedReader)
+    DistributedComputation<U, Stream<T>> tunedReader,
+    Runnable onDeclared)
     implements DistributedComputation<S, Stream<T>> {
+
+  /** Creates a reader that need not know which sources are used. */
+  public TunableReader(
+      DistributedComputation<S, Stream<T>> reader,
+      List<Integer> packs,
+      int maxPieces,
+      List<U> tunedSources,
+      DistributedComputation<U, Stream<T>> tunedReader) {
+    this(reader, packs, maxPieces, tunedSources, tunedReader, () -> {});
+  }
 
   @Override
   public Stream<T> execute(S source, TaskContext task) throws Exception {

@@ -66,7 +66,8 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
     this.separatorKnown = known.isPresent();
     this.quoteCheck =
         dialect.quoting() == Quoting.CHECKED
-            ? Optional.of(new StrayQuoteCheck(name, separator, text -> warn("quotes", text)))
+            ? Optional.of(
+                new StrayQuoteCheck(name, separator, text -> warn("quotes " + name, text)))
             : Optional.empty();
     Optional<CsvRow> names = dialect.options().header() ? readValidRow() : Optional.empty();
     this.header =
@@ -220,7 +221,7 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
     quoteCheck.ifPresent(check -> check.checkFirst(row, separatorKnown, this::peekRows));
     if (dialect.titleCheck()) {
       var check = new TitleCheck(name, row, dialect.options().header(), separatorKnown);
-      check.checkFirst(this::peekRows).ifPresent(text -> warn("title", text));
+      check.checkFirst(this::peekRows).ifPresent(text -> warn(topicOfTitle(), text));
       titleCheck = Optional.of(check);
     }
   }
@@ -229,17 +230,21 @@ final class CsvRecords extends Spliterators.AbstractSpliterator<CsvRecord> {
     return input.peekRows(separator, TitleCheck.MAX_CHECKED_RECORDS);
   }
 
-  /** The objects of one table share a topic, also if their first lines have different dates. */
-  private void warn(String kind, String text) {
+  /**
+   * The objects of one table have the same title, apart from dates, so they share this topic. Stray
+   * quotes are in the rows, so each object is a topic of its own.
+   */
+  private String topicOfTitle() {
     List<String> fields = first.orElseThrow().fields();
     int columns =
         dialect.options().header()
             ? fields.toString().replaceAll("[0-9]", "").hashCode()
             : fields.size();
-    warnings.accept(
-        new InputWarning(
-            String.join(" ", kind, bucket, Integer.toHexString(columns)),
-            "A CSV table may be misread: " + text));
+    return String.join(" ", "title", bucket, Integer.toHexString(columns));
+  }
+
+  private void warn(String topic, String text) {
+    warnings.accept(new InputWarning(topic, "A CSV table may be misread: " + text));
   }
 
   private void acceptLater(CsvRow row) {

@@ -51,6 +51,7 @@ public final class PackedInputs {
     }
     List<CsvRange> ranges =
         CsvDivision.divide(splits, dialect, some -> engine.mapAll(new Scan(dialect), some, SCAN));
+    DividedTable largest = DividedTable.largestOf(ranges);
     var reader = new PackedRecordReader();
     List<Integer> packs = sizesOf(SplitPack.of(splits, dialect));
     return Optional.of(
@@ -59,9 +60,10 @@ public final class PackedInputs {
             new TunableReader<>(
                 reader,
                 packs,
-                maxRangesOfOneTable(ranges),
+                largest.ranges(),
                 SplitPack.of(ranges, dialect),
-                reader)));
+                reader,
+                largest.createWarning())));
   }
 
   /** The first split of a table has all its records, as in {@link ObjectStore#records(Split)}. */
@@ -72,16 +74,6 @@ public final class PackedInputs {
 
   private static List<Integer> sizesOf(List<? extends SplitPack<?, ?>> packs) {
     return packs.stream().map(each -> each.inputs().size()).toList();
-  }
-
-  private static int maxRangesOfOneTable(List<CsvRange> ranges) {
-    int most = 1;
-    int count = 0;
-    for (CsvRange each : ranges) {
-      count = each.start().offset() == 0 ? 1 : count + 1;
-      most = Math.max(most, count);
-    }
-    return most;
   }
 
   static SplitText textOf(Split split, TaskContext task) {
