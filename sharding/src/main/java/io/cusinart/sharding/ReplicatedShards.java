@@ -19,6 +19,8 @@ import java.util.concurrent.CompletionStage;
  * them. To order them, wait for each reply, combine them into one command, or give them sequence
  * numbers that the state machine checks.
  *
+ * <p>Arrays are copied, so a caller may reuse its argument at once, and may modify a reply.
+ *
  * <p>Stages complete on the threads of the replicas and of the network, which must not be blocked.
  */
 public interface ReplicatedShards extends AutoCloseable {

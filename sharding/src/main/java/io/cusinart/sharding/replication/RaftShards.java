@@ -91,10 +91,11 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
           "the name of shards must be 1 to 25 of a-z 0-9 - and begin with a letter but is [%s]"
               .formatted(name));
     }
+    var checked = new MachineSupplier(name, machines);
     var shards =
         new RaftShards(
             settings.space(),
-            store -> new ShardNode(node, name, settings, machines, version, store));
+            store -> new ShardNode(node, name, settings, checked, version, store));
     shards.start();
     shards.keyOwners.add(node.addKeyOwners(name, shards));
     return shards;
@@ -130,17 +131,17 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
 
   @Override
   public CompletionStage<byte[]> execute(int shard, byte[] command) {
-    return node.clientOf(shard).execute(command);
+    return node.clientOf(shard).execute(command.clone());
   }
 
   @Override
   public CompletionStage<byte[]> query(int shard, byte[] query) {
-    return node.clientOf(shard).query(query);
+    return node.clientOf(shard).query(query.clone());
   }
 
   @Override
   public CompletionStage<byte[]> watch(int shard, byte[] query, Duration wait) {
-    return node.reads().watch(Objects.checkIndex(shard, count()), query, wait);
+    return node.reads().watch(Objects.checkIndex(shard, count()), query.clone(), wait);
   }
 
   @Override

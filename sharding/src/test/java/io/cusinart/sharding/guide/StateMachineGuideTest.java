@@ -2,6 +2,7 @@ package io.cusinart.sharding.guide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.LogRecorder;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedShards;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The code of the guide to replicated state machines; its regions stand there word for word. */
 final class StateMachineGuideTest {
@@ -118,5 +120,20 @@ final class StateMachineGuideTest {
 
     var again = RaftShards.open(cluster.node(1).start(), "tickets", settings, Tickets::new);
     assertThat(cluster.await(sell(again))).asString().isEqualTo("201");
+  }
+
+  @RegisterExtension
+  final LogRecorder log = new LogRecorder("io.cusinart.sharding.replication.MachineSupplier");
+
+  @Test
+  void supplierThatReturnsOneStateMachineGetsOneWarning() {
+    var cluster = new SimulatedCluster(1, 1);
+    KernelServices node = cluster.node(1).services();
+    var only = new Tickets();
+
+    cluster.await(sell(open(node)));
+    cluster.await(sell(RaftShards.open(node, "shared", ShardSettings.DEFAULT, () -> only)));
+
+    assertThat(log.lines()).singleElement().asString().contains("[shared] share one state machine");
   }
 }

@@ -115,7 +115,8 @@ final class LeaderRequests {
       case ReplicaMessage.Watch _ -> throw new IllegalArgumentException("needs no leader");
       case ReplicaMessage.Execute(Command command, var reply) -> {
         PassiveStateMachine.Proposer proposer =
-            update -> mailbox.apply(new ReplicaMessage.Propose(command.withData(update), reply));
+            update ->
+                mailbox.apply(new ReplicaMessage.Propose(command.withData(update.clone()), reply));
         if (!requireNonNull(machine.passive()).execute(command.data(), proposer)) {
           reply.complete(ShardReply.Busy.INSTANCE);
         }

@@ -85,7 +85,7 @@ final class ReplicaWatches {
   private static void complete(
       CompletableFuture<ShardReply> reply, byte[] data, @Nullable Throwable failed) {
     if (failed == null) {
-      SizeLimits.complete(reply, new ShardReply.Result(data));
+      SizeLimits.complete(reply, new ShardReply.Result(SessionStateMachine.copyOf(data)));
     } else if (!reply.isDone()) {
       reply.completeExceptionally(
           PeerClient.causeOf(failed) instanceof RuntimeFailure explained

@@ -12,6 +12,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -128,10 +129,18 @@ public final class SessionStateMachine {
     session.advance(command.lowestOpen(), timeMillis);
     byte[] reply = session.replyTo(command.number());
     if (reply == null) {
-      reply = machine.apply(command.data(), timeMillis);
+      reply = copyOf(machine.apply(command.data(), timeMillis));
       session.replies.put(command.number(), reply);
     }
-    return new ShardReply.Result(reply);
+    return new ShardReply.Result(copyOf(reply));
+  }
+
+  /**
+   * Copies an array that the state machine, or a caller on this node, may change later. A careless
+   * null is passed on, because an exception here would stop the shard.
+   */
+  static byte[] copyOf(byte[] data) {
+    return data == null ? data : data.clone();
   }
 
   /** Answers a query. An exception of the user's state machine fails the stage. */
@@ -139,8 +148,8 @@ public final class SessionStateMachine {
     long time = Math.max(timeMillis, nowMillis);
     try {
       return machine instanceof PassiveStateMachine passive
-          ? passive.queryAsync(query, time)
-          : CompletableFuture.completedStage(machine.query(query, time));
+          ? passive.queryAsync(query, time).thenApply(SessionStateMachine::copyOf)
+          : CompletableFuture.completedStage(copyOf(machine.query(query, time)));
     } catch (RuntimeException thrown) {
       return CompletableFuture.failedStage(thrown);
     }
@@ -155,9 +164,11 @@ public final class SessionStateMachine {
   }
 
   Command prepare(Command command) {
-    return command.session() == CommandBatch.NEW_SESSION
-        ? command
-        : command.withData(machine.prepare(command.data()));
+    if (command.session() == CommandBatch.NEW_SESSION) {
+      return command;
+    }
+    byte[] prepared = machine.prepare(command.data());
+    return Arrays.equals(prepared, command.data()) ? command : command.withData(copyOf(prepared));
   }
 
   long sizeBytes() {
@@ -165,7 +176,7 @@ public final class SessionStateMachine {
   }
 
   Optional<byte[]> dueCommand(long nowMillis) {
-    return machine.dueCommand(Math.max(timeMillis, nowMillis));
+    return machine.dueCommand(Math.max(timeMillis, nowMillis)).map(byte[]::clone);
   }
 
   public ReplicatedStateMachine.Snapshot snapshot() {
