@@ -30,6 +30,7 @@ final class ShardingArchitectureTest {
           ".internal.client",
           ".replication",
           ".internal.results",
+          ".internal.objects",
           ".entity");
 
   private static String[] packagesOf(List<String> layers) {
