@@ -2,6 +2,7 @@ package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
+import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
@@ -17,6 +18,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -47,6 +49,8 @@ public final class Entities implements AutoCloseable {
   private final EntitySettings settings;
   private final Slot slot;
   private final EntityHost host = new EntityHost();
+  private final SlowCommands slow;
+  private final AtomicBoolean used = new AtomicBoolean();
   private final RaftShards shards;
   private final EntityCatalog catalog;
   private final EntityCommands commands;
@@ -68,6 +72,7 @@ public final class Entities implements AutoCloseable {
     this.node = node;
     this.settings = settings;
     this.slot = slot;
+    this.slow = new SlowCommands(node.scheduler());
     // Added first to run last, when the shards have handed over their leadership.
     registrations.add(node.beforeLeaving(this::closeClients));
     var memory = new EntityMemory(node, settings);
@@ -96,14 +101,15 @@ public final class Entities implements AutoCloseable {
     this.inMemory = new InMemoryTypes(node, shards);
     registrations.add(inMemory);
     registrations.add(node.addHealthCheck("entity-memory", memory::issue));
+    registrations.add(node.addHealthCheck(SlowCommands.CHECK, slow::issue));
     registrations.add(node.admin().register(EntityAdmin.SERVICE, commands));
     registrations.add(node.provide(Entities.class, this));
   }
 
   /**
-   * Opens the entities on a node; all workers of the cluster do the same, and the clients that use
-   * them. Returns the node's instance, whatever its settings, if it is already open. Blocks while
-   * files are read.
+   * Opens the entities on a node. If no worker has opened them, the first command of a client
+   * starts them on all workers, with the default settings. Returns the node's instance, whatever
+   * its settings, if it is already open. Blocks while files are read.
    */
   public static Entities open(KernelServices node) {
     return acquire(node, UnaryOperator.identity());
@@ -169,7 +175,8 @@ public final class Entities implements AutoCloseable {
    * saved.
    *
    * @param type name of the type, under which the states are stored
-   * @param initial state of an entity that was never saved; the same on all nodes
+   * @param initial state of an entity that was never saved; the same on all nodes. Each entity gets
+   *     its own copy
    * @throws RuntimeFailure.Invalid if the name is empty or contains a slash
    */
   public <S extends Entity<S, C, R>, C, R> EntityType<C, R> stored(String type, S initial) {
@@ -183,7 +190,7 @@ public final class Entities implements AutoCloseable {
    */
   public <S extends Entity<S, C, R>, C, R> EntityType<C, R> stored(
       String type, S initial, Migration migration) {
-    var definition = new EntityDefinition<S, C, R>(type, initial, migration, node);
+    var definition = new EntityDefinition<S, C, R>(type, initial, migration, node, slow);
     if (!definition.objects().isShipped()) {
       host.add(definition);
     }
@@ -200,7 +207,7 @@ public final class Entities implements AutoCloseable {
    * Declares a type of in-memory entities, which run on the workers that declare it. An entity
    * begins again with the initial state when its node ends or its shard moves. Blocks briefly.
    *
-   * @param initial immutable state with which each entity begins
+   * @param initial state with which each entity begins. Each entity gets its own copy
    * @throws RuntimeFailure.Invalid if the name is empty, contains a slash, or was declared
    *     differently before
    * @throws IllegalArgumentException if the node is simulated
@@ -233,19 +240,52 @@ public final class Entities implements AutoCloseable {
               .formatted(type));
     }
     InMemoryEntities entities =
-        inMemory.declare(new EntityDefinition<S, C, R>(type, initial, Migration.NONE, node), idle);
+        inMemory.declare(
+            new EntityDefinition<S, C, R>(type, initial, Migration.NONE, node, slow), idle);
     EntityClient client = clientOf(type);
-    return (id, command) -> client.ask(id, deadline -> entities.send(id, command, deadline));
+    return (id, command) -> client.ask(id, entities.prepare(id, command));
   }
 
   private EntityClient clientOf(String type) {
     EntityClient client =
         clients.computeIfAbsent(
-            type, _ -> new EntityClient(type, node.scheduler(), settings.shards().timeout()));
+            type,
+            _ ->
+                new EntityClient(
+                    type, node.scheduler(), settings.shards().timeout(), this::onRequest));
     if (closed) {
       client.close();
     }
     return client;
+  }
+
+  /**
+   * Lets a client start the service on the workers. If one of them has opened the entities, the
+   * application does so itself, perhaps with other settings, and must not be forestalled.
+   */
+  private void onRequest() {
+    if (!used.getAndSet(true)
+        && node instanceof ActorAccess
+        && !inMemory.isWorker()
+        && hasDefaultSettings()) {
+      var _ =
+          inMemory
+              .isOpenOnAnyWorker()
+              .thenAcceptAsync(
+                  open -> {
+                    if (!open && !closed) {
+                      var _ = node.service(Entities.class);
+                    }
+                  },
+                  node.scheduler()::execute);
+    }
+  }
+
+  /** Tests if the workers would have this node's settings, of which the timeout is its own. */
+  private boolean hasDefaultSettings() {
+    return settings.equals(
+        EntitySettings.DEFAULT.withShards(
+            ShardSettings.DEFAULT.withTimeout(settings.shards().timeout())));
   }
 
   private void closeClients() {

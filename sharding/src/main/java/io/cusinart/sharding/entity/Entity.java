@@ -34,7 +34,8 @@ public interface Entity<S extends Entity<S, C, R>, C, R> {
 
   /**
    * Handles a command. May run more than once for one command, of which at most one result is
-   * saved: it must not send mails, charge cards or call other entities.
+   * saved: it must not send mails, charge cards or call other entities. It may change this object
+   * in place, and then {@link #save} it.
    */
   Next<S, R> on(C command);
 

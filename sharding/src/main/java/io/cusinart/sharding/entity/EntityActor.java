@@ -3,7 +3,9 @@ package io.cusinart.sharding.entity;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.serialization.WireMessage;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.sharding.entity.Entity.Next;
+import io.cusinart.sharding.internal.objects.ObjectSnapshot;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.LinkedHashMap;
@@ -14,6 +16,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An in-memory entity. An actor.
@@ -27,6 +31,10 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   /** The number of a request without a command, which only has its shard allocated. */
   static final long PROBE = 0;
 
+  /** Limits the time that each command spends on recording the state, in case it fails. */
+  private static final int MAX_RESTORED_PARTS = 100_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
   private static final int MAX_CALLERS = 1_024;
   private static final int MAX_TEXT_LENGTH = 16 * 1_024;
 
@@ -55,11 +63,12 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   private final LinkedHashMap<Long, Answer> answers = new LinkedHashMap<>();
 
   private S state;
+  private boolean warned;
 
   private EntityActor(EntityDefinition<S, C, R> definition, NodeId node) {
     this.definition = definition;
     this.node = node;
-    this.state = definition.initial();
+    this.state = definition.initial().create();
   }
 
   static <S extends Entity<S, C, R>, C, R> Behavior<Ask> create(
@@ -97,15 +106,36 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
   }
 
   private Answer execute(Ask ask) {
+    ObjectSnapshot<S> before = null;
     try {
-      Next<S, R> next = definition.run(ask.id(), state, definition.decodeCommand(ask.command()));
+      C command = definition.decodeCommand(ask.command());
+      if (!(command instanceof Query)) {
+        before = ObjectSnapshot.of(state, MAX_RESTORED_PARTS);
+      }
+      Next<S, R> next = definition.run(ask.id(), state, command);
       byte[] reply =
           InMemoryCommand.requireFits("reply", definition.objects().encode(next.reply()));
+      InitialState<S> initial = definition.initial();
       state =
-          next.deletes() ? definition.initial() : Objects.requireNonNullElse(next.state(), state);
+          next.deletes()
+              ? initial.create()
+              : initial.copyIfDeclared(Objects.requireNonNullElse(next.state(), state));
       return new Answer(ask.number(), reply, null);
     } catch (RuntimeException | Error thrown) { // Pekko would end the node for some errors.
+      if (before != null && !before.restore()) {
+        warnOfChanges(ask.id());
+      }
       return new Answer(ask.number(), new byte[0], describe(thrown));
+    }
+  }
+
+  private void warnOfChanges(String id) {
+    if (!warned) {
+      warned = true;
+      LOG.warn(
+          "The in-memory entity [{}] keeps what a failed command has changed in place, because its state has over {} values or a view of a collection; check a command before you change the state",
+          HealthIssue.oneLine(EntityDefinition.keyOf(definition.type(), id), MAX_TEXT_LENGTH),
+          MAX_RESTORED_PARTS);
     }
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.records.RecordFormat;
+import io.cusinart.core.services.PeerClient;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreOperation.Count;
@@ -59,15 +60,16 @@ final class EntityCatalog {
    * Sends a command to an entity's shard. Like all stages here, it completes on a virtual thread.
    */
   CompletionStage<StoreReply> execute(StoreCommand command) {
-    return decode(shards.execute(shardOf(command.key()), command.encode()));
+    return decode(command.key(), shards.execute(shardOf(command.key()), command.encode()));
   }
 
   CompletionStage<StoreReply> query(Request request) {
-    return decode(shards.query(shardOf(request.key()), request.encode()));
+    return decode(request.key(), shards.query(shardOf(request.key()), request.encode()));
   }
 
   CompletionStage<State> read(String key) {
-    return decode(shards.query(shardOf(key), key.getBytes(UTF_8))).thenApply(State.class::cast);
+    return decode(key, shards.query(shardOf(key), key.getBytes(UTF_8)))
+        .thenApply(State.class::cast);
   }
 
   CompletionStage<Boolean> delete(String key) {
@@ -130,6 +132,23 @@ final class EntityCatalog {
 
   private CompletionStage<StoreReply> decode(CompletionStage<byte[]> reply) {
     return reply.thenApplyAsync(StoreReply::decode, threads);
+  }
+
+  private CompletionStage<StoreReply> decode(String key, CompletionStage<byte[]> reply) {
+    return decode(
+        reply.exceptionallyCompose(
+            failure -> CompletableFuture.failedStage(withKey(key, PeerClient.causeOf(failure)))));
+  }
+
+  /** Adds the entity to a failure that names only its shard. */
+  private static Throwable withKey(String key, Throwable failure) {
+    String text = "%s (entity [%s])".formatted(failure.getMessage(), key);
+    return switch (failure) {
+      case RuntimeFailure.Indeterminate _ -> new RuntimeFailure.Indeterminate(text);
+      case RuntimeFailure.Unavailable refusal ->
+          new RuntimeFailure.Unavailable(text, refusal.retryAfter());
+      default -> failure;
+    };
   }
 
   private static byte[] dataOf(StoreReply reply) {

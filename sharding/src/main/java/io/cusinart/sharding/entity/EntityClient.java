@@ -4,9 +4,11 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.Mailboxes;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,14 +29,16 @@ final class EntityClient {
   private final String type;
   private final Scheduler scheduler;
   private final Duration timeout;
+  private final Runnable beforeRequest;
   private final Mailboxes waiting;
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  EntityClient(String type, Scheduler scheduler, Duration timeout) {
+  EntityClient(String type, Scheduler scheduler, Duration timeout, Runnable beforeRequest) {
     this.type = type;
     this.scheduler = scheduler;
     this.timeout = timeout;
+    this.beforeRequest = beforeRequest;
     this.waiting = new Mailboxes(scheduler::execute, MAX_OPEN, MAX_OPEN);
   }
 
@@ -52,6 +56,7 @@ final class EntityClient {
     if (closed) {
       complete(result, null, unavailable("the entities of this node are closed"));
     } else {
+      beforeRequest.run();
       var _ =
           CompletableFuture.completedStage(request)
               .thenCompose(Supplier::get)
@@ -63,21 +68,30 @@ final class EntityClient {
 
   private <R> CompletionStage<R> enqueue(String id, LongFunction<CompletionStage<R>> send) {
     long deadline = scheduler.nanoTime() + timeout.toNanos();
-    return waiting
-        .offer(id, () -> sendBefore(deadline, id, send))
-        .orElseGet(() ->
-            CompletableFuture.failedStage(
-                unavailable(
-                    "%d commands to entities of [%s] are open; wait for replies"
-                        .formatted(MAX_OPEN, type))));
+    // True if the command's turn comes first. It may never come if the entity loops on this node.
+    var inTime = new CompletableFuture<Boolean>();
+    Optional<CompletionStage<R>> reply =
+        waiting.offer(
+            id,
+            () -> {
+              if (!inTime.complete(true) || closed || scheduler.nanoTime() - deadline >= 0) {
+                throw tooLate(id);
+              }
+              return send.apply(deadline);
+            });
+    if (reply.isEmpty()) {
+      throw unavailable(
+          "%d commands to entities of [%s] are open; wait for replies".formatted(MAX_OPEN, type));
+    }
+    Registration timer = scheduler.after(timeout, () -> inTime.complete(false));
+    return inTime.thenCompose(started -> {
+      timer.close();
+      return started ? reply.get() : CompletableFuture.failedStage(tooLate(id));
+    });
   }
 
-  private <R> CompletionStage<R> sendBefore(
-      long deadline, String id, LongFunction<CompletionStage<R>> send) {
-    if (closed || scheduler.nanoTime() - deadline >= 0) {
-      throw unavailable("earlier commands to [%s/%s] took too long".formatted(type, id));
-    }
-    return send.apply(deadline);
+  private RuntimeFailure tooLate(String id) {
+    return unavailable("earlier commands to [%s/%s] took too long".formatted(type, id));
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // A future equals itself alone.

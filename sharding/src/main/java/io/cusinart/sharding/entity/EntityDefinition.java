@@ -24,7 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param objects codec of commands and replies
  */
 record EntityDefinition<S extends Entity<S, C, R>, C, R>(
-    String type, S initial, EntityStateCodec<S> states, ObjectCodec objects, Scheduler clock) {
+    String type,
+    InitialState<S> initial,
+    EntityStateCodec<S> states,
+    ObjectCodec objects,
+    Scheduler clock,
+    SlowCommands slow) {
 
   /**
    * The result of a command, before its reply is encoded. The state is empty unless it is saved.
@@ -42,13 +47,15 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
     requireValidType(type);
   }
 
-  EntityDefinition(String type, S initial, Migration migration, KernelServices node) {
+  EntityDefinition(
+      String type, S initial, Migration migration, KernelServices node, SlowCommands slow) {
     this(
         type,
-        Objects.requireNonNull(initial, "initial"),
+        new InitialState<>(Objects.requireNonNull(initial, "initial")),
         new EntityStateCodec<>(initial, migration),
         node.objects(),
-        node.scheduler());
+        node.scheduler(),
+        slow);
   }
 
   static void requireValidType(String type) {
@@ -83,14 +90,15 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
     }
     int ofClass = code().checksum() ^ Migrations.fingerprintOf(states.migration());
     try {
-      return ofClass ^ Arrays.hashCode(states.encode(type, initial, new UnknownComponents(false)));
+      return ofClass
+          ^ Arrays.hashCode(states.encode(type, initial.declared(), new UnknownComponents(false)));
     } catch (IllegalArgumentException | RuntimeFailure.Invalid _) {
       return ofClass; // The initial state is never stored, so it need not be encodable.
     }
   }
 
   CodeFingerprint code() {
-    return CodeFingerprint.of(initial.getClass());
+    return CodeFingerprint.of(initial.declared().getClass());
   }
 
   /** Returns the hash that a request adds to the fingerprint, since a command may have methods. */
@@ -102,11 +110,15 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
   Next<S, R> run(String id, S state, C command) {
     Entity<S, C, R> entity = state;
     Next<S, R> next =
-        entity instanceof ContextualEntity<S, C, R> contextual
-            ? contextual.on(
-                command,
-                new EntityContext(type, id, Instant.ofEpochMilli(clock.currentTimeMillis())))
-            : entity.on(command);
+        slow.watch(
+            keyOf(type, id),
+            () ->
+                entity instanceof ContextualEntity<S, C, R> contextual
+                    ? contextual.on(
+                        command,
+                        new EntityContext(
+                            type, id, Instant.ofEpochMilli(clock.currentTimeMillis())))
+                    : entity.on(command));
     if ((next.state() != null || next.deletes()) && command instanceof Query) {
       throw new RuntimeFailure.Invalid(
           "%s is a Query, but [%s] changes its state for it; use reply, or remove the mark"
@@ -134,10 +146,16 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
     return Optional.of(outcome.toCommit(objects.encode(outcome.reply())));
   }
 
+  /** Returns the state of a new stored entity, in which everything that is stored is its own. */
+  private S createStored() {
+    S state = initial.create();
+    return initial.findSharedClass().isEmpty() ? state : states.copy(state).orElse(state);
+  }
+
   Outcome<R> execute(String key, C command, State stored) {
     Loaded<S> loaded =
         stored.version() == 0
-            ? new Loaded<>(initial, new UnknownComponents(false))
+            ? new Loaded<>(createStored(), new UnknownComponents(false))
             : states.decode(key, stored.data());
     Next<S, R> next = run(idOf(key), loaded.state(), command);
     S state = next.state();

@@ -15,6 +15,7 @@ import io.netty.buffer.Unpooled;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,15 @@ final class EntityStateCodec<S> {
         .forEach(
             (name, types) -> types.forEach(type -> fields.text(TYPE_FIELD, type + " " + name)));
     return ByteBufUtil.getBytes(bytes);
+  }
+
+  /** Returns a state as it would be read back, without a migration; empty if it is not storable. */
+  Optional<S> copy(S state) {
+    try {
+      return Optional.of(format.decode(format.encode(state).bytes()));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   Loaded<S> decode(String key, byte[] stored) {

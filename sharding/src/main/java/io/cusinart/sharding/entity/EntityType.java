@@ -23,7 +23,7 @@ public interface EntityType<C, R> {
    * RuntimeFailure.Indeterminate} if it may have had. An exception of the entity's own code is
    * passed on, from an in-memory entity as {@link RuntimeFailure.ComputationFailed}; the entity
    * stays as it was. The commands of one node to one entity keep their order, unless one ends as
-   * indeterminate.
+   * indeterminate. The caller may modify the command as soon as this method returns.
    */
   CompletableFuture<R> ask(String id, C command);
 

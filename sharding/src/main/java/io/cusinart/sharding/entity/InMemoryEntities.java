@@ -9,6 +9,7 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.ObjectCodec;
+import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.entity.EntityActor.Answer;
@@ -21,9 +22,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The way to the in-memory entities of one type, with a region in each incarnation of the node. A
@@ -79,7 +83,7 @@ final class InMemoryEntities implements IncarnationListener {
   synchronized boolean declare(EntityDefinition<?, ?, ?> declared) {
     EntityDefinition<?, ?, ?> first = definition.orElse(declared);
     definition = Optional.of(first);
-    return first.initial().equals(declared.initial());
+    return first.initial().declared().equals(declared.initial().declared());
   }
 
   @Override
@@ -145,9 +149,29 @@ final class InMemoryEntities implements IncarnationListener {
     route = Optional.empty();
   }
 
+  /**
+   * Encodes a command at once, because the caller may reuse its objects. Returns the function that
+   * sends it before a deadline.
+   */
+  <R> LongFunction<CompletionStage<R>> prepare(String id, Object command) {
+    try {
+      byte[] encoded = InMemoryCommand.requireFits("command", objects.encode(command));
+      boolean readOnly = command instanceof Query;
+      return deadline -> send(new Call(id, encoded, readOnly, deadline));
+    } catch (RuntimeFailure.Invalid refused) {
+      return _ -> CompletableFuture.failedStage(refused);
+    }
+  }
+
+  /** Tests if there are workers, and all have announced their types without this one. */
+  private boolean isUndeclared() {
+    List<NodeId> workers =
+        membership.now().nodes().stream().filter(NodeInfo::worker).map(NodeInfo::id).toList();
+    return !workers.isEmpty() && workers.stream().noneMatch(canRun);
+  }
+
   /** Sends a command, repeatedly if need be, and returns its reply. */
-  <R> CompletionStage<R> send(String id, Object command, long deadlineNanos) {
-    var call = new Call(id, command, deadlineNanos);
+  private <R> CompletionStage<R> send(Call call) {
     call.attempt();
     return call.answer.thenApplyAsync(
         answer -> EntityClient.<R>decodeReply(objects, replyOf(answer)), scheduler::execute);
@@ -179,15 +203,15 @@ final class InMemoryEntities implements IncarnationListener {
     private final InMemoryCommand request;
     private final boolean readOnly;
     private final long deadlineNanos;
+    private final AtomicInteger refusedCopies = new AtomicInteger();
     private int copies;
 
-    Call(String id, Object command, long deadlineNanos) {
+    Call(String id, byte[] encoded, boolean readOnly, long deadlineNanos) {
       int shard = shardOf(id);
-      byte[] encoded = InMemoryCommand.requireFits("command", objects.encode(command));
       long number = numbers.incrementAndGet();
       this.key = EntityDefinition.keyOf(type, id);
       this.request = new InMemoryCommand(shard, id, caller, number, encoded);
-      this.readOnly = command instanceof Query;
+      this.readOnly = readOnly;
       this.deadlineNanos = deadlineNanos;
     }
 
@@ -197,22 +221,37 @@ final class InMemoryEntities implements IncarnationListener {
         answer.completeExceptionally(failure());
         return;
       }
-      route.ifPresent(current -> {
-        var _ = current.send(request, copies++, remaining).thenAccept(answer::complete);
-      });
+      route
+          .filter(_ -> copies == 0 || !isUndeclared())
+          .ifPresent(current -> {
+            var _ = current.send(request, copies++, remaining).whenComplete(this::onEnded);
+          });
       Registration timer =
           scheduler.after(Collections.min(List.of(remaining, RETRY_INTERVAL)), this::attempt);
       var _ = answer.thenRun(timer::close);
+    }
+
+    private void onEnded(Answer reply, @Nullable Throwable failed) {
+      if (failed == null) {
+        answer.complete(reply);
+      } else if (PeerClient.causeOf(failed) instanceof RuntimeFailure.Unavailable) {
+        refusedCopies.incrementAndGet();
+      }
     }
 
     private RuntimeFailure failure() {
       if (copies == 0) {
         return EntityClient.unavailable("this node is currently not a member of its cluster");
       }
+      boolean undeclared = isUndeclared();
       String text =
-          "[%s] did not reply in time; a node may have failed, or no worker has declared the type"
-              .formatted(key);
-      return readOnly ? EntityClient.unavailable(text) : new RuntimeFailure.Indeterminate(text);
+          undeclared
+              ? "no worker has declared the type of the in-memory entity [%s]; declare it in a plugin (--lib) or on an embedded worker, or use stored entities"
+                  .formatted(key)
+              : "[%s] did not reply in time; its code may loop or block, a node may have failed, or no worker has declared the type"
+                  .formatted(key);
+      boolean noEffect = readOnly || (undeclared && refusedCopies.get() == copies);
+      return noEffect ? EntityClient.unavailable(text) : new RuntimeFailure.Indeterminate(text);
     }
   }
 }

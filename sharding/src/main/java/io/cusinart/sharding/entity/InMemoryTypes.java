@@ -91,10 +91,18 @@ final class InMemoryTypes
     }
     ownCode.putIfAbsent(type, definition.code().checksum());
     if (own.put(type, idle) == null) {
+      definition.initial().findSharedClass().ifPresent(shared -> warnOfSharing(type, shared));
       announce();
       startAnnouncing();
     }
     return entities;
+  }
+
+  private static void warnOfSharing(String type, Class<?> shared) {
+    LOG.warn(
+        "The in-memory entities [{}] share one {} of their initial state, which is not copied; if each needs its own, create it in the entity's first command",
+        type,
+        shared.getName());
   }
 
   private InMemoryEntities regionOf(String type, Optional<Duration> idle) {
@@ -127,7 +135,7 @@ final class InMemoryTypes
     return node.membership().now().others().stream().map(PeerId::id).toList();
   }
 
-  private boolean isWorker() {
+  boolean isWorker() {
     MembershipView view = node.membership().now();
     return view.nodes().stream()
         .noneMatch(each -> each.id().equals(view.self().id()) && !each.worker());
@@ -182,6 +190,15 @@ final class InMemoryTypes
     if (isWorker()) {
       announced.values().forEach(each -> each.types().forEach(this::regionOf));
     }
+  }
+
+  /** Asks the other workers, of which only those reply that have opened the entities. */
+  CompletionStage<Boolean> isOpenOnAnyWorker() {
+    CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
+    for (CompletionStage<Declared> reply : peers.broadcast(announcement()).values()) {
+      any = any.thenCombine(reply.handle((_, failure) -> failure == null), Boolean::logicalOr);
+    }
+    return any;
   }
 
   private void announce() {

@@ -11,6 +11,7 @@ import io.cusinart.sharding.entity.StoreReply.Refused;
 import io.cusinart.sharding.entity.StoreReply.Replied;
 import io.cusinart.sharding.entity.StoreReply.Saved;
 import io.cusinart.sharding.entity.StoreReply.State;
+import io.cusinart.sharding.internal.objects.ObjectSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,8 +50,7 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
 
   @Override
   public CompletableFuture<R> ask(String id, C command) {
-    return client.ask(
-        id, deadline -> new Call(id, command, StoreOperation.NO_KEY, deadline).start());
+    return send(id, command, StoreOperation.NO_KEY);
   }
 
   @Override
@@ -61,9 +61,17 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
               "an idempotency key must have 1 to %s characters but has %s; use a UUID, for example"
                   .formatted(MAX_KEY_LENGTH, idempotencyKey.length())));
     }
-    return command instanceof Query
-        ? ask(id, command)
-        : client.ask(id, deadline -> new Call(id, command, idempotencyKey, deadline).start());
+    return command instanceof Query ? ask(id, command) : send(id, command, idempotencyKey);
+  }
+
+  /** Copies the command at once, because the caller may reuse its objects while the copy waits. */
+  private CompletableFuture<R> send(String id, C command, String idempotencyKey) {
+    C own = copyOf(command);
+    return client.ask(id, deadline -> new Call(id, own, idempotencyKey, deadline).start());
+  }
+
+  private C copyOf(C command) {
+    return ObjectSnapshot.of(command).copy().orElse(command);
   }
 
   @Override
@@ -171,7 +179,8 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
 
     private CompletionStage<R> execute(State stored) {
       checkDeadline();
-      EntityDefinition.Outcome<R> outcome = definition.execute(key, command, stored);
+      // The entity may change the command, which runs again after a conflict.
+      EntityDefinition.Outcome<R> outcome = definition.execute(key, copyOf(command), stored);
       CompletionStage<R> done = CompletableFuture.completedStage(outcome.reply());
       boolean keyed = !idempotencyKey.isEmpty();
       if (outcome.state().length == 0 && !outcome.deletes() && !keyed) {

@@ -82,7 +82,9 @@ final class EditedEntityTest {
   }
 
   private boolean leaderExecutes(EntityHost host, Migration migration) {
-    var caller = new EntityDefinition<>("t", TextRegister.EMPTY, migration, client);
+    var caller =
+        new EntityDefinition<>(
+            "t", TextRegister.EMPTY, migration, client, new SlowCommands(client.scheduler()));
     var command = new TextRegister.Append("x");
     int fingerprint = caller.fingerprint() ^ caller.fingerprintOf(command);
     return host.execute(
@@ -93,7 +95,13 @@ final class EditedEntityTest {
   @Test
   void leaderExecutesOnlyWithTheSameMigration() {
     var host = new EntityHost();
-    host.add(new EntityDefinition<>("t", TextRegister.EMPTY, Migration.rename("a", "b"), worker));
+    host.add(
+        new EntityDefinition<>(
+            "t",
+            TextRegister.EMPTY,
+            Migration.rename("a", "b"),
+            worker,
+            new SlowCommands(worker.scheduler())));
 
     assertThat(leaderExecutes(host, Migration.rename("a", "b"))).isTrue();
     assertThat(leaderExecutes(host, Migration.rename("a", "c"))).isFalse();

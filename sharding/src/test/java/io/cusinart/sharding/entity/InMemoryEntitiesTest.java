@@ -22,6 +22,7 @@ import io.cusinart.sharding.entity.TextRegister.Throw;
 import io.cusinart.sharding.entity.TextRegister.Transform;
 import io.cusinart.sharding.entity.TextRegister.Write;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Props;
@@ -117,6 +118,27 @@ final class InMemoryEntitiesTest {
     }
   }
 
+  record Cart(List<String> items) implements Entity<Cart, String, List<String>> {
+    static final Cart EMPTY = new Cart(new ArrayList<>());
+
+    @Override
+    public Next<Cart, List<String>> on(String item) {
+      items.add(item);
+      return item.equals("pay") ? save(EMPTY, items) : reply(items);
+    }
+  }
+
+  @Test
+  void entityThatSavesTheDeclaredStateGetsACopyAndKeepsChangesWithoutASave() {
+    var carts =
+        entities.stream().map(each -> each.inMemory("cart", Cart.EMPTY)).toList().getFirst();
+
+    List.of("pay", "tea").forEach(item -> carts.ask("a", item).join());
+
+    assertThat(carts.ask("a", "rice").join()).containsExactly("tea", "rice");
+    assertThat(Cart.EMPTY.items()).isEmpty();
+  }
+
   @Test
   void idleEntityBeginsAgainWithTheInitialState() {
     var sessions =
@@ -136,7 +158,9 @@ final class InMemoryEntitiesTest {
   void repeatedAndLateCopiesOfACommandAreNotApplied() {
     KernelServices node = cluster.nodes().getFirst().services();
     var system = ActorAccess.of(node).actors();
-    var definition = new EntityDefinition<>("copies", TextRegister.EMPTY, Migration.NONE, node);
+    var definition =
+        new EntityDefinition<>(
+            "copies", TextRegister.EMPTY, Migration.NONE, node, new SlowCommands(node.scheduler()));
     var entity =
         new EntityRegion(
             system,

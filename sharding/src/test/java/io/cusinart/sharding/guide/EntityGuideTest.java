@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 final class EntityGuideTest {
 
-  // tag::entity
   /** A bank account: its state, and what it does with a command. */
   record Account(long cents) implements Entity<Account, Account.Command, Account.Reply> {
 
@@ -52,13 +51,9 @@ final class EntityGuideTest {
     }
   }
 
-  // end::entity
-
   private static EntityType<Account.Command, Account.Reply> open(KernelServices node) {
-    // tag::open
     Entities entities = Entities.open(node);
     var accounts = entities.stored("account", new Account(0));
-    // end::open
     return accounts;
   }
 
@@ -69,9 +64,7 @@ final class EntityGuideTest {
     var _ = cluster.await(accounts.get(0).ask("alice", new Account.Deposit(700)));
     EntityType<Account.Command, Account.Reply> other = accounts.get(1);
 
-    // tag::ask
     CompletionStage<Account.Reply> reply = other.ask("alice", new Account.Withdraw(500));
-    // end::ask
 
     assertThat(cluster.await(reply)).isEqualTo(new Account.Balance(200));
   }
