@@ -2,7 +2,6 @@ package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
-import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.Admin;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
@@ -18,7 +17,6 @@ import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -50,11 +48,11 @@ public final class Entities implements AutoCloseable {
   private final Slot slot;
   private final EntityHost host = new EntityHost();
   private final SlowCommands slow;
-  private final AtomicBoolean used = new AtomicBoolean();
   private final RaftShards shards;
   private final EntityCatalog catalog;
   private final EntityCommands commands;
   private final InMemoryTypes inMemory;
+  private final WorkerStarter starter;
   private final Map<String, EntityClient> clients = new ConcurrentHashMap<>();
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private volatile boolean closed;
@@ -99,6 +97,7 @@ public final class Entities implements AutoCloseable {
     this.catalog = new EntityCatalog(shards, node.scheduler()::execute);
     this.commands = new EntityCommands(catalog);
     this.inMemory = new InMemoryTypes(node, shards);
+    this.starter = new WorkerStarter(node, settings, inMemory, catalog);
     registrations.add(inMemory);
     registrations.add(node.addHealthCheck("entity-memory", memory::issue));
     registrations.add(node.addHealthCheck(SlowCommands.CHECK, slow::issue));
@@ -252,40 +251,11 @@ public final class Entities implements AutoCloseable {
             type,
             _ ->
                 new EntityClient(
-                    type, node.scheduler(), settings.shards().timeout(), this::onRequest));
+                    type, node.scheduler(), settings.shards().timeout(), starter::startOnce));
     if (closed) {
       client.close();
     }
     return client;
-  }
-
-  /**
-   * Lets a client start the service on the workers. If one of them has opened the entities, the
-   * application does so itself, perhaps with other settings, and must not be forestalled.
-   */
-  private void onRequest() {
-    if (!used.getAndSet(true)
-        && node instanceof ActorAccess
-        && !inMemory.isWorker()
-        && hasDefaultSettings()) {
-      var _ =
-          inMemory
-              .isOpenOnAnyWorker()
-              .thenAcceptAsync(
-                  open -> {
-                    if (!open && !closed) {
-                      var _ = node.service(Entities.class);
-                    }
-                  },
-                  node.scheduler()::execute);
-    }
-  }
-
-  /** Tests if the workers would have this node's settings, of which the timeout is its own. */
-  private boolean hasDefaultSettings() {
-    return settings.equals(
-        EntitySettings.DEFAULT.withShards(
-            ShardSettings.DEFAULT.withTimeout(settings.shards().timeout())));
   }
 
   private void closeClients() {

@@ -8,11 +8,11 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,34 +29,41 @@ final class EntityClient {
   private final String type;
   private final Scheduler scheduler;
   private final Duration timeout;
-  private final Runnable beforeRequest;
+
+  /** Starts the service if necessary. Requests wait for that before their timeouts begin. */
+  private final Supplier<CompletionStage<Void>> start;
+
   private final Mailboxes waiting;
   private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  EntityClient(String type, Scheduler scheduler, Duration timeout, Runnable beforeRequest) {
+  EntityClient(
+      String type, Scheduler scheduler, Duration timeout, Supplier<CompletionStage<Void>> start) {
     this.type = type;
     this.scheduler = scheduler;
     this.timeout = timeout;
-    this.beforeRequest = beforeRequest;
+    this.start = start;
     this.waiting = new Mailboxes(scheduler::execute, MAX_OPEN, MAX_OPEN);
   }
 
   /** Sends a command after the earlier ones to its entity. The function receives the deadline. */
   <R> CompletableFuture<R> ask(String id, LongFunction<CompletionStage<R>> send) {
     Objects.requireNonNull(id, "id");
-    return track(() -> enqueue(id, send));
+    return failOnClose(() -> enqueue(id, send));
   }
 
   /** Starts a request that fails when this client is closed. */
   <R> CompletableFuture<R> track(Supplier<CompletionStage<R>> request) {
+    return failOnClose(() -> start.get().thenCompose(_ -> request.get()));
+  }
+
+  private <R> CompletableFuture<R> failOnClose(Supplier<CompletionStage<R>> request) {
     var result = new CompletableFuture<R>();
     // Added before the check, so that a concurrent close either finds the command or is seen here.
     open.add(result);
     if (closed) {
       complete(result, null, unavailable("the entities of this node are closed"));
     } else {
-      beforeRequest.run();
       var _ =
           CompletableFuture.completedStage(request)
               .thenCompose(Supplier::get)
@@ -67,27 +74,30 @@ final class EntityClient {
   }
 
   private <R> CompletionStage<R> enqueue(String id, LongFunction<CompletionStage<R>> send) {
-    long deadline = scheduler.nanoTime() + timeout.toNanos();
+    CompletionStage<Long> deadline =
+        start.get().thenApply(_ -> scheduler.nanoTime() + timeout.toNanos());
     // True if the command's turn comes first. It may never come if the entity loops on this node.
     var inTime = new CompletableFuture<Boolean>();
-    Optional<CompletionStage<R>> reply =
-        waiting.offer(
-            id,
-            () -> {
-              if (!inTime.complete(true) || closed || scheduler.nanoTime() - deadline >= 0) {
-                throw tooLate(id);
-              }
-              return send.apply(deadline);
-            });
-    if (reply.isEmpty()) {
-      throw unavailable(
-          "%d commands to entities of [%s] are open; wait for replies".formatted(MAX_OPEN, type));
-    }
-    Registration timer = scheduler.after(timeout, () -> inTime.complete(false));
-    return inTime.thenCompose(started -> {
-      timer.close();
-      return started ? reply.get() : CompletableFuture.failedStage(tooLate(id));
-    });
+    Function<Long, CompletionStage<R>> sendBefore =
+        nanos -> {
+          if (!inTime.complete(true) || closed || scheduler.nanoTime() - nanos >= 0) {
+            throw tooLate(id);
+          }
+          return send.apply(nanos);
+        };
+    CompletionStage<R> reply =
+        waiting
+            .offer(id, () -> deadline.thenCompose(sendBefore))
+            .orElseThrow(() ->
+                unavailable(
+                    "%d commands to entities of [%s] are open; wait for replies"
+                        .formatted(MAX_OPEN, type)));
+    return deadline
+        .thenCompose(_ -> {
+          Registration timer = scheduler.after(timeout, () -> inTime.complete(false));
+          return inTime.whenComplete((_, _) -> timer.close());
+        })
+        .thenCompose(sent -> sent ? reply : CompletableFuture.failedStage(tooLate(id)));
   }
 
   private RuntimeFailure tooLate(String id) {

@@ -194,10 +194,12 @@ final class InMemoryTypes
 
   /** Asks the other workers, of which only those reply that have opened the entities. */
   CompletionStage<Boolean> isOpenOnAnyWorker() {
-    CompletionStage<Boolean> any = CompletableFuture.completedStage(false);
-    for (CompletionStage<Declared> reply : peers.broadcast(announcement()).values()) {
-      any = any.thenCombine(reply.handle((_, failure) -> failure == null), Boolean::logicalOr);
-    }
+    var any = new CompletableFuture<Boolean>();
+    CompletableFuture<?>[] replies =
+        peers.broadcast(announcement()).values().stream()
+            .map(each -> each.thenRun(() -> any.complete(true)).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new);
+    var _ = CompletableFuture.allOf(replies).whenComplete((_, _) -> any.complete(false));
     return any;
   }
 

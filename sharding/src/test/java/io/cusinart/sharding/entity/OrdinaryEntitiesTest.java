@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -81,6 +82,26 @@ final class OrdinaryEntitiesTest {
     assertThat(log.lines()).singleElement().asString().contains("[register/a]");
     assertThat(cluster.node(1).healthIssues()).isEmpty();
     assertThat(cluster.await(registers.ask("a", new Append("!")))).isEqualTo("slow!");
+  }
+
+  @Test
+  void commandsWaitForASlowStartInTheirOrder() {
+    var started = new CompletableFuture<Void>();
+    var client =
+        new EntityClient(
+            "t", cluster.node(1).services().scheduler(), Duration.ofSeconds(10), () -> started);
+    var sent = new AtomicInteger();
+    List<CompletableFuture<Integer>> replies =
+        Stream.generate(() ->
+                client.ask("a", _ -> CompletableFuture.completedStage(sent.incrementAndGet())))
+            .limit(3)
+            .toList();
+
+    cluster.advance(Duration.ofSeconds(30));
+    assertThat(sent).hasValue(0);
+    started.complete(null);
+
+    assertThat(replies).map(cluster::await).containsExactly(1, 2, 3);
   }
 
   @Test
