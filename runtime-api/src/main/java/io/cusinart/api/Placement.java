@@ -30,7 +30,8 @@ public record Placement(NodeId chosen, String strategy, List<Candidate> candidat
   /**
    * The predicted times until the result arrives.
    *
-   * @param queueWait waiting time until a thread of the node is free
+   * @param queueWait waiting time until a thread of the node is free; for a blocking task, a fixed
+   *     time for each blocking task that the submitter has in flight on the node
    * @param transfer time to send the computation and its input; the time to return the result is
    *     not predicted
    * @param run run time of the body on that node

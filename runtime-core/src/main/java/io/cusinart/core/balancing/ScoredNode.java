@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param load its latest load report, if any
  * @param home whether this is the submitter's own node
  * @param tasksOut number of the submitter's tasks in flight on the node
- * @param queueWaitNanos time until a thread is free
+ * @param queueWaitNanos time until a thread is free; for a blocking task, a fixed time for each
+ *     blocking task that the submitter has in flight on the node
  * @param transferNanos time to send computation and input
  * @param runNanos run time of the body
  */

@@ -101,8 +101,8 @@ final class LinkEstimate {
     double sendNanos =
         measured == 0 ? assumedNanos : measured * (double) (bytes + bytesInFlight.get());
     if (bytes <= SMALL_BYTES && sendNanos < assumedLatencyNanos) {
-      // Small blocking tasks add neither a queue wait nor bytes in flight. A link that measured
-      // nanoseconds faster would get them all, so such links must tie.
+      // Such links must tie, or one that measured nanoseconds faster would get every task that
+      // finds the workers idle.
       sendNanos = Math.min(assumedNanos, assumedLatencyNanos);
     }
     return ClampedNanos.of(Math.max(assumedLatencyNanos, (double) latencyNanos) + sendNanos);

@@ -35,6 +35,11 @@ public interface Outstanding {
 
     /** Returns the number of tasks in flight on the node, including blocking ones. */
     int tasks();
+
+    /** Returns how many of these tasks are blocking. */
+    default int blockingTasks() {
+      return 0;
+    }
   }
 
   /**

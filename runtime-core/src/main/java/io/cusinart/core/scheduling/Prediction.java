@@ -22,9 +22,14 @@ import org.jspecify.annotations.Nullable;
  * It is 1/p of a task if each processor has exactly one, and approaches B / p, an even distribution
  * of the work, if the queue is long.
  *
- * <p>A blocking task runs on a thread of its own and does not wait for a processor.
+ * <p>A blocking task runs on a thread of its own and does not wait for a processor. It does compete
+ * for the node's connections, memory and carrier threads, so each blocking task that the submitter
+ * has in flight there counts as a fixed wait. Without it, the nearest node would get them all.
  */
 final class Prediction {
+
+  /** Outweighs the noise of latencies after a few tasks, but not a transfer that takes seconds. */
+  private static final long NANOS_PER_BLOCKING_TASK = 10_000_000;
 
   private final double latencyNanos;
   private final double nanosPerByte;
@@ -50,7 +55,10 @@ final class Prediction {
     long incarnation = node.info().incarnation();
     Outstanding.Work out = outstanding.on(incarnation);
     int tasksOut = out.tasks();
-    long wait = request.cost().blocking() ? 0 : queueWait(node, out.nanos(), tasksOut);
+    long wait =
+        request.cost().blocking()
+            ? NANOS_PER_BLOCKING_TASK * out.blockingTasks()
+            : queueWait(node, out.nanos(), tasksOut);
     long transfer = self ? 0 : transferNanos(request.encodedBytes(), link);
     return new ScoredNode(node.info(), node.load(), self, tasksOut, wait, transfer, runNanos);
   }

@@ -11,6 +11,7 @@ public final class OutstandingWork implements Outstanding {
   private static final class Sum implements Work {
     final AtomicLong nanos = new AtomicLong();
     final AtomicInteger tasks = new AtomicInteger();
+    final AtomicInteger blockingTasks = new AtomicInteger();
 
     @Override
     public long nanos() {
@@ -21,15 +22,23 @@ public final class OutstandingWork implements Outstanding {
     public int tasks() {
       return Math.max(0, tasks.get());
     }
+
+    @Override
+    public int blockingTasks() {
+      return Math.max(0, blockingTasks.get());
+    }
   }
 
   private final CopyOnWriteLongMap<Sum> sums = new CopyOnWriteLongMap<>();
 
-  /** Adds an attempt of this predicted run time. */
+  /** Adds an attempt of this predicted run time, which is 0 for a blocking task. */
   void add(long incarnation, long nanos) {
     Sum sum = sums.computeIfAbsent(incarnation, Sum::new);
     sum.nanos.addAndGet(nanos);
     sum.tasks.incrementAndGet();
+    if (nanos == 0) {
+      sum.blockingTasks.incrementAndGet();
+    }
   }
 
   /** Removes an attempt. */
@@ -38,6 +47,9 @@ public final class OutstandingWork implements Outstanding {
     if (sum != null) {
       sum.nanos.addAndGet(-nanos);
       sum.tasks.decrementAndGet();
+      if (nanos == 0) {
+        sum.blockingTasks.decrementAndGet();
+      }
     }
   }
 

@@ -324,7 +324,7 @@ public final class PendingTask {
     waitingFor = null;
     // Blocking tasks do not occupy the cpu pool, so only their number counts and not their run
     // time.
-    long nanos = task.cost().blocking() ? 0 : decision.predictedRunNanos();
+    long nanos = task.cost().blocking() ? 0 : Math.max(1, decision.predictedRunNanos());
     var charge = new Charge(attempt, decision.node().incarnation(), nanos, nowNanos, reservation);
     charges.add(charge);
     work.add(charge.incarnation(), charge.nanos());

@@ -56,7 +56,7 @@ class PredictionTest {
   }
 
   @Test
-  void blockingWorkHasNoQueueWait() {
+  void blockingWorkDoesNotWaitForProcessors() {
     TaskRequest waits = Views.request(ComputationCost.LIGHT.asBlocking(), Target.anywhere());
 
     assertThat(score(Views.loaded("a", 1, 1, 90, 9_000), false, waits).queueWaitNanos()).isZero();
@@ -86,5 +86,40 @@ class PredictionTest {
 
   private ScoredNode score(NodeView node, boolean self, TaskRequest request) {
     return prediction.score(node, self, request, Outstanding.NONE, MILLI, null);
+  }
+
+  @Test
+  void blockingTasksLeaveTheirOwnNodeUnlessTheTransferTakesLonger() {
+    Outstanding.Work five =
+        new Outstanding.Work() {
+          @Override
+          public long nanos() {
+            return 0;
+          }
+
+          @Override
+          public int tasks() {
+            return 500;
+          }
+
+          @Override
+          public int blockingTasks() {
+            return 5;
+          }
+        };
+    long atHome =
+        prediction
+            .score(Views.idle("a", 1), true, blocking(0), _ -> five, MILLI, null)
+            .totalNanos();
+
+    assertThat(score(Views.idle("b", 2), false, blocking(1_000_000)).totalNanos())
+        .isLessThan(atHome);
+    assertThat(score(Views.idle("b", 2), false, blocking(50_000_000)).totalNanos())
+        .isGreaterThan(atHome);
+  }
+
+  private static TaskRequest blocking(int bytes) {
+    return new TaskRequest(
+        "c", 1, bytes, ComputationCost.LIGHT.asBlocking(), Target.anywhere(), Set.of());
   }
 }

@@ -50,7 +50,7 @@ final class LateBindingTest extends SubmitterFixture {
 
   private List<Long> placeBlockingTasks() {
     requests.clear();
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < 4; i++) {
       submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT);
     }
     return sent().stream().map(AttemptKey::incarnation).toList();
@@ -72,6 +72,21 @@ final class LateBindingTest extends SubmitterFixture {
     views.recordRoundTrip(A, 1_000_000);
     sweepAfter(Duration.ZERO);
     assertThat(placeBlockingTasks()).contains(A, B);
+  }
+
+  @Test
+  void blockingTasksAreSpreadOverUnequalLinks() {
+    workers(A);
+    for (int i = 0; i < 4; i++) {
+      PendingTask entry = submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT);
+      requireNonNull(entry.onlyCharge()).reservation().observeTransit(60_000_000, 0);
+    }
+    workers(A, B);
+
+    IntStream.range(0, 196)
+        .forEach(_ -> submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT));
+
+    assertThat(sent()).filteredOn(key -> key.incarnation() == A).hasSizeBetween(96, 100);
   }
 
   @Test
