@@ -57,13 +57,17 @@ final class Anticipation {
   /** Returns 0 unless the thread would go to a longer task of a program that has its share. */
   static <E extends NestedQueue.Entry> long waitNanos(NestedQueue<E> queue, E ended) {
     TaskQueue<E> level = queue.levelOf(ended);
-    if (level.ready(true) == 0 || level.aheadNanos(ended) > 0) {
+    E next = queue.peek();
+    if (next == null || level.aheadNanos(ended) > 0) {
       return 0;
     }
-    E next = level.peek();
     ThreadShares shares = queue.threadShares();
-    boolean due =
+    // The submitter orders the priorities of one program only among tasks of the same depth.
+    boolean competes =
         next.program() != ended.program()
+            || (next.depth() != ended.depth() && next.priority() != ended.priority());
+    boolean due =
+        competes
             && level.weightOf(next.priority()) * shares.threadsOf(ended.program())
                 <= level.weightOf(ended.priority()) * shares.threadsOf(next.program());
     return due

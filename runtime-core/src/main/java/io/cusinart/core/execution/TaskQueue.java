@@ -11,13 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The waiting tasks of one depth in a worker pool, by priority. Pure; not thread-safe.
  *
- * <p>Each priority has a flow, which {@link ProgramQueues} divides among the programs. The flows
- * share predicted run time by their weights (start-time fair queueing, Goyal, Vin and Cheng 1996):
- * a flow advances by the run time of each task that it delivers, divided by its weight, and the
- * flow that is furthest behind delivers the next one. Thus each flow gets its share of run time,
- * whether its tasks are long or short. No flow starves: the time that a flow waits for its next
- * task is limited by the run time of its previous task and by the weights. While a flow is empty,
- * it does not accumulate a claim to run time.
+ * <p>Each priority has a flow, which {@link ProgramQueues} divides among the programs. {@link
+ * PriorityShares} decides which flow delivers the next task.
  *
  * <p>Both the number of tasks and the sum of their predicted run times are limited. An empty queue
  * accepts any task, even if its predicted run time exceeds the limit, because otherwise no node
@@ -48,14 +43,13 @@ final class TaskQueue<E extends TaskQueue.Entry> {
   private static final long MIN_COST_NANOS = 1_000;
 
   private static final class PriorityFlow<E extends Entry> {
-    final double weight;
+    final Priority priority;
     final ProgramQueues<E> waiting;
-    double startTag;
     long errorNanos;
 
-    PriorityFlow(double weight, ProgramQueues<E> waiting) {
+    PriorityFlow(Priority priority, ProgramQueues<E> waiting) {
       this.waiting = waiting;
-      this.weight = weight;
+      this.priority = priority;
     }
   }
 
@@ -67,7 +61,7 @@ final class TaskQueue<E extends TaskQueue.Entry> {
   private final List<PriorityFlow<E>> flows;
   private final LinkedHashSet<E> deferred = new LinkedHashSet<>();
   private final LinkedHashSet<E> resumed = new LinkedHashSet<>();
-  private double virtualTime;
+  private final PriorityShares priorities;
   private int size;
   private long waitingNanos;
 
@@ -75,12 +69,13 @@ final class TaskQueue<E extends TaskQueue.Entry> {
    * Creates an empty queue with limits for the number of tasks and the sum of their predicted run
    * times.
    */
-  TaskQueue(int maxTasks, long maxNanos, ThreadShares threads) {
+  TaskQueue(int maxTasks, long maxNanos, ThreadShares threads, PriorityShares priorities) {
+    this.priorities = priorities;
     this.maxTasks = maxTasks;
     this.maxNanos = maxNanos;
-    this.high = new PriorityFlow<>(8, new ProgramQueues<E>(threads, this::cost));
-    this.normal = new PriorityFlow<>(4, new ProgramQueues<E>(threads, this::cost));
-    this.low = new PriorityFlow<>(1, new ProgramQueues<E>(threads, this::cost));
+    this.high = new PriorityFlow<>(Priority.HIGH, new ProgramQueues<E>(threads, this::cost));
+    this.normal = new PriorityFlow<>(Priority.NORMAL, new ProgramQueues<E>(threads, this::cost));
+    this.low = new PriorityFlow<>(Priority.LOW, new ProgramQueues<E>(threads, this::cost));
     this.flows = List.of(high, normal, low);
   }
 
@@ -133,11 +128,7 @@ final class TaskQueue<E extends TaskQueue.Entry> {
     if (hasMaxTasks() || excessNanos(entry) > 0) {
       return false;
     }
-    PriorityFlow<E> flow = flowOf(entry.priority());
-    if (flow.waiting.isEmpty()) {
-      flow.startTag = Math.max(flow.startTag, virtualTime);
-    }
-    flow.waiting.add(entry);
+    flowOf(entry.priority()).waiting.add(entry);
     size++;
     waitingNanos += cost(entry);
     return true;
@@ -165,6 +156,10 @@ final class TaskQueue<E extends TaskQueue.Entry> {
     return open ? size - deferred.size() : resumed.size();
   }
 
+  boolean hasResumed() {
+    return !resumed.isEmpty();
+  }
+
   /** Removes and returns the next task, or null if none waits or all are deferred. */
   @Nullable E poll() {
     if (!resumed.isEmpty()) {
@@ -178,8 +173,7 @@ final class TaskQueue<E extends TaskQueue.Entry> {
     }
     E entry = next.waiting.removeNext();
     countRemoval(entry);
-    virtualTime = next.startTag;
-    next.startTag += clampCost(cost(entry) + next.errorNanos) / next.weight;
+    priorities.charge(next.priority, clampCost(cost(entry) + next.errorNanos));
     if (size == 0) {
       // The next tasks may be unrelated.
       next.errorNanos = 0;
@@ -190,7 +184,8 @@ final class TaskQueue<E extends TaskQueue.Entry> {
   private @Nullable PriorityFlow<E> nextFlow() {
     PriorityFlow<E> next = null;
     for (PriorityFlow<E> flow : flows) {
-      if (!flow.waiting.isEmpty() && (next == null || flow.startTag < next.startTag)) {
+      if (!flow.waiting.isEmpty()
+          && (next == null || priorities.precedes(flow.priority, next.priority))) {
         next = flow;
       }
     }
@@ -205,7 +200,7 @@ final class TaskQueue<E extends TaskQueue.Entry> {
   }
 
   double weightOf(Priority priority) {
-    return flowOf(priority).weight;
+    return priorities.weightOf(priority);
   }
 
   /**

@@ -153,12 +153,14 @@ final class TaskSlots<E extends NestedQueue.Entry> {
     running--;
   }
 
-  /** Releases the slot of a body of this depth that begins to wait for tasks. */
-  void release(int depth) {
+  /** Releases the slot of a body that begins to wait for tasks. */
+  void release(E task) {
+    int depth = task.depth();
     if (depth >= waiting.length) {
       waiting = Arrays.copyOf(waiting, Math.max(depth + 1, 2 * waiting.length));
     }
     waiting[depth]++;
+    queue.countWaitingParent(task, 1);
     running--;
   }
 
@@ -170,9 +172,10 @@ final class TaskSlots<E extends NestedQueue.Entry> {
     return running < 2 * slots;
   }
 
-  /** Takes a slot for a body of this depth that no longer waits. */
-  void reclaim(int depth) {
-    waiting[depth]--;
+  /** Takes a slot for a body that no longer waits. */
+  void reclaim(E task) {
+    waiting[task.depth()]--;
+    queue.countWaitingParent(task, -1);
     running++;
   }
 

@@ -65,6 +65,10 @@ final class ThreadShares {
     poolThreads = threads;
   }
 
+  int poolThreads() {
+    return poolThreads;
+  }
+
   /** Tests if the pool has several threads, so that programs can have a share each. */
   boolean isDivisible() {
     return poolThreads > 1;

@@ -143,13 +143,13 @@ final class WorkerRegistry {
 
   /** Releases the slot of a body that waits for tasks, or takes it back. */
   void setWaiting(Worker worker, boolean waiting) {
-    int depth = Objects.requireNonNull(worker.current).depth();
+    TaskAttempt task = Objects.requireNonNull(worker.current);
     worker.setWaiting(waiting, System.nanoTime());
     if (waiting) {
-      slots.release(depth);
+      slots.release(task);
       slotReleased.signal();
     } else {
-      slots.reclaim(depth);
+      slots.reclaim(task);
     }
   }
 

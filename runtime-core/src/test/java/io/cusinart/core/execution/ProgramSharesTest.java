@@ -6,7 +6,10 @@ import io.cusinart.api.Priority;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Programs with endless tasks compete for the simulated threads of one pool. */
 final class ProgramSharesTest {
@@ -124,5 +127,57 @@ final class ProgramSharesTest {
         .isBetween(75L, 92L);
     assertThat(shareOfLast(16, understated, new Program(2, Priority.HIGH, 0, 400, 400)))
         .isBetween(75L, 92L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0, 400", "0, 1, 400", "1, 0, 4000", "0, 1, 40", "3, 1, 40", "1, 2, 4000"})
+  void prioritiesShareRunTimeAtAnyDepths(int lowDepth, int highDepth, long lowMillis) {
+    var low = new Program(1, Priority.LOW, lowDepth, lowMillis, lowMillis);
+    for (long program = 1; program <= 2; program++) {
+      assertThat(shareOfLast(8, low, new Program(program, Priority.HIGH, highDepth, 400, 400)))
+          .isBetween(86L, 90L);
+    }
+  }
+
+  @Test
+  void noDepthOfAPriorityStarvesThatGetsEveryFourthTurn() {
+    var high = new Program(1, Priority.HIGH, 0, 800, 800);
+    var shallow = new Program(1, Priority.LOW, 0, 300, 300);
+    var deep = new Program(1, Priority.LOW, 1, 300, 300);
+
+    assertThat(shareOfLast(8, high, deep, shallow)).isBetween(2L, 3L);
+    assertThat(shareOfLast(8, high, shallow, deep)).isBetween(7L, 9L);
+  }
+
+  @Test
+  void urgentParentsDoNotAllStartBeforeTheirChildren() {
+    var queue = new NestedQueue<Task>(1_000, Long.MAX_VALUE / 4);
+    var slots = new TaskSlots<>(1, 256, queue);
+    var parent = new Program(1, Priority.HIGH, 0, 0, 0);
+    var child = new Program(1, Priority.NORMAL, 1, 1_000, 1_000);
+    Stream.iterate(0L, i -> i + 1).limit(100).forEach(i -> queue.offer(new Task(parent, i)));
+
+    for (Task next = slots.startNext(); next != null; next = slots.startNext()) {
+      if (next.depth() == 0) {
+        slots.release(next);
+        queue.offer(new Task(child, next.sequence()));
+      } else {
+        slots.endTask();
+        slots.reclaim(new Task(parent, next.sequence()));
+        slots.endTask();
+      }
+      assertThat(slots.waitingAt(0)).isLessThanOrEqualTo(2);
+    }
+    assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void threadWaitsForTheNextUrgentTaskBesideLongNestedOnes() {
+    var queue = new NestedQueue<Task>(1_000, Long.MAX_VALUE / 4);
+    queue.threadShares().newMember().occupy(1);
+    queue.offer(new Task(new Program(1, Priority.LOW, 1, 500, 500), 1));
+
+    assertThat(Anticipation.waitNanos(queue, new Task(new Program(1, Priority.HIGH, 0, 0, 0), 0)))
+        .isEqualTo(50 * MILLI);
   }
 }

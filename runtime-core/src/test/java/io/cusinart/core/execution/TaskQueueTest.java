@@ -66,7 +66,9 @@ final class TaskQueueTest {
   @Test
   void prioritiesShareRunTimeByTheirWeights() {
     withRandomSeeds(random -> {
-      var queue = new TaskQueue<WaitingTask>(1_000_000, Long.MAX_VALUE / 4, new ThreadShares());
+      var queue =
+          new TaskQueue<WaitingTask>(
+              1_000_000, Long.MAX_VALUE / 4, new ThreadShares(), new PriorityShares());
       for (Priority priority : Priority.values()) {
         long most = random.nextLong(200_000, 5 * MILLI);
         for (long left = 20_000 * MILLI; left > 0; ) {
@@ -95,7 +97,9 @@ final class TaskQueueTest {
   /** Turns red when the highest priority always goes first. */
   @Test
   void floodOfUrgentTasksDoesNotStarveALowOne() {
-    var queue = new TaskQueue<WaitingTask>(1_000, Long.MAX_VALUE / 4, new ThreadShares());
+    var queue =
+        new TaskQueue<WaitingTask>(
+            1_000, Long.MAX_VALUE / 4, new ThreadShares(), new PriorityShares());
     WaitingTask before = waiting(Priority.LOW, MILLI);
     WaitingTask low = waiting(Priority.LOW, MILLI);
     queue.offer(before);
@@ -114,7 +118,9 @@ final class TaskQueueTest {
   /** Turns red when an idle priority accumulates credit. */
   @Test
   void idlePriorityAccumulatesNoCredit() {
-    var queue = new TaskQueue<WaitingTask>(1_000, Long.MAX_VALUE / 4, new ThreadShares());
+    var queue =
+        new TaskQueue<WaitingTask>(
+            1_000, Long.MAX_VALUE / 4, new ThreadShares(), new PriorityShares());
     for (int i = 0; i < 500; i++) {
       queue.offer(waiting(Priority.HIGH, MILLI));
       queue.poll();
@@ -136,7 +142,8 @@ final class TaskQueueTest {
    */
   @Test
   void absurdPredictionDoesNotBlockItsPriority() {
-    var queue = new TaskQueue<WaitingTask>(1_000, 10 * MILLI, new ThreadShares());
+    var queue =
+        new TaskQueue<WaitingTask>(1_000, 10 * MILLI, new ThreadShares(), new PriorityShares());
     queue.offer(waiting(Priority.HIGH, Long.MAX_VALUE));
     queue.poll();
     for (int i = 0; i < 5; i++) {
@@ -151,7 +158,8 @@ final class TaskQueueTest {
   /** Turns red when the sum of predicted run times has no limit. */
   @Test
   void predictedRunTimeIsLimitedButAnEmptyQueueTakesAnyTask() {
-    var queue = new TaskQueue<WaitingTask>(1_000, 10 * MILLI, new ThreadShares());
+    var queue =
+        new TaskQueue<WaitingTask>(1_000, 10 * MILLI, new ThreadShares(), new PriorityShares());
 
     assertThat(queue.offer(waiting(Priority.NORMAL, 50 * MILLI))).isTrue();
     WaitingTask second = waiting(Priority.HIGH, MILLI);
@@ -165,7 +173,7 @@ final class TaskQueueTest {
 
   @Test
   void numberOfWaitingTasksIsLimited() {
-    var queue = new TaskQueue<WaitingTask>(1, 10 * MILLI, new ThreadShares());
+    var queue = new TaskQueue<WaitingTask>(1, 10 * MILLI, new ThreadShares(), new PriorityShares());
 
     assertThat(queue.offer(waiting(Priority.NORMAL, 0))).isTrue();
     assertThat(queue.hasMaxTasks()).isTrue();
@@ -180,7 +188,7 @@ final class TaskQueueTest {
   void eachPriorityIsFirstInFirstOutAndSumsStayCorrect() {
     withRandomSeeds(random -> {
       long most = 200 * MILLI;
-      var queue = new TaskQueue<WaitingTask>(40, most, new ThreadShares());
+      var queue = new TaskQueue<WaitingTask>(40, most, new ThreadShares(), new PriorityShares());
       List<WaitingTask> model = new ArrayList<>();
       for (int i = 0; i < 2_000; i++) {
         switch (random.nextInt(5)) {
@@ -239,7 +247,8 @@ final class TaskQueueTest {
    */
   @Test
   void changedLimitsRecomputeTheBacklog() {
-    var queue = new TaskQueue<WaitingTask>(10, 10 * MILLI, new ThreadShares());
+    var queue =
+        new TaskQueue<WaitingTask>(10, 10 * MILLI, new ThreadShares(), new PriorityShares());
     queue.offer(waiting(Priority.NORMAL, 50 * MILLI));
 
     queue.setLimits(2, 100 * MILLI);

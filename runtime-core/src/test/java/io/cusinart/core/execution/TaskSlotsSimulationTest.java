@@ -140,7 +140,7 @@ final class TaskSlotsSimulationTest {
       if (waits) {
         task.state = State.WAITING;
         active.removeLast();
-        task.node.slots.release(task.depth);
+        task.node.slots.release(task);
       } else if (task.childrenToCome > 0) {
         task.childrenToCome--;
         submit(task);
@@ -151,7 +151,7 @@ final class TaskSlotsSimulationTest {
 
     private void resume(Task task) {
       if (task.node.slots.mayReclaim()) {
-        task.node.slots.reclaim(task.depth);
+        task.node.slots.reclaim(task);
         task.state = State.RUNNING;
       }
     }

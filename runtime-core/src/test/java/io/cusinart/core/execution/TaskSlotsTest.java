@@ -39,7 +39,7 @@ final class TaskSlotsTest {
     assertThat(slots.startNext()).isNull();
     assertThat(slots.isStarved()).isTrue();
 
-    slots.release(0);
+    slots.release(new Task("parent", 0));
 
     assertThat(slots.startNext()).isEqualTo(new Task("child", 1));
   }
