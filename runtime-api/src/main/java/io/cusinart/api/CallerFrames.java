@@ -59,7 +59,7 @@ final class CallerFrames {
         || (name.startsWith(CORE) && Character.isLowerCase(name.charAt(CORE.length())));
   }
 
-  private static boolean isPlatform(StackTraceElement frame) {
+  static boolean isPlatform(StackTraceElement frame) {
     return PLATFORM.stream().anyMatch(frame.getClassName()::startsWith);
   }
 }

@@ -19,6 +19,11 @@ public record InputOutcome<I, O>(long index, I input, Outcome<O> outcome) {
       Pattern.compile(
           "java\\.((io|nio\\.file|net)\\..+|lang\\.(UnsatisfiedLink|NoClassDefFound|ExceptionInInitializer)Error)");
 
+  /** The beginning of the stack trace of a task that has not found a file by a relative path. */
+  private static final Pattern RELATIVE_PATH =
+      Pattern.compile(
+          "java\\.(nio\\.file\\.NoSuchFile|io\\.FileNotFound)Exception: (?![/\\\\]|\\w+:)");
+
   /** Returns whether the task has a result. */
   public boolean isCompleted() {
     return outcome instanceof Outcome.Completed;
@@ -36,7 +41,19 @@ public record InputOutcome<I, O>(long index, I input, Outcome<O> outcome) {
   }
 
   private String withIndex(RuntimeException failure) {
-    return failure.getMessage() + retryAdvice(failure) + " (input at index " + index + ")";
+    return failure.getMessage()
+        + pathAdvice(failure)
+        + retryAdvice(failure)
+        + " (input at index "
+        + index
+        + ")";
+  }
+
+  private static String pathAdvice(RuntimeException failure) {
+    return failure instanceof RuntimeFailure.ComputationFailed failed
+            && RELATIVE_PATH.matcher(failed.remoteStack()).lookingAt()
+        ? "; a relative path refers to the worker's directory, so pass an absolute path or the content"
+        : "";
   }
 
   private String retryAdvice(RuntimeException failure) {

@@ -44,14 +44,13 @@ final class RemoteCauseException extends Exception {
   }
 
   /**
-   * Returns the first frame outside the JDK, or the first frame of all if there is none, or an
-   * empty string if the stack trace is empty.
+   * Returns the first frame outside the JDK and the runtime's libraries, or the first frame of all
+   * if there is none, or an empty string if the stack trace is empty.
    */
   String place() {
     StackTraceElement[] frames = getStackTrace();
     return Arrays.stream(frames)
-        .filter(frame ->
-            !frame.getClassName().startsWith("java.") && !frame.getClassName().startsWith("jdk."))
+        .filter(frame -> !CallerFrames.isPlatform(frame))
         .findFirst()
         .or(() -> Arrays.stream(frames).findFirst())
         .map(StackTraceElement::toString)

@@ -7,6 +7,7 @@ import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.submission.PendingTasks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Closes an engine: waits for its tasks, and cancels those that remain. Thread-safe. */
 final class EngineShutdown {
@@ -19,6 +20,7 @@ final class EngineShutdown {
   private final PendingTasks pendingTasks;
   private final CompletableFuture<JobReporter> reporter;
   private final Duration cancelGrace;
+  private final AtomicBoolean cancellationReported = new AtomicBoolean();
   private volatile boolean started;
 
   /** Completes with the time of the abort. */
@@ -68,7 +70,13 @@ final class EngineShutdown {
 
   private void closeWithin(Duration timeout) {
     if (!awaitEmpty(timeout)) {
+      int open = pendingTasks.tasksOut();
       cancelAll();
+      if (open > 0 && !abortedNanos.isDone() && !cancellationReported.getAndSet(true)) {
+        notice(
+            "the engine was closed before all tasks had ended; tasks cancelled: %s; wait for their results before you close it"
+                .formatted(open));
+      }
       awaitEmpty(cancelGrace.multipliedBy(2));
     }
     long reused = pendingTasks.takeReusedCount();
