@@ -101,9 +101,9 @@ public interface ExecutionEngine extends AutoCloseable {
    * of a batch share their attempts, deadline and cancellation; a task that was cancelled before
    * its turn is reported as started if another one of its batch was.
    *
-   * <p><b>Reading.</b> Inputs are read by the publishing thread and sent without delay. An iterator
-   * that blocks holds up the whole stream: the outcomes, and also the inputs that were read just
-   * before it blocked.
+   * <p><b>Reading.</b> Inputs are read by the publishing thread and sent without delay. Outcomes
+   * are published between the reads of a slow source. While a call of the iterator blocks, they
+   * wait, and so do the inputs that were read just before it.
    *
    * <p><b>End of the stream.</b> An input that cannot be submitted ends the stream with {@link
    * RuntimeFailure.Invalid}. If the engine is closed while inputs are left, no further batch is
@@ -320,9 +320,9 @@ public interface ExecutionEngine extends AutoCloseable {
 
   /**
    * Closes the engine: rejects new tasks, waits up to {@code timeout} for those in flight and then
-   * cancels the rest. Blocks, except in the body of a task, where it starts closing and returns
-   * immediately, since it might otherwise wait for itself. May be called repeatedly and by several
-   * threads.
+   * cancels the rest, whose number it reports on standard error or in a worker's log. Blocks,
+   * except in the body of a task, where it starts closing and returns immediately, since it might
+   * otherwise wait for itself. May be called repeatedly and by several threads.
    */
   void close(Duration timeout);
 

@@ -9,6 +9,7 @@ import io.cusinart.core.shared.SharedValues;
 record JobServices(
     SharedValues shared,
     OwnedResults results,
+    CopyWarnings copyWarnings,
     JobReporter reporter,
     ServiceRegistry registry,
     boolean worker) {}

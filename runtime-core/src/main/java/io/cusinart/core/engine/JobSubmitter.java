@@ -103,4 +103,11 @@ final class JobSubmitter {
     }
     return (parent != null && NestedTasks.mayExceedLimit(parent)) || tasks.hasCapacity(wake);
   }
+
+  /** Records that the caller of a stream has read all results, which may let held tasks start. */
+  void resultsRead() {
+    if (group.resultsRead()) {
+      engine().pendingTasks.requestDispatch();
+    }
+  }
 }

@@ -2,7 +2,6 @@ package io.cusinart.core.engine;
 
 import io.cusinart.api.DistributedComputation;
 import io.cusinart.api.JobOptions;
-import io.cusinart.api.NamedComputation;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
@@ -68,7 +67,7 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
   /** Starts the job. Must be called only once. */
   void start(
       Iterable<? extends I> inputs, JobOptions options, Flow.Subscriber<? super R> subscriber) {
-    new MapPublisher<I, R>(inputs, () -> open(inputs, options), submitter::closed)
+    new MapPublisher<I, R>(inputs, () -> open(inputs, options), submitter::closed, System::nanoTime)
         .subscribe(subscriber);
   }
 
@@ -104,17 +103,8 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
     if (nested && options.name().isEmpty() && !options.progressBar()) {
       return Optional.empty();
     }
-    String name = options.name().orElseGet(() -> defaultName(computation));
+    String name = options.name().orElseGet(() -> TaskEncoder.displayNameOf(computation));
     return Optional.of(reporter.start(name, total, options.progressBar()));
-  }
-
-  private static String defaultName(DistributedComputation<?, ?> computation) {
-    if (TaskEncoder.bodyOf(computation) instanceof NamedComputation named) {
-      return named.computationName();
-    }
-    String name = TaskEncoder.bodyOf(computation).getClass().getSimpleName();
-    int lambda = name.indexOf("$$");
-    return lambda < 0 ? name : "lambda in " + name.substring(0, lambda);
   }
 
   @Override

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -21,9 +22,9 @@ import java.util.function.Supplier;
  * subscriber runs the computation again.
  *
  * <p>Each drain of a {@link SerializedSubscription} first emits the available outcomes, then
- * submits inputs while demand and limits allow. Any thread that delivers an outcome or requests
- * more can drain. The subscribing thread does so first, so that no signal precedes the return of
- * {@code onSubscribe}.
+ * submits inputs while demand, limits and the {@link ReadBudget} allow. Any thread that delivers an
+ * outcome or requests more can drain. The subscribing thread does so first, so that no signal
+ * precedes the return of {@code onSubscribe}.
  *
  * @param <I> an input
  * @param <O> the outcome of an input
@@ -95,9 +96,17 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
    */
   record SentBatch(int count, Runnable cancel) {}
 
+  /** A subscriber whose caller takes the outcomes on a thread that may also read the inputs. */
+  interface BufferingSubscriber<O> extends Flow.Subscriber<O> {
+
+    /** Runs a drain once, when the buffer is empty or the subscription is cancelled. */
+    void resumeWhenEmpty(Runnable drain);
+  }
+
   private final Iterable<? extends I> inputs;
   private final Supplier<Batcher<I, O>> batchers;
   private final Supplier<Optional<RuntimeFailure>> closed;
+  private final LongSupplier clock;
 
   /**
    * Creates a publisher.
@@ -109,10 +118,12 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
   MapPublisher(
       Iterable<? extends I> inputs,
       Supplier<Batcher<I, O>> batchers,
-      Supplier<Optional<RuntimeFailure>> closed) {
+      Supplier<Optional<RuntimeFailure>> closed,
+      LongSupplier clock) {
     this.inputs = inputs;
     this.batchers = batchers;
     this.closed = closed;
+    this.clock = clock;
   }
 
   @Override
@@ -139,6 +150,7 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     // The following fields are used only in drain(), which is never run by two threads at once.
     private final Set<BatchInFlight> batchesInFlight = new LinkedHashSet<>();
     private final Batcher<I, O> batcher = batchers.get();
+    private final ReadBudget budget = new ReadBudget(inputs, clock);
     private Iterator<? extends I> remaining = Collections.emptyIterator();
 
     /** Number of inputs that were read and have no outcome yet. */
@@ -176,6 +188,19 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
       } else if (inFlight == 0 && closed.get().isPresent()) {
         release();
         subscriber.onError(closed.get().get());
+      } else if (budget.isSpent()) {
+        pauseReading();
+      }
+    }
+
+    /** Lets the subscriber have the outcomes that have arrived while the source was read. */
+    private void pauseReading() {
+      budget.renew();
+      if (subscriber instanceof BufferingSubscriber<?> buffering) {
+        emitAvailable();
+        subscription.continueOn(buffering::resumeWhenEmpty);
+      } else {
+        subscription.scheduleDrain();
       }
     }
 
@@ -222,24 +247,24 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     // Reads and submits inputs. Their iterator is user code, so any exception ends the stream.
     private void submitInputs() {
       try {
-        long begunNanos = System.nanoTime();
+        budget.beginRead();
         while (mayRead()) {
           I input = remaining.next();
           inFlight++;
-          // The clock is read once for each input, since that costs as much as encoding a small
-          // one.
-          long readNanos = System.nanoTime();
-          batcher.add(input, capacity(), readNanos - begunNanos);
-          begunNanos = readNanos;
+          batcher.add(input, capacity(), budget.endRead());
           if (batcher.isReady()) {
             sendReady();
-            begunNanos = System.nanoTime();
+            budget.beginRead();
           }
         }
+        // The last call of hasNext may have waited for an input too.
+        budget.endRead();
         while (!batcher.isEmpty() && subscription.failure() == null) {
           sendBatch();
         }
-        batcher.flush();
+        if (!budget.isSpent()) {
+          batcher.flush();
+        }
       } catch (RuntimeException | Error thrown) {
         subscription.fail(thrown);
       }
@@ -252,7 +277,7 @@ final class MapPublisher<I, O> implements Flow.Publisher<O> {
     }
 
     private boolean mayRead() {
-      if (isStopped() || exhausted) {
+      if (isStopped() || exhausted || budget.isSpent()) {
         return false;
       }
       exhausted = !remaining.hasNext();

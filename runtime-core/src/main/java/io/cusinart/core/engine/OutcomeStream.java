@@ -9,6 +9,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -18,30 +19,38 @@ import org.jspecify.annotations.Nullable;
  * Turns the outcomes of a job into a blocking stream. It requests further outcomes only as the
  * caller reads them, which bounds its buffer. Read by one thread; it may be closed by any.
  *
+ * <p>The caller's thread alternates between reading a slow source and taking outcomes. No thread is
+ * started for the source, because a cursor may be bound to the caller's.
+ *
  * @param <T> an outcome
  */
-final class OutcomeStream<T> implements Flow.Subscriber<T>, Spliterator<T> {
+final class OutcomeStream<T> implements MapPublisher.BufferingSubscriber<T>, Spliterator<T> {
   /** Maximum number of inputs that were taken from their source and whose outcome is unread. */
   static final int WINDOW = 4_096;
 
   private static final int REQUEST_STEP = WINDOW / 8;
 
   private final Flow.Publisher<T> source;
-  private final JobSubmitter job;
+  private final Runnable onEmpty;
+  private final AtomicReference<@Nullable Runnable> pausedDrain = new AtomicReference<>();
   private final Queue<T> buffer = new ConcurrentLinkedQueue<>();
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();
   private volatile CompletableFuture<Boolean> signal = new TaskFuture<>();
   private Flow.@Nullable Subscription subscription;
   private int readSinceRequest;
 
-  private OutcomeStream(Flow.Publisher<T> source, JobSubmitter job) {
+  private OutcomeStream(Flow.Publisher<T> source, Runnable onEmpty) {
     this.source = source;
-    this.job = job;
+    this.onEmpty = onEmpty;
   }
 
-  /** Returns a stream that subscribes when its first element is needed. */
-  static <T> Stream<T> of(Flow.Publisher<T> source, JobSubmitter job) {
-    var outcomes = new OutcomeStream<>(source, job);
+  /**
+   * Returns a stream that subscribes when its first element is needed.
+   *
+   * @param onEmpty runs whenever the caller has read all outcomes so far
+   */
+  static <T> Stream<T> of(Flow.Publisher<T> source, Runnable onEmpty) {
+    var outcomes = new OutcomeStream<>(source, onEmpty);
     return StreamSupport.stream(outcomes, false).onClose(outcomes::close);
   }
 
@@ -77,13 +86,11 @@ final class OutcomeStream<T> implements Flow.Subscriber<T>, Spliterator<T> {
   private @Nullable T take() {
     T next = buffer.poll();
     while (next == null) {
-      if (job.group.resultsRead()) {
-        job.engine().pendingTasks.requestDispatch();
-      }
+      onEmpty.run();
       // The signal is replaced before the state is read, so that no change goes unnoticed.
       signal = new TaskFuture<>();
       boolean ended = end.isDone();
-      if (buffer.isEmpty()) {
+      if (buffer.isEmpty() && !resumeDrain()) {
         Stages.join(ended ? end : signal);
         if (ended) {
           return null;
@@ -92,6 +99,29 @@ final class OutcomeStream<T> implements Flow.Subscriber<T>, Spliterator<T> {
       next = buffer.poll();
     }
     return next;
+  }
+
+  /** Runs the drain that the source has paused. Returns false if there is none. */
+  private boolean resumeDrain() {
+    Runnable drain = pausedDrain.getAndSet(null);
+    if (drain != null) {
+      drain.run();
+    }
+    return drain != null;
+  }
+
+  @Override
+  public void resumeWhenEmpty(Runnable drain) {
+    pausedDrain.set(drain);
+    signal.complete(true);
+    if (end.isDone()) {
+      cancelJob();
+    }
+  }
+
+  private void cancelJob() {
+    requireNonNull(subscription).cancel();
+    resumeDrain();
   }
 
   @Override
@@ -112,7 +142,7 @@ final class OutcomeStream<T> implements Flow.Subscriber<T>, Spliterator<T> {
   @Override
   public void onSubscribe(Flow.Subscription newSubscription) {
     subscription = newSubscription;
-    var _ = end.whenComplete((_, _) -> newSubscription.cancel());
+    var _ = end.whenComplete((_, _) -> cancelJob());
     newSubscription.request(WINDOW);
   }
 

@@ -39,6 +39,9 @@ public final class SerializedSubscription implements Flow.Subscription {
   private volatile boolean cancelled;
   private volatile @Nullable Throwable failure;
 
+  /** Used only by the thread that drains. */
+  private @Nullable Executor resumer;
+
   /** Creates a subscription that drains the source on this executor, from {@link #start} on. */
   public SerializedSubscription(Source source, Executor executor) {
     this.source = source;
@@ -58,6 +61,14 @@ public final class SerializedSubscription implements Flow.Subscription {
     if (missed.getAndIncrement() == 0) {
       executor.execute(this::drainLoop);
     }
+  }
+
+  /**
+   * Leaves the next drain to an executor. No other thread drains until the executor has run it.
+   * Must be called within {@link Source#drain}.
+   */
+  void continueOn(Executor next) {
+    resumer = next;
   }
 
   @Override
@@ -110,6 +121,12 @@ public final class SerializedSubscription implements Flow.Subscription {
       int handled = missed.get();
       do {
         source.drain();
+        Executor next = resumer;
+        if (next != null) {
+          resumer = null;
+          next.execute(this::drainLoop);
+          return;
+        }
         handled = missed.addAndGet(-handled);
       } while (handled != 0);
     } catch (RuntimeException | Error thrown) {

@@ -10,11 +10,14 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.internal.CostedComputation;
 import io.cusinart.core.execution.BodyThreads;
 import io.cusinart.core.internal.blocks.SharingComputation;
+import io.cusinart.core.internal.handles.CapturedState;
 import io.cusinart.core.internal.results.KeyedComputation;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.serialization.DelegatingComputation;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxBytes limit for the computation and the input of a task together
  */
-record TaskEncoder(Submitters submitters, int maxBytes) {
+record TaskEncoder(Submitters submitters, int maxBytes, Supplier<JobServices> services) {
 
   /** Returns the user's computation, which may be inside an adapter. */
   static Object bodyOf(DistributedComputation<?, ?> computation) {
@@ -49,20 +52,43 @@ record TaskEncoder(Submitters submitters, int maxBytes) {
         : body.getClass().getName();
   }
 
+  /** Returns the short name that users see. */
+  static String displayNameOf(DistributedComputation<?, ?> computation) {
+    Object body = bodyOf(computation);
+    if (body instanceof NamedComputation named) {
+      return named.computationName();
+    }
+    Class<?> type = body.getClass();
+    String name = type.isAnonymousClass() ? type.getName() : type.getSimpleName();
+    int lambda = name.indexOf("$$");
+    return lambda < 0 ? name : "lambda in " + name.substring(0, lambda);
+  }
+
   /** Returns the origin of a task or job of the calling thread. Must be called once for each. */
   @Nullable Origin captureOrigin() {
     return submitters.captureOrigin(BodyThreads.caller());
   }
 
+  /** Encodes the computation of a job or a broadcast, once for all its tasks. */
   Payload encodeComputation(DistributedComputation<?, ?> computation) {
-    return submitters
-        .codecsOf(BodyThreads.caller())
-        .computations()
-        .encode(withoutCost(computation));
+    return encodeComputation(computation, true);
+  }
+
+  private Payload encodeComputation(DistributedComputation<?, ?> computation, boolean job) {
+    Payload encoded =
+        submitters.codecsOf(BodyThreads.caller()).computations().encode(withoutCost(computation));
+    List<CapturedState> state = encoded.captures().state();
+    if (!state.isEmpty()) {
+      services
+          .get()
+          .copyWarnings()
+          .check(bodyOf(computation).getClass(), displayNameOf(computation), state, job);
+    }
+    return encoded;
   }
 
   <I> EncodedTask encode(DistributedComputation<I, ?> computation, I input, Options options) {
-    return encode(computation, encodeComputation(computation), input, options);
+    return encode(computation, encodeComputation(computation, false), input, options);
   }
 
   /** Encodes a task whose computation is already encoded. */

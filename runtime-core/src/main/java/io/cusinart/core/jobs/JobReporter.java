@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +51,7 @@ public final class JobReporter {
   }
 
   private final KernelServices kernel;
-  private final Consumer<String> notices;
+  private final boolean worker;
   private final JobList known = new JobList();
   private final PeerClient<List<JobStatus>, List<JobStatus>> client;
   private final Map<JobProgress, Optional<ProgressBar>> running = new ConcurrentHashMap<>();
@@ -65,7 +64,7 @@ public final class JobReporter {
   /** Starts the service of a node, which lasts as long as the node. */
   public JobReporter(KernelServices kernel, boolean worker) {
     this.kernel = kernel;
-    this.notices = worker ? LOG::info : text -> System.err.println("cusinart: " + text);
+    this.worker = worker;
     var codec = new JobStatusCodec();
     this.client =
         kernel
@@ -86,7 +85,28 @@ public final class JobReporter {
 
   /** Tells the user of the program: on a client on standard error, on a worker in its log. */
   public void notice(String text) {
-    notices.accept(text);
+    if (worker) {
+      LOG.info("{}", text);
+    } else {
+      print(text);
+    }
+  }
+
+  /**
+   * Like {@link #notice}, for a probable mistake.
+   *
+   * @param forwarded whether the caller is a task whose standard error reaches its program
+   */
+  public void warn(String text, boolean forwarded) {
+    if (worker && !forwarded) {
+      LOG.warn("{}", text);
+    } else {
+      print("warning: " + text);
+    }
+  }
+
+  private static void print(String text) {
+    System.err.println("cusinart: " + text);
   }
 
   /** Ends all running jobs as cancelled, because their engine is about to cancel their tasks. */

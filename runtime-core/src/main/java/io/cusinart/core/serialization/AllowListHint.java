@@ -1,5 +1,6 @@
 package io.cusinart.core.serialization;
 
+import io.cusinart.core.internal.handles.CapturedState;
 import java.io.Serializable;
 import java.text.Format;
 import java.time.format.DateTimeFormatter;
@@ -39,6 +40,10 @@ final class AllowListHint {
     }
     if (Format.class.isAssignableFrom(type)) {
       return "send a value it can be made from, or create it inside the function, because it is not thread-safe";
+    }
+    CapturedState.Kind state = CapturedState.Kind.of(type);
+    if (state != null) {
+      return "tasks work on copies, so " + state.advice();
     }
     return type == Class.class ? "send its name" : "send a value it can be made from";
   }

@@ -51,8 +51,14 @@ final class BuildClasses {
           "java.util.Vector",
           "java.util.concurrent.atomic.AtomicBoolean",
           "java.util.concurrent.atomic.AtomicInteger",
+          "java.util.concurrent.atomic.AtomicIntegerArray",
           "java.util.concurrent.atomic.AtomicLong",
-          "java.util.concurrent.atomic.AtomicReference");
+          "java.util.concurrent.atomic.AtomicLongArray",
+          "java.util.concurrent.atomic.AtomicReference",
+          "java.util.concurrent.atomic.DoubleAdder",
+          "java.util.concurrent.atomic.DoubleAdder$SerializationProxy",
+          "java.util.concurrent.atomic.LongAdder",
+          "java.util.concurrent.atomic.LongAdder$SerializationProxy");
 
   private BuildClasses() {}
 

@@ -5,11 +5,14 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.handles.CapturedState;
 import io.cusinart.core.internal.handles.Captures;
 import io.cusinart.core.internal.handles.ResultHandle;
 import io.cusinart.core.internal.handles.ResultRef;
+import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Collects the {@link Captures} of the value that a session encodes. Not thread-safe. */
@@ -17,6 +20,8 @@ final class CaptureCollector {
 
   private final Set<ResultHandle<?>> results = new LinkedHashSet<>();
   private final Set<Long> sharedValues = new LinkedHashSet<>();
+  private final Map<CapturedState.Kind, CapturedState> state =
+      new EnumMap<>(CapturedState.Kind.class);
 
   /** Returns the collector in Kryo's context. */
   @SuppressWarnings("unchecked") // Kryo's context is a raw map.
@@ -28,14 +33,32 @@ final class CaptureCollector {
     sharedValues.add(id);
   }
 
+  /** Records a generator or an atomic, unless one of its kind was found before. */
+  void addState(CapturedState.Kind kind, Object value, Object holder) {
+    state.computeIfAbsent(
+        kind,
+        _ ->
+            new CapturedState(
+                kind,
+                value.getClass().getName(),
+                holder.getClass().getName(),
+                System.identityHashCode(value)));
+  }
+
   /** Returns what was collected, and forgets it. */
   Captures take(boolean unordered) {
-    if (results.isEmpty() && sharedValues.isEmpty()) {
+    if (results.isEmpty() && sharedValues.isEmpty() && state.isEmpty()) {
       return unordered ? Captures.UNORDERED : Captures.NONE;
     }
-    var taken = new Captures(List.copyOf(results), List.copyOf(sharedValues), unordered);
+    var taken =
+        new Captures(
+            List.copyOf(results),
+            List.copyOf(sharedValues),
+            unordered,
+            List.copyOf(state.values()));
     results.clear();
     sharedValues.clear();
+    state.clear();
     return taken;
   }
 

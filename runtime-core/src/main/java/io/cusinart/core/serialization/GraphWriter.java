@@ -7,6 +7,7 @@ import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.IntArray;
+import io.cusinart.core.internal.handles.CapturedState;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -107,9 +108,17 @@ final class GraphWriter {
         id = count++;
         ids.put(written, id);
         unwritten.add(new Reached(written, !fits, current, path.lastStep()));
+        collectState(value);
       }
     }
     references.add(id);
+  }
+
+  private void collectState(Object value) {
+    CapturedState.Kind kind = CapturedState.Kind.of(value.getClass());
+    if (kind != null && current != null) {
+      CaptureCollector.of(kryo).addState(kind, value, current.value());
+    }
   }
 
   @SuppressWarnings("ReferenceEquality") // Most objects are their own replacement.

@@ -111,7 +111,7 @@ abstract class MapPublisherFixture {
 
   static MapPublisher<Integer, Outcome<Integer>> publisher(
       List<Integer> inputs, BiFunction<Integer, Consumer<Outcome<Integer>>, Runnable> submit) {
-    return new MapPublisher<>(inputs, () -> new FixedSizeBatcher(1, submit), OPEN);
+    return new MapPublisher<>(inputs, () -> new FixedSizeBatcher(1, submit), OPEN, () -> 0);
   }
 
   /** Records every signal, and fails at once when one violates the rules. */
@@ -177,7 +177,7 @@ abstract class MapPublisherFixture {
 
   Recorder subscribe(Iterable<Integer> inputs, Recorder subscriber) {
     new MapPublisher<Integer, Outcome<Integer>>(
-            inputs, () -> new FixedSizeBatcher(1, work::submit), () -> closed)
+            inputs, () -> new FixedSizeBatcher(1, work::submit), () -> closed, () -> 0)
         .subscribe(subscriber);
     return subscriber;
   }

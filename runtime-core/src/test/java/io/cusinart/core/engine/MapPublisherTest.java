@@ -98,7 +98,10 @@ final class MapPublisherTest extends MapPublisherFixture {
   void elementsInFlightAreLimitedHoweverLargeTheirBatches() {
     var recorder = new Recorder();
     new MapPublisher<Integer, Outcome<Integer>>(
-            numbers(2 * MAX_IN_FLIGHT), () -> new FixedSizeBatcher(1_000, work::submit), OPEN)
+            numbers(2 * MAX_IN_FLIGHT),
+            () -> new FixedSizeBatcher(1_000, work::submit),
+            OPEN,
+            () -> 0)
         .subscribe(recorder);
     recorder.demanded = 2 * MAX_IN_FLIGHT;
     recorder.subscription().request(Long.MAX_VALUE);
@@ -117,7 +120,7 @@ final class MapPublisherTest extends MapPublisherFixture {
   void partialBatchIsSentWhenDemandEnds() {
     var recorder = new Recorder();
     new MapPublisher<Integer, Outcome<Integer>>(
-            numbers(9), () -> new FixedSizeBatcher(4, work::submit), OPEN)
+            numbers(9), () -> new FixedSizeBatcher(4, work::submit), OPEN, () -> 0)
         .subscribe(recorder);
     recorder.request(3);
 
@@ -186,7 +189,7 @@ final class MapPublisherTest extends MapPublisherFixture {
       var recorder = new Recorder();
       int together = 1 + random.nextInt(4);
       new MapPublisher<Integer, Outcome<Integer>>(
-              numbers(inputs), () -> new FixedSizeBatcher(together, mine::submit), OPEN)
+              numbers(inputs), () -> new FixedSizeBatcher(together, mine::submit), OPEN, () -> 0)
           .subscribe(recorder);
       boolean cancelled = false;
       for (int step = 0; step < 60; step++) {

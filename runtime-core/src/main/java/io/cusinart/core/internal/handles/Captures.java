@@ -10,20 +10,26 @@ import java.util.stream.Stream;
  * @param sharedValues the ids of shared values
  * @param unordered whether the value contains a hashed set or map, whose order may differ between
  *     JVMs
+ * @param state the first generator and the first atomic in the value
  */
-public record Captures(List<ResultHandle<?>> results, List<Long> sharedValues, boolean unordered) {
+public record Captures(
+    List<ResultHandle<?>> results,
+    List<Long> sharedValues,
+    boolean unordered,
+    List<CapturedState> state) {
 
   /** The captures of a value without handles and hashed collections. */
-  public static final Captures NONE = new Captures(List.of(), List.of(), false);
+  public static final Captures NONE = new Captures(List.of(), List.of(), false, List.of());
 
   /** The captures of a value with hashed collections, but without handles. */
-  public static final Captures UNORDERED = new Captures(List.of(), List.of(), true);
+  public static final Captures UNORDERED = new Captures(List.of(), List.of(), true, List.of());
 
   /** Returns the captures of two values together. */
   public Captures and(Captures other) {
     return new Captures(
         Stream.concat(results.stream(), other.results.stream()).distinct().toList(),
         Stream.concat(sharedValues.stream(), other.sharedValues.stream()).distinct().toList(),
-        unordered || other.unordered);
+        unordered || other.unordered,
+        state.isEmpty() ? other.state : state);
   }
 }

@@ -39,20 +39,32 @@ public final class KeyedJobs {
     String prefix =
         options.tasks().delivery() instanceof Delivery.EffectivelyOnce(String key) ? key + "/" : "";
     Iterable<KeyedInput<I>> keyed = () -> new KeyingIterator<>(inputs.iterator(), prefix, keyOf);
-    if (!(inputs instanceof Collection<?> all)) {
-      return keyed;
-    }
-    return new AbstractCollection<>() {
-      @Override
-      public Iterator<KeyedInput<I>> iterator() {
-        return keyed.iterator();
-      }
+    return inputs instanceof Collection<?> all ? new KeyedCollection<>(all, keyed) : keyed;
+  }
 
-      @Override
-      public int size() {
-        return all.size();
-      }
-    };
+  /** Returns the collection behind a view of {@link #withKeys}, or else the inputs themselves. */
+  public static Iterable<?> withoutKeys(Iterable<?> inputs) {
+    return inputs instanceof KeyedCollection<?> view ? view.source : inputs;
+  }
+
+  private static final class KeyedCollection<I> extends AbstractCollection<KeyedInput<I>> {
+    private final Collection<?> source;
+    private final Iterable<KeyedInput<I>> keyed;
+
+    KeyedCollection(Collection<?> source, Iterable<KeyedInput<I>> keyed) {
+      this.source = source;
+      this.keyed = keyed;
+    }
+
+    @Override
+    public Iterator<KeyedInput<I>> iterator() {
+      return keyed.iterator();
+    }
+
+    @Override
+    public int size() {
+      return source.size();
+    }
   }
 
   private static final class KeyingIterator<I> implements Iterator<KeyedInput<I>> {
