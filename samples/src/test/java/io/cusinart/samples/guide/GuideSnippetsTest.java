@@ -3,8 +3,10 @@ package io.cusinart.samples.guide;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +14,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -105,6 +109,30 @@ class GuideSnippetsTest {
 
     assertThat(figures).isNotEmpty();
     assertThat(Files.readAllLines(root().resolve("docs/comparison.md"))).containsAll(figures);
+  }
+
+  @Test
+  void theExamplesOfTheReadmeCompileWhenPastedIntoItsProgram(@TempDir Path directory)
+      throws IOException {
+    List<Block> blocks = blocks("README.md", Files.readAllLines(root().resolve("README.md")));
+    var program = new ArrayList<>(blocks.getFirst().code());
+    // The last two lines close the try block and the main method.
+    blocks.stream().skip(1).forEach(block -> program.addAll(program.size() - 2, block.code()));
+    Path source = Files.write(directory.resolve("App.java"), program);
+    var errors = new ByteArrayOutputStream();
+
+    int status =
+        ToolProvider.getSystemJavaCompiler()
+            .run(
+                null,
+                null,
+                errors,
+                "-proc:none",
+                "-cp",
+                System.getProperty("java.class.path"),
+                source.toString());
+
+    assertThat(status).as("%s", errors.toString(Charset.defaultCharset())).isZero();
   }
 
   @Test
