@@ -82,7 +82,8 @@ final class HedgingPolicy {
     long total = decision.predictedRunNanos();
     for (ScoredNode each : decision.evidence().scored()) {
       if (each.node().equals(decision.node())) {
-        total = each.totalNanos();
+        // The wait of a blocking task serves only to compare nodes; the task starts at once.
+        total = each.totalNanos() - (task.cost().blocking() ? each.queueWaitNanos() : 0);
       }
     }
     return lateAfterNanos(total + waits.meanNanos(task.name()));

@@ -100,6 +100,18 @@ final class LateBindingTest extends SubmitterFixture {
   }
 
   @Test
+  void otherBlockingTasksDoNotDelayAHedge() {
+    ComputationCost cost = ComputationCost.cpu(Duration.ofMillis(100)).asBlocking();
+    workers(A, B);
+    IntStream.range(0, 400).forEach(_ -> submit(cost, Options.DEFAULT));
+    PendingTask last = submit(cost, Options.DEFAULT.withHedging());
+
+    sweepAfter(Duration.ofMillis(500));
+
+    assertThat(sent()).filteredOn(key -> key.task().equals(last.id)).hasSize(2);
+  }
+
+  @Test
   void aJobWarnsOnceOfStalledInputs() {
     group = new TaskGroup(TaskGroup.Kind.MAP);
     workers(A, B);
