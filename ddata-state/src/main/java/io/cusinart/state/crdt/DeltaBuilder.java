@@ -256,36 +256,6 @@ public final class DeltaBuilder {
     before.forEachOf(name, (key, _) -> remove(key));
   }
 
-  /**
-   * Moves the counts of earlier runs of this replica to its current run, so that restarts do not
-   * accumulate entries. May be called only when this node knows every acknowledged change of those
-   * runs.
-   */
-  public void adoptEarlierCounts(EntryKey key) {
-    List<Write> old =
-        writesAt(key).stream()
-            .filter(each -> each.dot().replica() == author.replica() && !isOwn(each.dot()))
-            .filter(each -> each.content() instanceof Count)
-            .toList();
-    if (!old.isEmpty() && !Declaration.isDeclaration(key)) {
-      old.forEach(each -> context = context.with(each.dot()));
-      var left = new ArrayList<>(writesAt(key));
-      left.removeAll(old);
-      changed.put(key, left);
-      long sum = 0;
-      long expires = 0;
-      for (Write each : old) {
-        sum += each.content() instanceof Count count ? count.value() : 0;
-        expires = Math.max(expires, each.content().expiresAtMillis());
-      }
-      if (sum != 0) {
-        add(key, sum, expires);
-      } else if (old.stream().anyMatch(each -> !((Count) each.content()).isDeleted())) {
-        declare(key, expires);
-      }
-    }
-  }
-
   /** Returns whether a key is that of a counter. A declaration has a count too. */
   public static boolean isCounter(EntryKey key) {
     return key.kind() == G_COUNTER || key.kind() == PN_COUNTER;
@@ -309,6 +279,13 @@ public final class DeltaBuilder {
     context = context.with(dot);
     writesAt(key).replaceAll(each -> each.dot().equals(dot) ? new Write(dot, sum) : each);
     return true;
+  }
+
+  /** Makes the delta also remove every write that was removed from the bucket earlier. */
+  public void repeatRemovals() {
+    var present = new ArrayList<Dot>();
+    before.forEach((_, store) -> store.writes().forEach(each -> present.add(each.dot())));
+    context = context.union(before.context().minus(CausalContext.ofDots(present)));
   }
 
   /**

@@ -65,6 +65,8 @@ final class BucketSlot {
   /** Set once the bucket has held a count that expires. Guarded by the lock. */
   private boolean hasExpiringCounts;
 
+  private final RestoredCounts restored = new RestoredCounts();
+
   /** Refers to its bucket weakly, so that the values of an old version are freed. */
   private record Digest(WeakReference<Bucket> of, long value) {}
 
@@ -152,6 +154,10 @@ final class BucketSlot {
     long due = BucketSweep.dueTimeOf(key, store);
     hasExpiringCounts |= due != Long.MAX_VALUE && DeltaBuilder.isCounter(key);
     sweepAt(due);
+  }
+
+  RestoredCounts restored() {
+    return restored;
   }
 
   boolean mayHaveExpiringCounts() {
@@ -274,7 +280,7 @@ final class BucketSlot {
       Consumer<Bucket> check) {
     var builder = new DeltaBuilder(bucket, author);
     R result = update.apply(builder);
-    Bucket delta = builder.delta();
+    Bucket delta = restored.addRemovalsTo(builder.delta());
     Bucket next = bucket.join(delta);
     if (next.isSameObject(bucket)) {
       return new QueuedUpdate<>(result, Optional.empty(), false);

@@ -1,6 +1,10 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.CausalContext;
+import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.Dot;
+import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.internal.BucketAddress;
 import java.time.Duration;
@@ -55,8 +59,24 @@ final class DurableNameMerger {
     }
     replica
         .slot(new BucketId(true, index).ordinal())
-        .ifPresent(disk -> store(disk, memory.copyWithNewDots(name)));
+        .ifPresent(disk ->
+            store(
+                disk,
+                memory
+                    .copyWithNewDots(name)
+                    .withContext(movedCounts(name, memory, disk.bucket()))));
     merged.set(index, new Merged(name, memory));
+  }
+
+  /** Returns the dots of the copied counts that have since become part of others in memory. */
+  private static CausalContext movedCounts(EntryKey name, Bucket memory, Bucket disk) {
+    // The dots of counts that are still in memory are included, but the copy has their writes.
+    return CausalContext.ofDots(
+        disk.get(name).filter(_ -> DeltaBuilder.isCounter(name)).stream()
+            .flatMap(store -> store.writes().stream())
+            .map(DotStore.Write::dot)
+            .filter(dot -> memory.context().contains(new Dot(~dot.replica(), dot.number())))
+            .toList());
   }
 
   private void store(BucketSlot disk, Bucket copy) {

@@ -80,9 +80,20 @@ final class InitialFetch {
     learned.complete(null);
     // Without a configured size it is unknown whether all workers have replied.
     if (enough.equals(StateTransfer.MAJORITY)) {
-      new StateTransfer(replica, StateTransfer.ALL, replica::adoptEarlierRuns, replica::isClosed)
-          .start(replica.slotsOfEarlierRuns());
+      var _ =
+          new StateTransfer(
+                  replica, StateTransfer.ALL, replica::adoptEarlierRuns, replica::isClosed)
+              .start(replica.slotsOfEarlierRuns())
+              .thenRun(this::foldCounts);
+    } else if (membership.now().others().isEmpty()) {
+      replica.slotsOfEarlierRuns().forEach(replica.retired()::inheritStoredRuns);
+      foldCounts();
     }
+  }
+
+  /** A short run would end before the next sweep. */
+  private void foldCounts() {
+    CoarseTimer.ON_VIRTUAL_THREADS.execute(replica.retired()::fold);
   }
 
   private void poll(long heard, long heardNanos) {

@@ -41,7 +41,8 @@ final class ReplicaSweeper {
     for (BucketSlot slot : replica.slots()) {
       if (slot.takeSweep(now)) {
         long compared = slot.id().durable() ? diskComparedMillis : memoryComparedMillis;
-        var pass = new BucketSweep(margin.toMillis(), compared, replica.retired()::owns);
+        var pass =
+            new BucketSweep(margin.toMillis(), compared, dot -> replica.retired().owns(slot, dot));
         slot.sweepAt(slot.tryNow(() -> replica.maintain(slot, pass::run)) ? pass.dueMillis() : now);
         needsComparison |= pass.needsComparison();
         if (pass.foundExpired()) {

@@ -9,6 +9,7 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.DotStore.Write;
 import io.cusinart.state.crdt.DotValue.Count;
 import io.cusinart.state.crdt.EntryKey;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The counts that workers have passed to this replica when they left. Thread-safe.
+ * The counts of earlier runs of this replica, and those that workers have passed to it when they
+ * left. Thread-safe.
  *
  * <p>Such a count no longer grows and has one owner, which may therefore fold those of a counter
  * into one. They are not added to the owner's own count: one of its later deltas could overtake the
@@ -34,6 +36,10 @@ final class RetiredCounts {
   private final Replica replica;
   private final Map<BucketSlot, Folds> folds = new ConcurrentHashMap<>();
   private volatile CausalContext owned = CausalContext.NONE;
+
+  /** The last dot of the earlier runs whose counts are final in a bucket. */
+  private final Map<BucketSlot, Dot> earlierRuns = new ConcurrentHashMap<>();
+
   private boolean unfolded;
   private boolean closed;
   private boolean includesOwn;
@@ -42,8 +48,32 @@ final class RetiredCounts {
     this.replica = replica;
   }
 
-  boolean owns(Dot dot) {
-    return owned.contains(dot);
+  boolean owns(BucketSlot slot, Dot dot) {
+    Dot last = earlierRuns.get(slot);
+    return owned.contains(dot)
+        || (last != null && dot.replica() == last.replica() && dot.number() <= last.number());
+  }
+
+  /** Takes over the counts of this replica up to a dot, whose final values the bucket has. */
+  synchronized void inheritEarlierRuns(BucketSlot slot, Dot last) {
+    earlierRuns.put(slot, last);
+    unfolded = true;
+    slot.sweepAt(0);
+  }
+
+  /**
+   * Takes over earlier counts without asking other workers, if only this replica has written to a
+   * durable bucket. The latest stored run is left out: the disk may be a backup from its middle.
+   */
+  void inheritStoredRuns(BucketSlot slot) {
+    DeltaBuilder view = replica.builderOf(slot);
+    CausalContext context = view.before().context();
+    var runEnds = new ArrayList<Dot>();
+    context.forEach(range -> runEnds.add(new Dot(range.replica(), range.last())));
+    runEnds.removeIf(view::isOwn);
+    if (slot.id().durable() && context.replicas() == 1 && runEnds.size() > 1) {
+      inheritEarlierRuns(slot, runEnds.get(runEnds.size() - 2));
+    }
   }
 
   /** Takes over counts whose final values this replica has; returns false if it is closed. */
@@ -68,7 +98,10 @@ final class RetiredCounts {
     includesOwn = true;
   }
 
-  /** Gives up the counts of a closed replica, and returns their dots. */
+  /**
+   * Gives up the counts of a closed replica, and returns their dots. Those of earlier runs stay
+   * with the next run, if there is one.
+   */
   synchronized CausalContext release() {
     var ranges = new HashMap<Long, Range>();
     for (BucketSlot slot : replica.slots()) {
@@ -78,7 +111,8 @@ final class RetiredCounts {
             if (DeltaBuilder.isCounter(key)) {
               store.writes().stream()
                   .map(Write::dot)
-                  .filter(dot -> owns(dot) || (includesOwn && view.isOwn(dot)))
+                  .filter(
+                      dot -> includesOwn ? owns(slot, dot) || view.isOwn(dot) : owned.contains(dot))
                   .forEach(dot ->
                       ranges.merge(
                           dot.replica(),
@@ -88,6 +122,7 @@ final class RetiredCounts {
           });
     }
     owned = CausalContext.NONE;
+    earlierRuns.clear();
     includesOwn = false;
     return CausalContext.of(List.copyOf(new TreeMap<>(ranges).values()));
   }
@@ -122,7 +157,7 @@ final class RetiredCounts {
         .before()
         .forEach((key, store) -> {
           if (DeltaBuilder.isCounter(key) && !isCopiedToDisk(slot, key)) {
-            List<Write> parts = partsOf(store);
+            List<Write> parts = partsOf(slot, store);
             if (parts.size() > 1 && builder.foldCounts(key, parts)) {
               folded.put(key, parts);
             }
@@ -140,11 +175,13 @@ final class RetiredCounts {
   }
 
   /** Returns the counts to fold, the latest expiry first. All of them expire, or none. */
-  private List<Write> partsOf(DotStore store) {
+  private List<Write> partsOf(BucketSlot slot, DotStore store) {
     List<Write> all =
         store.writes().stream()
             .filter(each ->
-                owns(each.dot()) && each.content() instanceof Count count && !count.isDeleted())
+                owns(slot, each.dot())
+                    && each.content() instanceof Count count
+                    && !count.isDeleted())
             .sorted(Comparator.comparingLong(each -> -each.content().expiresAtMillis()))
             .toList();
     List<Write> lasting =
@@ -163,7 +200,13 @@ final class RetiredCounts {
       List<Write> next = parts.stream().map(each -> withDeletions(each, store)).toList();
       if (!next.equals(parts)) {
         recent.parts().put(key, next);
-        replica.maintain(slot, builder -> builder.foldCounts(key, next));
+        replica.maintain(
+            slot,
+            builder -> {
+              builder.foldCounts(key, next);
+              // The sum may include earlier folds, which a receiver may lack.
+              builder.repeatRemovals();
+            });
       }
     });
   }

@@ -88,18 +88,6 @@ final class DeltaBuilderTest {
   }
 
   @Test
-  void adoptingEarlierCountsKeepsTheSumAndLeavesOneWrite() {
-    Bucket counted = after(Bucket.EMPTY, 1, builder -> builder.increment(VISITS, 7));
-    Bucket adopted =
-        after(counted, author(1, FLOOR, 10, 0), builder -> builder.adoptEarlierCounts(VISITS))
-            .withContext(CausalContext.NONE.with(new CausalContext.Range(1, 1, FLOOR)));
-
-    assertThat(sum(adopted)).isEqualTo(7);
-    assertThat(adopted.get(VISITS).orElseThrow().writes()).hasSize(1);
-    assertThat(adopted.context()).hasToString("1:1-" + (FLOOR + 1));
-  }
-
-  @Test
   void appendKeepsTheLatestValuesWithinTheCountLimit() {
     Bucket bucket = Bucket.EMPTY;
     for (int i = 1; i <= 5; i++) {

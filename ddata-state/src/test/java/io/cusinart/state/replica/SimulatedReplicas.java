@@ -107,6 +107,7 @@ public final class SimulatedReplicas {
   /** Takes the step that follows a restart once the node has heard from all others. */
   public void adoptEarlierRuns(int node) {
     get(node).slotsOfEarlierRuns().forEach(get(node)::adoptEarlierRuns);
+    get(node).retired().fold();
   }
 
   /** Removes what has expired on a node. */

@@ -1,0 +1,42 @@
+package io.cusinart.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.cusinart.api.Stages;
+import io.cusinart.api.state.StateOptions;
+import io.cusinart.core.Cusinart;
+import io.cusinart.core.settings.NodeSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a durable counter on a single worker without a configured cluster size. */
+@Tag("cluster")
+@Tag("slow")
+@Timeout(180)
+final class RestartedCounterTest {
+  @Test
+  void restartsLeaveAtMostThreeCounts(@TempDir Path data) {
+    for (int run = 1; run <= 5; run++) {
+      try (var node =
+              Cusinart.start(NodeSettings.defaults().withPort(0).withData(data.toString()));
+          var state = ReplicatedState.start(node)) {
+        var counter = state.with(StateOptions.DEFAULT.onDisk()).gCounter("runs");
+        counter.blocking().increment();
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> countsOf((Counter) counter) <= 3);
+        assertThat(counter.blocking().get()).isEqualTo(run);
+      }
+    }
+  }
+
+  private static int countsOf(Counter counter) {
+    HandleContext context = counter.context;
+    return Stages.join(
+        context.read(bucket -> bucket.get(context.key()).orElseThrow().writes().size()));
+  }
+}
