@@ -11,6 +11,7 @@ import io.cusinart.state.StateOperations.Reply;
 import io.cusinart.state.crdt.EncodedValue;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ final class ClientBatch {
   /** Sends the batch, and runs an action when all operations have ended. Never blocks. */
   void start(Runnable done) {
     ClientWorker worker = state.workers().current();
-    if (worker == null || !worker.servesOperations() || needsPing(worker)) {
+    if (worker == null || !worker.servesOperations() || needsPing(worker) || needsAliases()) {
       finishOnThread(worker, done);
       return;
     }
@@ -60,6 +61,37 @@ final class ClientBatch {
   /** A read can go to another worker if this one hangs, whereas a write would be indeterminate. */
   private boolean needsPing(ClientWorker worker) {
     return !worker.wasHeardRecently() && open.stream().anyMatch(ClientOperation::writes);
+  }
+
+  private AliasIndex indexOf(ElementKey.Origin origin) {
+    return state.aliases().indexOf(origin.values(), handle.entryKey(), handle.options().durable());
+  }
+
+  private boolean needsAliases() {
+    for (ClientOperation each : open) {
+      if (each.element().origin().isPresent()) {
+        AliasIndex index = indexOf(each.element().origin().get());
+        if (!index.isEmpty() || index.scans().isDue(System.nanoTime())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private void findAliases(ClientWorker worker) {
+    var visited = new HashSet<AliasIndex>();
+    for (ClientOperation each : open) {
+      each.element()
+          .origin()
+          .ifPresent(origin -> {
+            AliasIndex index = indexOf(origin);
+            if (visited.add(index)) {
+              ClientCollections.scanIfDue(worker, handle, index, origin.values());
+            }
+            each.findAliasesIn(index);
+          });
+    }
   }
 
   private CompletionStage<Reply> send(ClientWorker worker, byte[] after, boolean compared) {
@@ -127,6 +159,9 @@ final class ClientBatch {
   }
 
   private void finishByOperations(ClientWorker worker) {
+    if (sent == null) {
+      findAliases(worker);
+    }
     if (sent == null && needsPing(worker)) {
       worker.read(
           new StateOperations.CatchUp(StateOperations.NO_BYTES), StateClientProtocol.Level.LOCAL);

@@ -51,6 +51,34 @@ final class ClientCollections {
     return parts;
   }
 
+  /**
+   * Reads the next pages of a collection into its index, and all others if they have a new alias.
+   */
+  static void scanIfDue(
+      ClientWorker worker, Descriptor handle, AliasIndex index, ValueCodec values) {
+    long startNanos = System.nanoTime();
+    if (!index.scans().isDue(startNanos)) {
+      return;
+    }
+    int from = index.scans().nextPart();
+    int pages = index.scans().pages();
+    int parts = 0;
+    boolean found = false;
+    do {
+      Reply page = worker.read(new ReadParts(PlainDescriptor.of(handle), from), handle.level());
+      for (StateOperations.Part each : page.parts()) {
+        found |= index.check(each.index(), BucketWire.read(each.bucket()), values);
+        parts++;
+      }
+      from = page.more() ? page.parts().getLast().index() + 1 : 0;
+      pages--;
+    } while (from != 0 && (found || pages > 0));
+    // A small collection that an edit has affected is cheap enough to be checked for each call.
+    index
+        .scans()
+        .onScanned(startNanos, System.nanoTime(), from, found || (parts == 1 && !index.isEmpty()));
+  }
+
   static ElementCount count(ClientDeltaContext context) {
     if (!context.worker().servesOperations()) {
       return Stages.join(context.count());
@@ -59,14 +87,24 @@ final class ClientCollections {
         context
             .worker()
             .read(new Count(PlainDescriptor.of(context.handle())), context.handle().level());
-    if (!reply.more()) {
-      return new ElementCount(
-          Math.toIntExact(reply.outcomes().getFirst().number()),
-          reply.elements().stream().map(EncodedValue::new).toList());
-    }
-    var all = new ArrayList<EncodedValue>();
-    read(context).values().forEach(part -> context.forEach(part, (key, _) -> all.add(key.field())));
-    return new ElementCount(0, all);
+    var count =
+        new ElementCount(
+            Math.toIntExact(reply.outcomes().getFirst().number()),
+            reply.elements().stream().map(EncodedValue::new).toList());
+    return reply.more() || (count.mayHaveAliases(context.values()) && hasAliases(context))
+        ? ElementCount.ofUndecided(context, read(context).values())
+        : count;
+  }
+
+  private static boolean hasAliases(ClientDeltaContext context) {
+    Descriptor handle = context.handle();
+    AliasIndex index =
+        context
+            .state()
+            .aliases()
+            .indexOf(context.values(), context.key(), handle.options().durable());
+    scanIfDue(context.worker(), handle, index, context.values());
+    return !index.isEmpty();
   }
 
   /**

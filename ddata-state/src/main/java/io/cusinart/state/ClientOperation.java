@@ -124,6 +124,11 @@ final class ClientOperation implements ClientCalls.Pending {
         && !element.encoded().equals(other.element.encoded());
   }
 
+  /** Remembers the aliases of an element that has an origin. May block. */
+  void findAliasesIn(AliasIndex index) {
+    index.resolve(element).aliases().forEach(each -> equal.add(each.toBytes()));
+  }
+
   /** Remembers the stored elements that equal the one of this operation. May block. */
   void compareWith(List<EncodedValue> candidates) {
     if (!needsComparison()) {

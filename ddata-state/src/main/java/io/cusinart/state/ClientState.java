@@ -31,6 +31,7 @@ final class ClientState extends StateContext {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
   private static final Logger LOG = LoggerFactory.getLogger(ClientState.class);
 
+  private final AliasIndexes aliases = new AliasIndexes();
   private final ClientWorkers workers;
   private final ClientSubscriptions subscriptions;
   private final ClientCalls calls =
@@ -45,6 +46,10 @@ final class ClientState extends StateContext {
     super(node, settings);
     this.workers = new ClientWorkers(node);
     this.subscriptions = new ClientSubscriptions(workers, this::nowMillis);
+  }
+
+  AliasIndexes aliases() {
+    return aliases;
   }
 
   ClientWorkers workers() {

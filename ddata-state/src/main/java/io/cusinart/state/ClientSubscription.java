@@ -5,6 +5,7 @@ import io.cusinart.state.StateClientProtocol.Descriptor;
 import io.cusinart.state.StateOperations.Change;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DotStore;
+import io.cusinart.state.internal.OverwrittenEntries;
 import io.cusinart.state.replica.BucketWire;
 import io.cusinart.state.replica.Replica;
 import java.util.LongSummaryStatistics;
@@ -66,7 +67,8 @@ final class ClientSubscription {
       });
     }
     expiryMillis = expiries.getMin();
-    return latest;
+    int home = new Replica.Location(handle.name(), false).index();
+    return OverwrittenEntries.hide(handle.entryKey(), home, latest);
   }
 
   /** Prepares for a new stream, which sends all parts again. */

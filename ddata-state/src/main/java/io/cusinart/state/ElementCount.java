@@ -1,12 +1,15 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.internal.ElementTag;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -17,7 +20,8 @@ import java.util.stream.IntStream;
  * The size of a set or map, as far as a worker can tell without decoding its elements. Immutable.
  *
  * @param distinct the number of elements that equal no other
- * @param undecided the remaining elements, some of which may be equal
+ * @param undecided the remaining elements, some of which may be equal. They include a sample of
+ *     each shape
  */
 record ElementCount(int distinct, List<EncodedValue> undecided) {
 
@@ -39,14 +43,15 @@ record ElementCount(int distinct, List<EncodedValue> undecided) {
           }
         };
     var census = new Census();
-    forEach.accept((_, tag) -> census.add(tag));
+    forEach.accept(census::add);
     Set<Integer> shared = census.sharedHashes();
     // Without a tag, or with that of an edited class, equal elements may have different hashes.
     boolean mixed = census.hasMixedTags();
-    var undecided = new ArrayList<EncodedValue>();
+    var undecided = new ArrayList<>(census.samples.values());
     if (mixed || !shared.isEmpty()) {
       forEach.accept((element, tag) -> {
         if (!ElementTag.hasOneEncoding(tag)
+            && !element.equals(census.samples.get((int) tag))
             && (shared.contains(ElementTag.hashOf(tag))
                 || (mixed && atHome.containsKey(element)))) {
           undecided.add(element);
@@ -54,6 +59,26 @@ record ElementCount(int distinct, List<EncodedValue> undecided) {
       });
     }
     return new ElementCount(census.count - undecided.size(), undecided);
+  }
+
+  /** Leaves all live elements of these buckets undecided. */
+  static ElementCount ofUndecided(HandleContext context, Collection<Bucket> parts) {
+    var all = new ArrayList<EncodedValue>();
+    parts.forEach(part -> context.forEach(part, (key, _) -> all.add(key.field())));
+    return new ElementCount(0, all);
+  }
+
+  /** Returns true if an edit may have made elements equal whose tags differ. */
+  boolean mayHaveAliases(ValueCodec values) {
+    return distinct > 0 && undecided.stream().anyMatch(each -> dependsOnCode(values, each));
+  }
+
+  private static boolean dependsOnCode(ValueCodec values, EncodedValue element) {
+    try {
+      return ElementHash.of(values.decode(element)).dependsOnCode();
+    } catch (RuntimeFailure.Invalid _) {
+      return false;
+    }
   }
 
   /** Returns the size. An element that cannot be read counts as one. */
@@ -72,14 +97,14 @@ record ElementCount(int distinct, List<EncodedValue> undecided) {
   /** Collects the tags of all elements. */
   private static final class Census {
     private final IntStream.Builder hashes = IntStream.builder();
-    private final Set<Integer> shapes = new HashSet<>();
+    private final Map<Integer, EncodedValue> samples = new HashMap<>();
     private int count;
 
-    void add(long tag) {
+    void add(EncodedValue element, long tag) {
       count++;
       if (!ElementTag.hasOneEncoding(tag)) {
         hashes.add(ElementTag.hashOf(tag));
-        shapes.add((int) tag);
+        samples.putIfAbsent((int) tag, element);
       }
     }
 
@@ -92,6 +117,7 @@ record ElementCount(int distinct, List<EncodedValue> undecided) {
     }
 
     boolean hasMixedTags() {
+      Set<Integer> shapes = samples.keySet();
       return shapes.stream()
           .anyMatch(one ->
               one == ElementTag.NONE

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes set elements and map keys so that equal ones have the same hash in every JVM and build.
  * The hash decides where an element is stored, so it must never change; {@code
- * docs/protocols/state-collections.md} specifies it. Stateless.
+ * docs/protocols/state-collections.md} specifies it. Immutable once created.
  *
  * <p>Null, zero and empty values have the hash 0, and a record leaves out such components. An
  * element therefore keeps its hash when its record gets another component.
@@ -50,26 +50,52 @@ final class ElementHash {
    *
    * @param fields empty if the record has its own {@code equals}
    * @param layout differs between versions of the class and of the records that it contains
+   * @param keepsArguments see {@link RecordConstructor#keepsArguments}
    */
-  private record RecordType(Optional<List<Field>> fields, int layout) {}
+  private record RecordType(Optional<List<Field>> fields, int layout, boolean keepsArguments) {}
 
   private static final ClassValue<RecordType> RECORDS =
       new ClassValue<>() {
         @Override
         protected RecordType computeValue(Class<?> type) {
-          return new RecordType(fieldsOf(type), layoutOf(type, new HashSet<>()));
+          byte[] classFile = classFileOf(type);
+          return new RecordType(
+              fieldsOf(type, classFile),
+              layoutOf(type, new HashSet<>()),
+              RecordConstructor.keepsArguments(type, classFile));
         }
       };
 
+  private long tag = ElementTag.NONE;
+  private boolean dependsOnCode;
+
   private ElementHash() {}
+
+  static ElementHash of(Object element) {
+    var result = new ElementHash();
+    try {
+      result.tag = ElementTag.of((int) (mix(result.hash(element, 0)) >>> 32), shapeOf(element));
+    } catch (NotHashableException _) {
+      // The tag stays NONE.
+    }
+    return result;
+  }
 
   /** Returns the {@link ElementTag} of an element. */
   static long tagOf(Object element) {
-    try {
-      return ElementTag.of((int) (mix(hash(element, 0)) >>> 32), shapeOf(element));
-    } catch (NotHashableException _) {
-      return ElementTag.NONE;
-    }
+    return of(element).tag;
+  }
+
+  long tag() {
+    return tag;
+  }
+
+  /**
+   * Returns true if a record in the element has its own {@code equals}, or a constructor that may
+   * change its arguments. Another build may then have stored an equal element under another hash.
+   */
+  boolean dependsOnCode() {
+    return dependsOnCode;
   }
 
   private static int shapeOf(Object element) {
@@ -83,7 +109,7 @@ final class ElementHash {
     };
   }
 
-  private static long hash(@Nullable Object value, int depth) throws NotHashableException {
+  private long hash(@Nullable Object value, int depth) throws NotHashableException {
     if (depth > MAX_DEPTH) {
       throw new NotHashableException();
     }
@@ -149,7 +175,7 @@ final class ElementHash {
         (text + "?" + uri.getRawQuery() + "#" + uri.getRawFragment()).toLowerCase(Locale.ROOT));
   }
 
-  private static long hashList(List<?> elements, int depth) throws NotHashableException {
+  private long hashList(List<?> elements, int depth) throws NotHashableException {
     long hash = 0;
     for (Object each : elements) {
       hash = append(hash, hash(each, depth));
@@ -157,7 +183,7 @@ final class ElementHash {
     return hash;
   }
 
-  private static long hashSet(Set<?> elements, int depth) throws NotHashableException {
+  private long hashSet(Set<?> elements, int depth) throws NotHashableException {
     long sum = 0;
     for (Object each : elements) {
       sum += mix(hash(each, depth) + 1);
@@ -165,10 +191,11 @@ final class ElementHash {
     return sum;
   }
 
-  private static long hashRecord(Record value, int depth) throws NotHashableException {
+  private long hashRecord(Record value, int depth) throws NotHashableException {
+    RecordType type = RECORDS.get(value.getClass());
+    dependsOnCode |= !type.keepsArguments() || type.fields().isEmpty();
     long sum = 0;
-    for (var field :
-        RECORDS.get(value.getClass()).fields().orElseThrow(NotHashableException::new)) {
+    for (var field : type.fields().orElseThrow(NotHashableException::new)) {
       try {
         long hash = hash(field.get(value), depth);
         sum += hash == 0 ? 0 : mix(append(hashText(field.getName()), hash));
@@ -180,12 +207,13 @@ final class ElementHash {
   }
 
   /** The generated {@code equals} compares the fields, and does not call the accessors. */
-  private static Optional<List<Field>> fieldsOf(Class<?> type) {
+  private static Optional<List<Field>> fieldsOf(Class<?> type, byte[] classFile) {
     var fields =
         Arrays.stream(type.getDeclaredFields())
             .filter(each -> !Modifier.isStatic(each.getModifiers()))
             .toList();
-    return declaresEquals(type) || !fields.stream().allMatch(Field::trySetAccessible)
+    return RecordEquality.declaresEquals(type, classFile)
+            || !fields.stream().allMatch(Field::trySetAccessible)
         ? Optional.empty()
         : Optional.of(fields);
   }
@@ -208,10 +236,10 @@ final class ElementHash {
     return layout;
   }
 
-  private static boolean declaresEquals(Class<?> type) {
+  private static byte[] classFileOf(Class<?> type) {
     try (InputStream file =
         type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-      return RecordEquality.declaresEquals(type, file == null ? new byte[0] : file.readAllBytes());
+      return file == null ? new byte[0] : file.readAllBytes();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

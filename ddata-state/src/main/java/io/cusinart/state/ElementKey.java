@@ -8,11 +8,14 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.crdt.internal.ElementTag;
+import io.cusinart.state.internal.OverwrittenEntries;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the entries of a set element or map key by {@code equals}. Immutable.
@@ -23,8 +26,22 @@ import java.util.function.Predicate;
  * @param tag see {@link ElementTag}
  * @param isEqual compares the element with a candidate that has other bytes. It throws a {@link
  *     RuntimeFailure} for a candidate that cannot be read but may be equal
+ * @param origin present if the element may have aliases that have not been looked up yet
+ * @param aliases the equal elements that are stored under other hashes
  */
-record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqual) {
+record ElementKey(
+    EncodedValue encoded,
+    long tag,
+    Predicate<EncodedValue> isEqual,
+    Optional<Origin> origin,
+    List<ElementAlias> aliases) {
+
+  /** The codec of the caller's build, and the element's hash code there. */
+  record Origin(ValueCodec values, int objectHash) {}
+
+  ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqual) {
+    this(encoded, tag, isEqual, Optional.empty(), List.of());
+  }
 
   /**
    * Creates the key of an object.
@@ -34,16 +51,48 @@ record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqua
   static ElementKey of(ValueCodec values, Object element) {
     EncodedValue encoded = values.encode(element);
     int hash = EncodedValue.hashOf(element);
+    ElementHash hashed = ElementHash.of(element);
     return new ElementKey(
         encoded,
-        ElementHash.tagOf(element),
+        hashed.tag(),
         other -> {
           if (HashProbe.isProbe(other)) {
             HashProbe.check(values, other);
             return false;
           }
           return values.isEqual(element, hash, other);
-        });
+        },
+        hashed.dependsOnCode() ? Optional.of(new Origin(values, hash)) : Optional.empty(),
+        List.of());
+  }
+
+  ElementKey withComparison(Predicate<EncodedValue> comparison) {
+    return new ElementKey(encoded, tag, comparison, origin, aliases);
+  }
+
+  ElementKey withAliases(List<ElementAlias> found) {
+    return new ElementKey(encoded, tag, isEqual, Optional.empty(), found);
+  }
+
+  /** Returns a key that also finds its own bytes under a stored tag. */
+  ElementKey storedUnder(long storedTag) {
+    return ElementAlias.isNeeded(storedTag, tag)
+        ? withAliases(
+            Stream.concat(aliases.stream(), Stream.of(new ElementAlias(encoded, storedTag)))
+                .toList())
+        : this;
+  }
+
+  /**
+   * Returns the tag for an entry with these bytes. An alias keeps its own, so every build finds it.
+   */
+  long tagOf(EncodedValue element) {
+    for (ElementAlias alias : aliases) {
+      if (alias.element().equals(element)) {
+        return alias.tag();
+      }
+    }
+    return tag;
   }
 
   /**
@@ -52,7 +101,7 @@ record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqua
    */
   ElementKey byHashAlone() {
     long plain = ElementTag.withoutClass(tag);
-    return plain == tag ? this : new ElementKey(encoded, plain, isEqual);
+    return plain == tag ? this : new ElementKey(encoded, plain, isEqual, origin, aliases);
   }
 
   /** Returns true if these bytes encode an equal element. */
@@ -73,9 +122,15 @@ record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqua
       return byBytes;
     }
     var equal = new ArrayList<>(byBytes);
+    for (ElementAlias alias : aliases) {
+      EntryKey key = name.withField(alias.element());
+      if (!equal.contains(key) && bucket.get(key).isPresent()) {
+        equal.add(key);
+      }
+    }
     for (EntryKey each : EntryRange.of(bucket, name).candidates(tag)) {
       try {
-        if (!each.field().equals(encoded) && isEqual.test(each.field())) {
+        if (!equal.contains(each) && isEqual.test(each.field())) {
           equal.add(each);
         }
       } catch (RuntimeFailure failure) {
@@ -96,7 +151,7 @@ record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqua
     for (Bucket bucket : buckets) {
       for (EntryKey key : equalKeys(name, bucket, failures::add)) {
         DotStore store = bucket.get(key).orElseThrow();
-        if (store.isLive(nowMillis)) {
+        if (store.isLive(nowMillis) && !isCutShort(key, store, bucket, buckets)) {
           entries.add(new ElementEntry(key.field(), LastWriterWins.latest(store.writes())));
         }
       }
@@ -105,6 +160,20 @@ record ElementKey(EncodedValue encoded, long tag, Predicate<EncodedValue> isEqua
       throw failures.getFirst();
     }
     return entries;
+  }
+
+  private static boolean isCutShort(
+      EntryKey key, DotStore entry, Bucket own, Collection<Bucket> buckets) {
+    for (Bucket other : buckets) {
+      if (!other.isSameObject(own)
+          && other
+              .get(key)
+              .filter(later -> OverwrittenEntries.cutsShort(later, entry))
+              .isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Writes a value for the element. The value replaces all its entries in the bucket. */

@@ -2,25 +2,27 @@ package io.cusinart.state;
 
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.DotValue.Written;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.crdt.internal.ElementTag;
 import io.cusinart.state.crdt.internal.SpreadLayout;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Decides into which buckets the changes of one call to a set or map go. Not thread-safe.
  *
- * <p>A put changes one bucket only, so that no node and no disk ever has the removal of the old
- * value without the new one. If the element also has an entry in its other bucket, that entry
- * stays, and the new write gets a later time.
+ * <p>No node and no disk may have the removal of an old value without the new one. If a put finds
+ * an entry in another bucket than its own, that entry therefore stays until all workers have the
+ * new write, which gets a later time.
  */
 final class ElementPlacement {
 
@@ -30,12 +32,18 @@ final class ElementPlacement {
   /** The changes to one bucket. */
   static final class Part {
     private final List<Consumer<DeltaBuilder>> edits = new ArrayList<>();
+    private final List<ElementChanges.Removal> overwritten = new ArrayList<>(0);
     private long bytes;
     private int entries;
     private boolean hashed = true;
 
     void applyTo(DeltaBuilder builder) {
       edits.forEach(each -> each.accept(builder));
+    }
+
+    /** Returns the removals from other buckets that must wait for these changes. */
+    List<ElementChanges.Removal> overwritten() {
+      return overwritten;
     }
 
     /** Returns the approximate growth of the encoded size. */
@@ -71,11 +79,24 @@ final class ElementPlacement {
     this.spread = spread;
   }
 
-  /** Returns the bucket for an element of a spread collection. */
-  static int partOf(int home, ElementKey key) {
-    return key.tag() == ElementTag.NONE
-        ? home
-        : SpreadLayout.partOf(home, ElementTag.hashOf(key.tag()));
+  /** Returns the bucket for an element with this tag in a spread collection. */
+  static int partOf(int home, long tag) {
+    return tag == ElementTag.NONE ? home : SpreadLayout.partOf(home, ElementTag.hashOf(tag));
+  }
+
+  /**
+   * Returns the buckets that may hold an element of a spread collection. The home comes first,
+   * because a reader would otherwise miss an entry that is leaving it.
+   */
+  static List<Integer> partsOf(int home, ElementKey key) {
+    int own = partOf(home, key.tag());
+    if (key.aliases().isEmpty()) {
+      return own == home ? List.of(home) : List.of(home, own);
+    }
+    return Stream.concat(
+            Stream.of(home, own), key.aliases().stream().map(each -> partOf(home, each.tag())))
+        .distinct()
+        .toList();
   }
 
   Map<Integer, Part> parts() {
@@ -109,43 +130,50 @@ final class ElementPlacement {
         });
   }
 
+  /** Adds an element, or replaces its value under the bytes and the hash of its first entry. */
   void put(ElementKey key, EncodedValue value) {
-    Found atHome = find(key, home);
-    int hashed = spread ? partOf(home, key) : home;
-    Found target = atHome;
-    long earliest = 0;
-    if (hashed != home) {
-      Found away = find(key, hashed);
-      if (away.latest != null
-          || atHome.latest == null
-          || atHome.latest.value().size() < value.size()) {
-        target = away;
-        earliest = atHome.latest == null ? 0 : atHome.latest.atMillis() + 1;
+    List<Found> found = find(key);
+    EntryKey at = found.isEmpty() ? name.withField(key.encoded()) : found.getFirst().key;
+    long tag = key.tagOf(at.field());
+    int target = spread ? targetOf(found, partOf(home, tag), value) : home;
+    Part part = part(target);
+    long earliestMillis = 0;
+    for (Found each : found) {
+      if (!each.key.equals(at)) {
+        remove(each.removal());
+      } else if (each.part == target) {
+        part.entries--;
+        part.bytes -= bytesOf(at.field(), each.latest().value(), ElementTag.toText(tag));
+      } else {
+        part.overwritten.add(each.removal());
+      }
+      if (each.part != target) {
+        earliestMillis = Math.max(earliestMillis, each.latest().atMillis() + 1);
       }
     }
-    put(key, value, target, earliest);
+    add(part, at, tag, value, earliestMillis);
   }
 
-  private void put(ElementKey key, EncodedValue value, Found target, long earliestMillis) {
-    String tag = ElementTag.toText(key.tag());
-    Part part = part(target.part);
-    part.hashed &= key.tag() != ElementTag.NONE;
-    part.entries += target.latest == null ? 1 : 0;
-    part.bytes +=
-        target.latest == null
-            ? bytesOf(key.encoded(), value, tag)
-            : value.size() - target.latest.value().size();
-    List<EntryKey> equal = target.keys;
-    EntryKey at = equal.isEmpty() ? name.withField(key.encoded()) : equal.getFirst();
+  private int targetOf(List<Found> found, int hashed, EncodedValue value) {
+    return !found.isEmpty()
+            && found.stream().allMatch(each -> each.part == home)
+            && found.getFirst().latest().value().size() >= value.size()
+        ? home
+        : hashed;
+  }
+
+  private static void add(
+      Part part, EntryKey at, long tag, EncodedValue value, long earliestMillis) {
+    String text = ElementTag.toText(tag);
+    part.hashed &= tag != ElementTag.NONE;
+    part.entries++;
+    part.bytes += bytesOf(at.field(), value, text);
     part.edits.add(builder -> {
       DeltaBuilder.Author author = builder.author();
-      for (int i = 1; i < equal.size(); i++) {
-        builder.remove(equal.get(i));
-      }
       builder.put(
           at,
           new Written(
-              value, Math.max(author.nowMillis(), earliestMillis), tag, author.expiresAtMillis()));
+              value, Math.max(author.nowMillis(), earliestMillis), text, author.expiresAtMillis()));
     });
   }
 
@@ -153,17 +181,34 @@ final class ElementPlacement {
     return ENTRY_BYTES + element.size() + value.size() + tag.length();
   }
 
-  /** The entries of an element in one bucket, and the latest of their writes. */
-  private record Found(int part, List<EntryKey> keys, @Nullable Written latest) {}
+  /** An entry of an element, with the index of its bucket. */
+  private record Found(int part, EntryKey key, DotStore store) {
+    static final Comparator<Found> LATEST_FIRST =
+        Comparator.comparing(
+            each -> LastWriterWins.latest(each.store.writes()), LastWriterWins.BY_TIME);
 
-  private Found find(ElementKey key, int part) {
-    Bucket bucket = buckets.apply(part);
-    List<EntryKey> keys = (spread ? key.byHashAlone() : key).equalKeys(name, bucket, _ -> {});
-    Written latest = null;
-    for (EntryKey each : keys) {
-      Written written = LastWriterWins.of(bucket.get(each).orElseThrow());
-      latest = latest == null || written.atMillis() > latest.atMillis() ? written : latest;
+    Written latest() {
+      return LastWriterWins.of(store);
     }
-    return new Found(part, keys, latest);
+
+    ElementChanges.Removal removal() {
+      return new ElementChanges.Removal(
+          part, key.field(), store.writes().stream().map(DotStore.Write::dot).toList());
+    }
+  }
+
+  /** Returns the entries of an element. In a spread collection, the latest comes first. */
+  private List<Found> find(ElementKey key) {
+    var found = new ArrayList<Found>(1);
+    for (int part : spread ? partsOf(home, key) : List.of(home)) {
+      Bucket bucket = buckets.apply(part);
+      for (EntryKey each : (spread ? key.byHashAlone() : key).equalKeys(name, bucket, _ -> {})) {
+        found.add(new Found(part, each, bucket.get(each).orElseThrow()));
+      }
+    }
+    if (spread) {
+      found.sort(Found.LATEST_FIRST);
+    }
+    return found;
   }
 }

@@ -35,7 +35,9 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
     void remove(DeltaBuilder builder, Predicate<Dot> which);
   }
 
-  private SpreadCollections index() {
+  private static final Consistency ALL_WORKERS = Consistency.all(Duration.ofSeconds(10));
+
+  SpreadCollections index() {
     return replica.spread();
   }
 
@@ -79,9 +81,14 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
     return replica.fetch(home, level);
   }
 
-  /** Fetches the home, and another part if the name may be spread. */
-  CompletionStage<Void> fetchWith(int part) {
-    return fetchWith(() -> replica.fetch(locationOf(part), level));
+  /** Fetches the home, and other parts if the name may be spread. */
+  CompletionStage<Void> fetchWith(List<Integer> parts) {
+    return fetchWith(() ->
+        allOf(
+            parts.stream()
+                .filter(part -> part != home.index())
+                .map(part -> replica.fetch(locationOf(part), level))
+                .toList()));
   }
 
   /** Fetches the home, and all other buckets if the name may be spread. */
@@ -136,6 +143,21 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
               "this node was closed during a change to [%s]; read it back before you repeat it"
                   .formatted(home.name())));
     }
+  }
+
+  /**
+   * Makes removals in the background once all workers have stored a part, and none if one fails.
+   */
+  void removeOnceStored(int part, EntryKey name, List<ElementChanges.Removal> removals) {
+    var local = new NameBuckets(replica, home, Consistency.local());
+    var edits = new TreeMap<Integer, Consumer<DeltaBuilder>>();
+    removals.forEach(each ->
+        edits.merge(each.part(), builder -> each.applyTo(name, builder), Consumer::andThen));
+    var _ =
+        replica
+            .update(locationOf(part), ALL_WORKERS, Optional.empty(), _ -> true, _ -> {})
+            .thenComposeAsync(
+                _ -> local.write(edits, Optional.empty()), Thread::startVirtualThread);
   }
 
   /**

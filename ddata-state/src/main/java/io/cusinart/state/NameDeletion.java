@@ -48,7 +48,8 @@ record NameDeletion(NameBuckets buckets, List<EntryKey> collections, NameBuckets
   CompletionStage<Void> run(Runnable onFetched) {
     int home = buckets.home().index();
     var edits = new LinkedHashMap<Integer, Consumer<DeltaBuilder>>();
-    IntStream.concat(collections.stream().flatMapToInt(buckets::otherParts), IntStream.of(home))
+    // The home comes first, because it may have values that the other parts have overwritten.
+    IntStream.concat(IntStream.of(home), collections.stream().flatMapToInt(buckets::otherParts))
         .forEach(part -> edits.put(part, builder -> remover.remove(builder, _ -> true)));
     boolean oneBucket = collections.isEmpty();
     CompletionStage<Void> removed =

@@ -14,29 +14,23 @@ import io.cusinart.state.StateOperations.CatchUp;
 import io.cusinart.state.StateOperations.Count;
 import io.cusinart.state.StateOperations.EndPoll;
 import io.cusinart.state.StateOperations.Outcome;
-import io.cusinart.state.StateOperations.Part;
 import io.cusinart.state.StateOperations.PlainDescriptor;
 import io.cusinart.state.StateOperations.Poll;
 import io.cusinart.state.StateOperations.ReadParts;
 import io.cusinart.state.StateOperations.Reply;
 import io.cusinart.state.StateOperations.Request;
-import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.internal.SpreadLayout;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +68,7 @@ final class StateClientService implements Registration {
   private final Endpoint endpoint;
   private final StateSession session;
   private final Map<PeerId, StateClientStream> streams = new ConcurrentHashMap<>();
+  private final PagedReads reads = new PagedReads();
   private final AtomicInteger writing = new AtomicInteger();
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
   private volatile boolean closed;
@@ -98,7 +93,7 @@ final class StateClientService implements Registration {
       case CatchUp(byte[] token) ->
           session.catchUp(StateToken.fromBytes(token)).thenApply(_ -> Reply.EMPTY);
       case ReadParts(PlainDescriptor key, int from) ->
-          onThread(() -> readParts(contextOf(key), from));
+          onThread(() -> reads.readPage(client, contextOf(key), from));
       case Count(PlainDescriptor key) -> onThread(() -> count(contextOf(key)));
       case Apply apply -> beforeClose(() -> onThread(() -> apply(apply)));
       case Poll poll -> onThread(() -> poll(client, poll));
@@ -139,21 +134,8 @@ final class StateClientService implements Registration {
     return key.toDescriptor().contextOn(state);
   }
 
-  private static Reply readParts(HandleContext context, int from) {
-    NavigableMap<Integer, Bucket> rest =
-        new TreeMap<>(Stages.join(context.readParts(Function.identity()))).tailMap(from, true);
-    var page = new ArrayList<Part>();
-    int bytes = 0;
-    while (!rest.isEmpty() && bytes < StateOperations.PAGE_BYTES) {
-      Map.Entry<Integer, Bucket> next = rest.pollFirstEntry();
-      page.add(Part.of(next.getKey(), next.getValue(), context.key()));
-      bytes += page.getLast().bucket().length;
-    }
-    return Reply.ofParts(page, !rest.isEmpty());
-  }
-
-  private static Reply count(HandleContext context) {
-    ElementCount count = Stages.join(context.count());
+  private static Reply count(WorkerHandleContext context) {
+    ElementCount count = Stages.join(context.countByTags());
     return Reply.ofElements(
         List.of(Outcome.of(count.distinct(), StateOperations.NO_BYTES)), count.undecided());
   }

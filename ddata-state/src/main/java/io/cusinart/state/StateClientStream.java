@@ -23,7 +23,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
@@ -188,7 +187,7 @@ final class StateClientStream {
 
     private CompletionStage<Map<Integer, Bucket>> snapshot() {
       return context.kind() == StateKind.OR_SET || context.kind() == StateKind.OR_MAP
-          ? context.readParts(Function.identity())
+          ? context.readStoredParts()
           : context.read(bucket -> Map.of(0, bucket));
     }
 

@@ -161,7 +161,12 @@ final class StateOperations {
     }
 
     ElementKey elementKey() {
-      return new ElementKey(new EncodedValue(element), tag, this::matches);
+      return new ElementKey(
+          new EncodedValue(element),
+          tag,
+          this::matches,
+          Optional.empty(),
+          ElementAlias.allIn(equal));
     }
 
     private boolean matches(EncodedValue other) {

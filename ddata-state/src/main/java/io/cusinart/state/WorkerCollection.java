@@ -4,20 +4,25 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.crdt.internal.ElementTag;
 import io.cusinart.state.internal.BucketAddress;
+import io.cusinart.state.internal.OverwrittenEntries;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * The calls to a set or map on a worker. Its entries are in the bucket of its name, its
@@ -49,27 +54,49 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
     return state().lockOf(buckets.home());
   }
 
+  /** Returns the buckets for a reader. */
   Map<Integer, Bucket> parts() {
-    return buckets.snapshot(IntStream.concat(IntStream.of(home()), buckets.otherParts(name)));
+    return OverwrittenEntries.hide(name, home(), storedParts());
   }
 
-  /** Returns the bucket other than the home that may hold an element, or else the home. */
-  private int partOf(ElementKey key) {
-    return buckets.isSpread(name) ? ElementPlacement.partOf(home(), key) : home();
+  /** Reads the home first, so that an entry that is leaving it is not missed. */
+  Map<Integer, Bucket> storedParts() {
+    Bucket atHome = buckets.bucket(home());
+    Map<Integer, Bucket> parts = buckets.snapshot(buckets.otherParts(name));
+    parts.put(home(), atHome);
+    return parts;
+  }
+
+  private List<Integer> partsOf(ElementKey key) {
+    return ElementPlacement.partsOf(home(), key);
+  }
+
+  /** Adds the aliases to a key of this node. A client finds its own. */
+  private ElementKey resolve(ElementKey key) {
+    return key.origin().isEmpty() ? key : aliasesOf(key.origin().get().values()).resolve(key);
+  }
+
+  private AliasIndex aliasesOf(ValueCodec values) {
+    AliasIndex index = state().aliases().indexOf(values, name, buckets.home().durable());
+    index.follow(buckets, values);
+    return index;
   }
 
   CompletionStage<Void> fetch(ElementKey key) {
-    return buckets.fetchWith(ElementPlacement.partOf(home(), key));
+    return Handle.staged(() -> buckets.fetchWith(partsOf(resolve(key))));
   }
 
-  List<ElementEntry> find(ElementKey key) {
-    int part = partOf(key);
+  List<ElementEntry> find(ElementKey element) {
+    ElementKey key = resolve(element);
+    var holders = new ArrayList<Bucket>(2);
     Bucket atHome = buckets.bucket(home());
-    List<Bucket> both = part == home() ? List.of(atHome) : List.of(atHome, buckets.bucket(part));
+    for (int part : buckets.isSpread(name) ? partsOf(key) : List.of(home())) {
+      holders.add(part == home() ? atHome : buckets.bucket(part));
+    }
     ElementKey searched = searched(key);
-    List<ElementEntry> found = searched.entriesIn(name, both, state().nowMillis());
+    List<ElementEntry> found = searched.entriesIn(name, holders, state().nowMillis());
     if (found.isEmpty() && searched.tag() != key.tag()) {
-      both.forEach(bucket -> probe(key, bucket));
+      holders.forEach(bucket -> probe(key, bucket));
       if (!atHome.containsName(name)) {
         buckets.otherParts(name).limit(PROBES).forEach(other -> probe(key, buckets.bucket(other)));
       }
@@ -93,12 +120,17 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
   }
 
   ElementCount count() {
+    ElementCount count = countByTags();
+    return count.mayHaveAliases(context.values()) && !aliasesOf(context.values()).isEmpty()
+        ? ElementCount.ofUndecided(context, parts().values())
+        : count;
+  }
+
+  ElementCount countByTags() {
+    var others = new TreeMap<>(parts());
     return ElementCount.of(
-        EntryRange.of(buckets.bucket(home()), name),
-        buckets
-            .otherParts(name)
-            .mapToObj(part -> EntryRange.of(buckets.bucket(part), name))
-            .toList(),
+        EntryRange.of(Objects.requireNonNull(others.remove(home())), name),
+        others.values().stream().map(part -> EntryRange.of(part, name)).toList(),
         state().nowMillis());
   }
 
@@ -110,14 +142,15 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
     }
     try {
       var ran = new AtomicBoolean();
-      BucketAddress other = buckets.locationOf(ElementPlacement.partOf(home(), key));
+      BucketAddress other = buckets.locationOf(ElementPlacement.partOf(home(), key.tag()));
       return context.tryNow(() -> ran.set(buckets.replica().tryNow(other, work))) && ran.get();
     } finally {
       shared.unlock();
     }
   }
 
-  CompletionStage<Void> put(ElementKey key, EncodedValue value) {
+  CompletionStage<Void> put(ElementKey element, EncodedValue value) {
+    ElementKey key = resolve(element);
     return WorkerState.locked(
         lock().readLock(),
         () ->
@@ -139,20 +172,37 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
         });
   }
 
-  private static void place(ElementChanges<?> changes, ElementPlacement placement) {
-    changes.removals().forEach(placement::remove);
+  private void place(ElementChanges<?> changes, ElementPlacement placement) {
+    var keys = new HashMap<EncodedValue, ElementKey>();
+    changes
+        .puts()
+        .forEach(each ->
+            keys.put(each.element(), new ElementKey(each.element(), each.tag(), _ -> false)));
+    if (changes.puts().stream().anyMatch(each -> !ElementTag.hasOneEncoding(each.tag()))) {
+      for (Bucket part : storedParts().values()) {
+        EntryRange.of(part, name)
+            .forEachLive(
+                state().nowMillis(),
+                (element, tag) -> keys.computeIfPresent(element, (_, key) -> key.storedUnder(tag)));
+      }
+    }
+    // A put removes the other entries with its bytes when that is safe.
+    changes.removals().stream()
+        .filter(each -> !keys.containsKey(each.element()))
+        .forEach(placement::remove);
     for (ElementChanges.Put each : changes.puts()) {
-      placement.put(new ElementKey(each.element(), each.tag(), _ -> false), each.value());
+      placement.put(Objects.requireNonNull(keys.get(each.element())), each.value());
     }
   }
 
-  CompletionStage<Void> remove(ElementKey key) {
+  CompletionStage<Void> remove(ElementKey element) {
+    ElementKey key = resolve(element);
     NameBuckets.Remover remover = (builder, which) -> searched(key).remove(name, builder, which);
     return WorkerState.locked(
         lock().readLock(),
         () ->
             buckets.remove(
-                IntStream.of(home(), ElementPlacement.partOf(home(), key)),
+                partsOf(key).stream().mapToInt(Integer::intValue),
                 () -> removeKnown(key, remover),
                 () -> fetch(key),
                 remover));
@@ -165,7 +215,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
       return context.changeHome(removal);
     }
     var edits = new LinkedHashMap<Integer, Consumer<DeltaBuilder>>();
-    for (int part : List.of(home(), partOf(key))) {
+    for (int part : partsOf(key)) {
       // An earlier call may have removed the element here without reaching its consistency.
       if (absent || !searched(key).equalKeys(name, buckets.bucket(part), _ -> {}).isEmpty()) {
         edits.put(part, removal);
@@ -194,9 +244,17 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
     placement.parts().forEach((index, part) -> edits.put(index, part::applyTo));
     if (edits.isEmpty()) {
       // An earlier update may have made the change here without reaching its consistency.
-      parts().keySet().forEach(part -> edits.put(part, _ -> {}));
+      storedParts().keySet().forEach(part -> edits.put(part, _ -> {}));
     }
-    return writeSpread(edits);
+    CompletionStage<Void> written = writeSpread(edits);
+    placement
+        .parts()
+        .forEach((index, part) -> {
+          if (!part.overwritten().isEmpty()) {
+            buckets.removeOnceStored(index, name, part.overwritten());
+          }
+        });
+    return written;
   }
 
   private ElementPlacement placement(Consumer<ElementPlacement> changes, boolean spread) {

@@ -145,6 +145,16 @@ record WorkerHandleContext(
     return read(buckets::fetchAll, () -> collection().count());
   }
 
+  /** Counts for a client, which finds its own aliases. */
+  CompletionStage<ElementCount> countByTags() {
+    return read(buckets::fetchAll, () -> collection().countByTags());
+  }
+
+  /** Reads for a subscriber that hides overwritten entries itself, which visits all entries. */
+  CompletionStage<Map<Integer, Bucket>> readStoredParts() {
+    return read(buckets::fetchAll, () -> collection().storedParts());
+  }
+
   @Override
   public <R> CompletionStage<R> readParts(Function<Map<Integer, Bucket>, R> reader) {
     return read(buckets::fetchAll, () -> reader.apply(collection().parts()));

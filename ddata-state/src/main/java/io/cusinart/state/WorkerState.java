@@ -37,6 +37,7 @@ final class WorkerState extends StateContext {
 
   private static final String SERVICE = "state";
 
+  private final AliasIndexes aliases = new AliasIndexes();
   private final Replica replica;
   private final MemoryLimit memory;
   private final Metrics.Counter updates;
@@ -58,6 +59,10 @@ final class WorkerState extends StateContext {
             ActorAccess.of(node)::leastWorkerHeapBytes,
             () -> budget.allowanceOf(SERVICE));
     this.updates = new StateMetrics(node.metrics()).registerUpdates();
+  }
+
+  AliasIndexes aliases() {
+    return aliases;
   }
 
   Replica replica() {

@@ -63,6 +63,34 @@ final class ElementHashTest {
 
   record Point(int x, int y) {}
 
+  record Validated(long id, String name) {
+    Validated {
+      if (id < 0 || !name.matches("[a-z]+")) {
+        throw new IllegalArgumentException(name + id);
+      }
+    }
+  }
+
+  record Copied(List<String> items) {
+    Copied {
+      items = List.copyOf(items);
+    }
+  }
+
+  record Clamped(int level) {
+    Clamped(int level) {
+      this.level = level == -1 ? 0 : level;
+    }
+  }
+
+  @Test
+  void onlyConstructorsThatMayChangeArgumentsAndOwnEqualsNeedAliases() {
+    assertThat(List.<Object>of("a", new Point(1, 2), new Validated(1, "a"), new Copied(List.of())))
+        .noneMatch(each -> ElementHash.of(each).dependsOnCode());
+    assertThat(List.<Object>of(new Clamped(1), Optional.of(new Clamped(1)), new Caseless("a")))
+        .allMatch(each -> ElementHash.of(each).dependsOnCode());
+  }
+
   private static int hashOf(Object element) {
     return ElementTag.hashOf(ElementHash.tagOf(element));
   }

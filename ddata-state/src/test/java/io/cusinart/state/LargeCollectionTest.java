@@ -91,7 +91,7 @@ final class LargeCollectionTest {
     assertThat(
             Stages.join(context().find(new ElementKey(absent.encoded(), absent.tag(), _ -> true))))
         .isEmpty();
-    assertThat(Stages.join(context().count())).isEqualTo(new ElementCount(MANY, List.of()));
+    assertThat(Stages.join(context().countByTags()).undecided()).as("the sample").hasSize(1);
   }
 
   /**
@@ -111,8 +111,7 @@ final class LargeCollectionTest {
     fillAsOtherVersion(ElementTag.of(0, 1));
     ElementKey key = ElementKey.of(context().values(), new Page(-1));
     var compared = new ArrayList<EncodedValue>();
-    var counting =
-        new ElementKey(key.encoded(), key.tag(), each -> compared.add(each) && key.matches(each));
+    var counting = key.withComparison(each -> compared.add(each) && key.matches(each));
 
     assertThat(Stages.join(context().find(counting))).isEmpty();
     assertThat(compared).hasSizeLessThan(10);

@@ -2,10 +2,12 @@ package io.cusinart.state.replica;
 
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
+import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.internal.UpgradeGate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sweeps each bucket of a replica when it is due, and folds retired counts. Thread-safe. */
@@ -43,7 +45,7 @@ final class ReplicaSweeper {
         long compared = slot.id().durable() ? diskComparedMillis : memoryComparedMillis;
         var pass =
             new BucketSweep(margin.toMillis(), compared, dot -> replica.retired().owns(slot, dot));
-        slot.sweepAt(slot.tryNow(() -> replica.maintain(slot, pass::run)) ? pass.dueMillis() : now);
+        slot.sweepAt(tryPass(slot, pass) ? pass.dueMillis() : now);
         needsComparison |= pass.needsComparison();
         if (pass.foundExpired()) {
           replica.notifyListeners(slot.id().ordinal());
@@ -51,6 +53,21 @@ final class ReplicaSweeper {
       }
     }
     return needsComparison;
+  }
+
+  /** Returns false if the pass must wait for the next round. */
+  private boolean tryPass(BucketSlot slot, BucketSweep pass) {
+    var overwrites = new OverwriteSweep(replica, slot);
+    Consumer<DeltaBuilder> change =
+        builder -> {
+          overwrites.find(builder.author().nowMillis());
+          if (!overwrites.delaysSweep()) {
+            pass.run(builder);
+          }
+        };
+    boolean ran = slot.tryNow(() -> replica.maintain(slot, change));
+    overwrites.remove();
+    return ran && !overwrites.delaysSweep();
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,6 +32,9 @@ final class SpreadIndex implements SpreadCollections {
 
   /** The indexed version of each bucket. Each is guarded by the lock of its slot. */
   private final Bucket[] indexed = new Bucket[2 * BucketId.COUNT];
+
+  /** By the ordinal of the home bucket: a version times the number of buckets, plus a part. */
+  private final AtomicLongArray changes = new AtomicLongArray(2 * BucketId.COUNT);
 
   private final Set<Integer> reported = ConcurrentHashMap.newKeySet();
   private final IntConsumer partChanged;
@@ -68,6 +72,7 @@ final class SpreadIndex implements SpreadCollections {
             return parts.isEmpty() ? null : parts;
           });
     }
+    changes.updateAndGet(home, last -> (last / BucketId.COUNT + 1) * BucketId.COUNT + id.index());
     if (home != ordinal) {
       partChanged.accept(home);
     }
@@ -81,6 +86,12 @@ final class SpreadIndex implements SpreadCollections {
   /** Records that this bucket is the home of a spread collection on another worker. */
   void onReported(int ordinal) {
     reported.add(ordinal);
+  }
+
+  @Override
+  public Change lastChange(boolean durable, int home) {
+    long last = changes.get(new BucketId(durable, home).ordinal());
+    return new Change(last / BucketId.COUNT, (int) (last % BucketId.COUNT));
   }
 
   @Override
