@@ -2,19 +2,15 @@ package io.cusinart.state;
 
 import io.cusinart.api.state.Replicated;
 import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +33,12 @@ abstract class CollectionHandle<K, V> implements Replicated<V> {
       return LastWriterWins.latest(store.writes());
     }
 
+    EncodedValue value() {
+      return LastWriterWins.written(latest()).value();
+    }
+
     /** Returns this chain with another entry, the latest one first. */
-    private Stored with(Stored one) {
+    Stored with(Stored one) {
       return LastWriterWins.BY_TIME.compare(one.latest(), latest()) < 0
           ? new Stored(one.part, one.element, one.store, this)
           : new Stored(part, element, store, older == null ? one : older.with(one));
@@ -54,27 +54,48 @@ abstract class CollectionHandle<K, V> implements Replicated<V> {
   /** Returns the value that consists of these entries. */
   abstract V valueOf(Map<K, Stored> entries);
 
-  abstract Set<K> elementsOf(V value);
-
-  /** Performs an action for each element that is new or has a new value. */
-  abstract void forEachPut(V before, V after, BiConsumer<K, EncodedValue> each);
+  static void forEachStored(
+      HandleContext context, Map<Integer, Bucket> parts, Consumer<Stored> each) {
+    parts.forEach((part, bucket) ->
+        context.forEach(
+            bucket, (key, store) -> each.accept(new Stored(part, key.field(), store, null))));
+  }
 
   private Map<K, Stored> entriesOf(Map<Integer, Bucket> parts) {
     var entries = new LinkedHashMap<K, Stored>();
-    parts.forEach((part, bucket) ->
-        context.forEach(
-            bucket,
-            (key, store) ->
-                entries.merge(
-                    context.values().decode(key.field()),
-                    new Stored(part, key.field(), store, null),
-                    Stored::with)));
+    forEachStored(
+        context,
+        parts,
+        each -> entries.merge(context.values().decode(each.element()), each, Stored::with));
     return entries;
   }
 
   /** Makes a call for one element. The stage fails if the element cannot be encoded. */
   final <R> CompletionStage<R> withKey(K element, Function<ElementKey, CompletionStage<R>> call) {
-    return Handle.staged(() -> call.apply(ElementKey.of(context.values(), element)));
+    return Handle.staged(() -> call.apply(keyOf(element)));
+  }
+
+  /**
+   * Candidates may be compared after the call has returned and the caller has changed its object.
+   */
+  private ElementKey keyOf(K element) {
+    ValueCodec values = context.values();
+    ElementKey key = ElementKey.of(values, element);
+    if (ImmutableValues.isImmutable(element)) {
+      return key;
+    }
+    var ofCopy = new AtomicReference<@Nullable ElementKey>();
+    return new ElementKey(
+        key.encoded(),
+        key.tag(),
+        other -> {
+          ElementKey copy = ofCopy.get();
+          if (copy == null) {
+            copy = ElementKey.of(values, values.decode(key.encoded()));
+            ofCopy.set(copy);
+          }
+          return copy.isEqual().test(other);
+        });
   }
 
   @Override
@@ -96,46 +117,10 @@ abstract class CollectionHandle<K, V> implements Replicated<V> {
   }
 
   @Override
-  public final CompletionStage<V> update(UnaryOperator<V> change) {
-    return context.updateParts(parts -> {
-      Map<K, Stored> entries = entriesOf(parts);
-      V before = valueOf(entries);
-      return difference(entries, before, change.apply(before));
-    });
-  }
-
-  private ElementChanges<V> difference(Map<K, Stored> entries, V before, V after) {
-    var removals = new ArrayList<ElementChanges.Removal>();
-    var puts = new ArrayList<ElementChanges.Put>();
-    Set<K> kept = elementsOf(after);
-    entries.forEach((element, stored) -> {
-      if (!kept.contains(element)) {
-        addRemovals(stored, removals);
-      }
-    });
-    forEachPut(
-        before,
-        after,
-        (element, value) -> {
-          Stored stored = entries.get(element);
-          EncodedValue encoded =
-              stored == null ? context.values().encode(element) : stored.element();
-          puts.add(new ElementChanges.Put(encoded, ElementHash.tagOf(element), value));
-          addRemovals(stored == null ? null : stored.older(), removals);
-        });
-    return new ElementChanges<>(after, removals, puts);
-  }
-
-  private static void addRemovals(@Nullable Stored first, List<ElementChanges.Removal> removals) {
-    for (Stored each = first; each != null; each = each.older()) {
-      List<Dot> dots = each.store().writes().stream().map(DotStore.Write::dot).toList();
-      removals.add(new ElementChanges.Removal(each.part(), each.element(), dots));
-    }
-  }
-
-  @Override
   public final Flow.Publisher<V> changes() {
-    return context.changesOfParts(parts -> valueOf(entriesOf(parts)));
+    return new CopyingPublisher<>(
+        context.changesOfParts(
+            parts -> new CopyingPublisher.Snapshot<>(() -> valueOf(entriesOf(parts)))));
   }
 
   @Override

@@ -28,22 +28,18 @@ final class ConflictRecordCodec {
 
   private ConflictRecordCodec() {}
 
-  static <T> EncodedValue write(ValueCodec values, List<Version<T>> versions, T merged) {
+  static EncodedValue write(List<Version<EncodedValue>> lost, EncodedValue merged) {
     ByteBuf target = Unpooled.buffer();
-    EncodedValue result = values.encode(merged);
-    var out = new ProtobufWriter(target).bytes(MERGED, result.array());
-    for (Version<T> each : versions) {
-      EncodedValue value = values.encode(each.value());
-      if (!value.equals(result)) {
-        out.nested(
-            LOST,
-            nested ->
-                nested
-                    .bytes(VALUE, value.array())
-                    .text(ID, each.id())
-                    .text(NODE, each.node().value())
-                    .number(AT, each.at().toEpochMilli()));
-      }
+    var out = new ProtobufWriter(target).bytes(MERGED, merged.array());
+    for (Version<EncodedValue> each : lost) {
+      out.nested(
+          LOST,
+          nested ->
+              nested
+                  .bytes(VALUE, each.value().array())
+                  .text(ID, each.id())
+                  .text(NODE, each.node().value())
+                  .number(AT, each.at().toEpochMilli()));
     }
     return new EncodedValue(ByteBufUtil.getBytes(target));
   }

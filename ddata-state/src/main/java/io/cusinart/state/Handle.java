@@ -1,32 +1,24 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.state.Replicated;
-import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The base class of the handles whose value is in one bucket. Thread-safe.
+ * The base class of counters and flags, whose values are immutable. Thread-safe.
  *
  * @param <V> the value as read by users
  */
-abstract class Handle<V> implements Replicated<V> {
-
-  final HandleContext context;
+abstract class Handle<V> extends BucketHandle<V> {
 
   Handle(HandleContext context) {
-    this.context = context;
+    super(context);
   }
-
-  /** Returns the value that the bucket has. */
-  abstract V value(Bucket bucket);
 
   /** Writes the difference between two values. */
   abstract void write(DeltaBuilder builder, V before, V after);
@@ -48,16 +40,6 @@ abstract class Handle<V> implements Replicated<V> {
   }
 
   @Override
-  public final String name() {
-    return context.name();
-  }
-
-  @Override
-  public CompletionStage<V> get() {
-    return context.read(this::value);
-  }
-
-  @Override
   public CompletionStage<V> update(UnaryOperator<V> change) {
     return context.update(builder -> {
       V before = value(builder.before());
@@ -65,15 +47,5 @@ abstract class Handle<V> implements Replicated<V> {
       write(builder, before, after);
       return after;
     });
-  }
-
-  @Override
-  public final Flow.Publisher<V> changes() {
-    return context.changes(this::value);
-  }
-
-  @Override
-  public final CompletionStage<Void> delete() {
-    return context.delete().thenAccept(_ -> {});
   }
 }

@@ -18,21 +18,28 @@ import io.cusinart.state.crdt.EntryKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A multi-value register: concurrent writes are kept side by side until a resolver merges them. It
  * also records the conflicts that were resolved. Thread-safe.
  *
  * <p>The first call on each node that sees a conflict writes the resolver's result. Nodes that do
- * so concurrently write equal bytes, which count as one version.
+ * so concurrently write equal bytes, which count as one version. A read leaves versions with
+ * unknown components to a build that knows them.
  */
-final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
+final class MultiValue<T> extends BucketHandle<Optional<T>> implements Versioned<T> {
 
   /**
    * Field of the entry with the resolved conflicts. The entry of the value itself has an empty
@@ -87,9 +94,13 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   }
 
   private Version<T> version(Write write) {
+    return version(write, context.values().<T>decode(valueOf(write)));
+  }
+
+  private static <V> Version<V> version(Write write, V value) {
     Written written = LastWriterWins.written(write);
     return new Version<>(
-        context.values().decode(written.value()),
+        value,
         Long.toHexString(write.dot().replica()) + "-" + write.dot().number(),
         new NodeId(written.node()),
         Instant.ofEpochMilli(written.atMillis()));
@@ -97,11 +108,12 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
 
   /** Returns the versions, latest first, without earlier ones that have equal values. */
   private List<Version<T>> versions(Bucket bucket) {
+    return withoutDuplicates(distinct(bucket).stream().map(this::version));
+  }
+
+  private List<Version<T>> withoutDuplicates(Stream<Version<T>> versions) {
     var values = new HashSet<T>();
-    return distinct(bucket).stream()
-        .map(this::version)
-        .filter(each -> values.add(each.value()))
-        .toList();
+    return versions.filter(each -> values.add(each.value())).toList();
   }
 
   private Optional<T> resolved(List<Version<T>> versions) {
@@ -111,24 +123,49 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   @Override
   Optional<T> value(Bucket bucket) {
     List<Version<T>> versions = versions(bucket);
-    return resolved(versions).or(() -> versions.stream().findFirst().map(Version::value));
+    // A resolver that keeps the versions may have changed its copies.
+    return versions.size() == 1
+        ? Optional.of(versions.getFirst().value())
+        : resolved(versions).or(() -> latest(bucket));
+  }
+
+  private Optional<T> latest(Bucket bucket) {
+    return distinct(bucket).stream().findFirst().map(each -> version(each).value());
   }
 
   /** Replaces the versions by the resolver's result, if it has one. */
   private void settle(DeltaBuilder builder) {
-    List<Version<T>> versions = versions(builder.before());
-    resolved(versions).ifPresent(merged -> settle(builder, versions, merged));
+    resolved(versions(builder.before()))
+        .ifPresent(merged -> settle(builder, context.values().encode(merged)));
   }
 
-  private void settle(DeltaBuilder builder, List<Version<T>> versions, T merged) {
-    builder.put(context.key(), context.values().encode(merged));
+  private void settle(DeltaBuilder builder, EncodedValue merged) {
+    builder.put(context.key(), merged);
     int kept = context.state().settings().history();
+    List<Version<T>> versions = ifReadable(() -> versions(builder.before())).orElse(List.of());
     if (versions.size() > 1 && kept > 0) {
-      EncodedValue settled = ConflictRecordCodec.write(context.values(), versions, merged);
+      EncodedValue settled =
+          ConflictRecordCodec.write(lost(builder.before(), versions, merged), merged);
       if (settled.size() <= MAX_HISTORY_BYTES) {
         builder.append(historyKey(), settled, kept, MAX_HISTORY_BYTES);
       }
     }
+  }
+
+  /** Returns the versions that differ from the result, as they were stored. */
+  private List<Version<EncodedValue>> lost(
+      Bucket bucket, List<Version<T>> versions, EncodedValue merged) {
+    ValueCodec values = context.values();
+    EncodedValue result = values.encode(values.decode(merged));
+    List<String> ids =
+        versions.stream()
+            .filter(each -> !values.encode(each.value()).equals(result))
+            .map(Version::id)
+            .toList();
+    return distinct(bucket).stream()
+        .map(each -> version(each, valueOf(each)))
+        .filter(each -> ids.contains(each.id()))
+        .toList();
   }
 
   @Override
@@ -144,8 +181,9 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
 
   private Inspection<T> inspect(Bucket bucket) {
     List<Version<T>> versions = versions(bucket);
-    return new Inspection<>(
-        versions.stream().findFirst().map(Version::value), resolved(versions).isPresent());
+    return versions.size() == 1
+        ? new Inspection<>(Optional.of(versions.getFirst().value()), false)
+        : new Inspection<>(latest(bucket), resolved(versions).isPresent());
   }
 
   /**
@@ -163,7 +201,9 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   }
 
   private Optional<T> settled(DeltaBuilder builder) {
-    settle(builder);
+    if (decode(distinct(builder.before())).stream().allMatch(each -> each.unknown().isEmpty())) {
+      settle(builder);
+    }
     return value(builder.before());
   }
 
@@ -171,13 +211,47 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
     return context.withLevel(Consistency.local()).read(this::value);
   }
 
+  private List<DecodedValue<T>> decode(List<Write> writes) {
+    return writes.stream()
+        .map(each -> new DecodedValue<T>(context.values(), valueOf(each), name()))
+        .toList();
+  }
+
   @Override
-  void write(DeltaBuilder builder, Optional<T> before, Optional<T> after) {
+  public CompletionStage<Optional<T>> update(UnaryOperator<Optional<T>> change) {
+    return context.update(builder -> update(builder, change));
+  }
+
+  private Optional<T> update(DeltaBuilder builder, UnaryOperator<Optional<T>> change) {
+    List<Write> writes = distinct(builder.before());
+    List<DecodedValue<T>> read = decode(writes);
+    var update = new ValueUpdate(context.values(), name(), read);
+    // Versions that look equal to this build may differ in their unknown components.
+    Map<T, List<DecodedValue<T>>> equal =
+        read.stream().collect(Collectors.groupingBy(DecodedValue::value));
+    var twins = new IdentityHashMap<T, List<DecodedValue<T>>>(equal);
+    Optional<T> merged =
+        resolved(
+            withoutDuplicates(
+                IntStream.range(0, read.size())
+                    .mapToObj(i -> version(writes.get(i), read.get(i).value()))));
+    Optional<DecodedValue<T>> before =
+        merged
+            .map(each -> new DecodedValue<>(context.values(), each))
+            .or(() -> read.stream().findFirst());
+    // If the resolver has chosen one version as it is, the others contribute nothing.
+    List<DecodedValue<T>> sources =
+        before
+            .map(each -> twins.get(each.value()))
+            .filter(chosen -> merged.isEmpty() || !chosen.getFirst().isModified())
+            .orElse(read);
+    Optional<T> after = change.apply(before.map(DecodedValue::value));
     if (after.isEmpty()) {
       builder.remove(context.key());
-    } else if (!after.equals(before)) {
-      replace(builder, context.values().encode(after.get()));
+    } else if (before.isEmpty() || before.get().isReplacedBy(after.get())) {
+      replace(builder, update.replaceAll(sources, after.get()));
     }
+    return after;
   }
 
   /**
@@ -210,10 +284,10 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
   }
 
   private CompletionStage<Void> overwrite(T value, BiConsumer<DeltaBuilder, EncodedValue> write) {
-    return staged(() -> {
+    return Handle.staged(() -> {
       EncodedValue bytes = context.values().encode(value);
       return context
-          .update(withoutResult(builder -> write.accept(builder, bytes)))
+          .update(Handle.withoutResult(builder -> write.accept(builder, bytes)))
           .thenAccept(_ -> {});
     });
   }
@@ -242,10 +316,7 @@ final class MultiValue<T> extends Handle<Optional<T>> implements Versioned<T> {
 
   @Override
   public CompletionStage<Void> resolve(T value) {
-    return overwrite(
-        value,
-        (builder, _) ->
-            settle(builder, ifReadable(() -> versions(builder.before())).orElse(List.of()), value));
+    return overwrite(value, this::settle);
   }
 
   @Override

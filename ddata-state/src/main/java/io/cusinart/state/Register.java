@@ -3,12 +3,14 @@ package io.cusinart.state;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.LwwRegister;
 import io.cusinart.state.crdt.Bucket;
-import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.EncodedValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** A register whose latest write wins. Thread-safe. */
-final class Register<T> extends Handle<Optional<T>> implements LwwRegister<T> {
+final class Register<T> extends BucketHandle<Optional<T>> implements LwwRegister<T> {
 
   Register(HandleContext context) {
     super(context);
@@ -29,22 +31,33 @@ final class Register<T> extends Handle<Optional<T>> implements LwwRegister<T> {
 
   @Override
   Optional<T> value(Bucket bucket) {
-    return context
-        .liveEntry(bucket, context.key())
-        .map(store -> context.values().decode(LastWriterWins.of(store).value()));
+    return latest(bucket).map(stored -> context.values().decode(stored));
+  }
+
+  private Optional<EncodedValue> latest(Bucket bucket) {
+    return context.liveEntry(bucket, context.key()).map(store -> LastWriterWins.of(store).value());
   }
 
   @Override
-  void write(DeltaBuilder builder, Optional<T> before, Optional<T> after) {
-    if (!after.equals(before)) {
-      after.ifPresentOrElse(
-          value -> builder.put(context.key(), context.values().encode(value)),
-          () -> builder.remove(context.key()));
-    }
+  public CompletionStage<Optional<T>> update(UnaryOperator<Optional<T>> change) {
+    return context.update(builder -> {
+      Optional<DecodedValue<T>> before =
+          latest(builder.before())
+              .map(stored -> new DecodedValue<>(context.values(), stored, name()));
+      List<DecodedValue<T>> read = before.stream().toList();
+      var update = new ValueUpdate(context.values(), name(), read);
+      Optional<T> after = change.apply(before.map(DecodedValue::value));
+      if (after.isEmpty()) {
+        before.ifPresent(_ -> builder.remove(context.key()));
+      } else if (before.isEmpty() || before.get().isReplacedBy(after.get())) {
+        builder.put(context.key(), update.replaceAll(read, after.get()));
+      }
+      return after;
+    });
   }
 
   @Override
   public CompletionStage<Void> set(T value) {
-    return staged(() -> context.set(context.values().encode(value)));
+    return Handle.staged(() -> context.set(context.values().encode(value)));
   }
 }

@@ -7,26 +7,37 @@ import io.cusinart.api.state.ORSet;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the schemas of the stored classes in the replicated state itself, each as the only element
- * of a hidden set, both in memory and on disk. Thread-safe.
+ * of a hidden set, both in memory and on disk. The element is written only if it is absent, so its
+ * time orders the versions of a class. Thread-safe.
  *
  * <p>The calls to the state are made on other threads, because the caller may be in an update that
  * has locked the same bucket.
  */
 final class SchemaStore implements SchemaRegistry {
+
+  private static final Logger LOG = LoggerFactory.getLogger(SchemaStore.class);
 
   private static final String PREFIX = "cusinart.schema.";
   private static final int MAX_CACHED = 4_096;
@@ -45,6 +56,7 @@ final class SchemaStore implements SchemaRegistry {
   private final BooleanSupplier mayWrite;
   private final Map<Long, Long> nextWriteNanos = new ConcurrentHashMap<>();
   private final Map<Long, Lookup> lookups = new ConcurrentHashMap<>();
+  private final Map<Long, Boolean> reported = new ConcurrentHashMap<>();
 
   /**
    * Creates a store.
@@ -71,9 +83,11 @@ final class SchemaStore implements SchemaRegistry {
   @Override
   public void register(long fingerprint, String schema) {
     Long due = nextWriteNanos.get(fingerprint);
-    if ((due != null && !hasPassed(due)) || !mayWrite.getAsBoolean()) {
+    // No build can read a value with kept components unless its schema is stored.
+    if ((due != null && !hasPassed(due)) || (reported.isEmpty() && !mayWrite.getAsBoolean())) {
       return;
     }
+    putBounded(lookups, fingerprint, new Lookup(Optional.of(schema), 0));
     putBounded(nextWriteNanos, fingerprint, nanosAfter(REFRESH_INTERVAL));
     var started =
         CompletableFuture.runAsync(() -> write(fingerprint, schema), Thread::startVirtualThread);
@@ -84,10 +98,11 @@ final class SchemaStore implements SchemaRegistry {
   }
 
   private void write(long fingerprint, String schema) {
+    var sent = new ArrayList<CompletableFuture<?>>();
     for (boolean durable : List.of(true, false)) {
-      var _ =
-          setOf(fingerprint, durable)
-              .add(schema)
+      ORSet<String> set = setOf(fingerprint, durable);
+      CompletionStage<?> written =
+          set.update(_ -> Set.of(schema))
               .whenComplete((_, failed) -> {
                 // Invalid usually means that the worker has no data directory.
                 if (failed != null
@@ -95,7 +110,12 @@ final class SchemaStore implements SchemaRegistry {
                   nextWriteNanos.replace(fingerprint, nanosAfter(RETRY_INTERVAL));
                 }
               });
+      // The update of a client reads first, so the value could overtake it.
+      if (set instanceof SharedSet<String> shared && shared.context instanceof ClientContext) {
+        sent.add(written.handle((_, _) -> true).toCompletableFuture());
+      }
     }
+    sent.forEach(CompletableFuture::join);
   }
 
   @Override
@@ -104,14 +124,56 @@ final class SchemaStore implements SchemaRegistry {
     if (known != null && (known.schema.isPresent() || !hasPassed(known.retryNanos))) {
       return known.schema;
     }
-    Optional<String> schema =
-        Stages.join(
-            CompletableFuture.supplyAsync(() -> search(fingerprint), Thread::startVirtualThread)
-                .orTimeout(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
-                .exceptionallyCompose(
-                    failed -> CompletableFuture.failedStage(unavailable(failed))));
+    Optional<String> schema = onOtherThread(() -> search(fingerprint));
     putBounded(lookups, fingerprint, new Lookup(schema, nanosAfter(RETRY_INTERVAL)));
     return schema;
+  }
+
+  @Override
+  public boolean wasRemoved(UnknownComponent component) {
+    return onOtherThread(
+        () -> firstStoredMillis(component.origin()) < firstStoredMillis(component.reader()));
+  }
+
+  /** Returns the largest time for a schema that is not stored yet. */
+  private long firstStoredMillis(long fingerprint) {
+    return Math.min(
+        firstStoredMillis(setOf(fingerprint, false)), firstStoredMillis(setOf(fingerprint, true)));
+  }
+
+  private static long firstStoredMillis(ORSet<String> set) {
+    HandleContext context = ((SharedSet<String>) set).context;
+    LongStream.Builder times = LongStream.builder();
+    try {
+      for (Bucket part : Stages.join(context.readParts(Map::values))) {
+        context.forEach(
+            part,
+            (_, store) ->
+                store.writes().forEach(each -> times.add(LastWriterWins.written(each).atMillis())));
+      }
+    } catch (RuntimeFailure.Invalid _) {
+      // The worker has no data directory.
+    }
+    return times.build().min().orElse(Long.MAX_VALUE);
+  }
+
+  @Override
+  public void reportUnknown(Class<?> type, List<UnknownComponent> components) {
+    long version = components.getFirst().reader();
+    if (!reported.containsKey(version)) {
+      putBounded(reported, version, true);
+      LOG.warn(
+          "Stored values of [{}] have the components {}, which this build lacks; if another build needs them, change the values with update, because set, put and resolve erase them",
+          type.getName(),
+          components.stream().map(UnknownComponent::name).toList());
+    }
+  }
+
+  private static <R> R onOtherThread(Supplier<R> read) {
+    return Stages.join(
+        CompletableFuture.supplyAsync(read, Thread::startVirtualThread)
+            .orTimeout(READ_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+            .exceptionallyCompose(failed -> CompletableFuture.failedStage(unavailable(failed))));
   }
 
   private static RuntimeFailure unavailable(Throwable failed) {

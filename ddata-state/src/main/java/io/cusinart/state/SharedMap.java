@@ -7,9 +7,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /** A map with an entry for each key, of which the latest value wins. Thread-safe. */
 final class SharedMap<K, V> extends CollectionHandle<K, Map<K, V>> implements ORMap<K, V> {
@@ -34,8 +33,7 @@ final class SharedMap<K, V> extends CollectionHandle<K, Map<K, V>> implements OR
   @Override
   Map<K, V> valueOf(Map<K, Stored> entries) {
     var map = new LinkedHashMap<K, V>();
-    entries.forEach(
-        (key, stored) -> map.put(key, decode(LastWriterWins.written(stored.latest()).value())));
+    entries.forEach((key, stored) -> map.put(key, decode(stored.value())));
     return Collections.unmodifiableMap(map);
   }
 
@@ -44,16 +42,10 @@ final class SharedMap<K, V> extends CollectionHandle<K, Map<K, V>> implements OR
   }
 
   @Override
-  Set<K> elementsOf(Map<K, V> value) {
-    return value.keySet();
-  }
-
-  @Override
-  void forEachPut(Map<K, V> before, Map<K, V> after, BiConsumer<K, EncodedValue> each) {
-    after.forEach((key, value) -> {
-      if (!value.equals(before.get(key))) {
-        each.accept(key, context.values().encode(value));
-      }
+  public CompletionStage<Map<K, V>> update(UnaryOperator<Map<K, V>> change) {
+    return context.updateParts(parts -> {
+      var update = new CollectionUpdate<K>(context, parts);
+      return update.changesTo(change.apply(update.asMap()));
     });
   }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /** A set with an entry for each element, which has an empty value. Thread-safe. */
 final class SharedSet<E> extends CollectionHandle<E, Set<E>> implements ORSet<E> {
@@ -37,15 +37,11 @@ final class SharedSet<E> extends CollectionHandle<E, Set<E>> implements ORSet<E>
   }
 
   @Override
-  Set<E> elementsOf(Set<E> value) {
-    return value;
-  }
-
-  @Override
-  void forEachPut(Set<E> before, Set<E> after, BiConsumer<E, EncodedValue> each) {
-    after.stream()
-        .filter(element -> !before.contains(element))
-        .forEach(element -> each.accept(element, EncodedValue.EMPTY));
+  public CompletionStage<Set<E>> update(UnaryOperator<Set<E>> change) {
+    return context.updateParts(parts -> {
+      var update = new CollectionUpdate<E>(context, parts);
+      return update.changesTo(change.apply(update.asSet()));
+    });
   }
 
   @Override

@@ -4,9 +4,13 @@ import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.schemas.EditedClassException;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
 import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.services.ObjectCodec;
 import io.cusinart.state.crdt.EncodedValue;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /** Encodes and compares the objects in replicated state, for one build. Thread-safe. */
 record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
@@ -16,10 +20,15 @@ record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
    * @throws RuntimeFailure.Invalid if its class is not allowed, or it is too large
    */
   EncodedValue encode(Object value) {
+    return encode(value, Map.of());
+  }
+
+  /** Encodes an object whose records keep these components, by identity. */
+  EncodedValue encode(Object value, Map<Object, List<UnknownComponent>> kept) {
     Objects.requireNonNull(value, "value");
     byte[] bytes =
         objects instanceof EvolvingCodec evolving
-            ? evolving.encode(value, schemas)
+            ? evolving.encode(value, schemas, kept)
             : objects.encode(value);
     if (bytes.length > StateContext.MAX_VALUE_BYTES) {
       throw new RuntimeFailure.Invalid(
@@ -39,11 +48,16 @@ record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
   // The cast is unchecked, so the programs that use a name must agree on its type.
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   <T> T decode(EncodedValue bytes) {
+    return (T) decode(bytes, (_, _) -> {});
+  }
+
+  /** Decodes an object, and reports its records that were stored with unknown components. */
+  Object decode(EncodedValue bytes, BiConsumer<Object, List<UnknownComponent>> unknown) {
     Object value =
         objects instanceof EvolvingCodec evolving
-            ? evolving.decode(bytes.array(), schemas)
+            ? evolving.decode(bytes.array(), schemas, unknown)
             : objects.decode(bytes.array());
-    return (T) Objects.requireNonNull(value, "value");
+    return Objects.requireNonNull(value, "value");
   }
 
   /**

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * changed, and repeating the call will not help: for example, the value is too large or its class
  * is not allowed. The message says what to do.
  *
- * @param <V> the type of the value as read; immutable
+ * @param <V> the type of the value as read, which is a copy of what is stored
  */
 public interface Replicated<V> {
 
@@ -33,6 +33,10 @@ public interface Replicated<V> {
    * Replaces the value by the result of a function. Only the difference is written, so that it
    * merges with concurrent changes. Other nodes may see a change to several elements of a large set
    * or map in steps.
+   *
+   * <p>The function may change the objects in its argument in place. Stored record components that
+   * this build does not know are kept; if those of a newer build cannot be kept, the stage fails
+   * with {@link RuntimeFailure.Invalid}.
    *
    * <p>On a worker, this method does not ask other nodes first. To act on the value that a
    * consistency above {@code local} has seen, call it after {@link #get}, or use {@link #blocking}.

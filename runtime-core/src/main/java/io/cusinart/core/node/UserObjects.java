@@ -3,9 +3,13 @@ package io.cusinart.core.node;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
 import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.ObjectCodec;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The codec for users' objects, with the exceptions that services expect. Thread-safe. */
@@ -17,8 +21,9 @@ record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCo
   }
 
   @Override
-  public byte[] encode(Object value, SchemaRegistry schemas) {
-    return codec.encodeStored(value, schemas);
+  public byte[] encode(
+      Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept) {
+    return codec.encodeStored(value, schemas, kept);
   }
 
   @Override
@@ -33,7 +38,8 @@ record UserObjects(UserObjectCodec codec, boolean isShipped) implements ObjectCo
   }
 
   @Override
-  public @Nullable Object decode(byte[] bytes, SchemaRegistry schemas) {
-    return codec.decodeStored(bytes, schemas);
+  public @Nullable Object decode(
+      byte[] bytes, SchemaRegistry schemas, BiConsumer<Object, List<UnknownComponent>> unknown) {
+    return codec.decodeStored(bytes, schemas, unknown);
   }
 }

@@ -1,13 +1,16 @@
 package io.cusinart.core.serialization;
 
 import com.esotericsoftware.kryo.io.Output;
+import io.cusinart.core.serialization.GenericValue.MissingClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table of the application's class names in a message. Each name is written once, together with
@@ -29,10 +32,11 @@ final class ClassNames {
   private final SchemaResolver schemas;
   private final Map<Class<?>, Name> byClass = new HashMap<>();
   private final Map<Long, Name> byFingerprint = new HashMap<>();
-  private final List<Class<?>> read = new ArrayList<>();
+  private final List<Name> read = new ArrayList<>();
   private final List<Name> ownWritten = new ArrayList<>();
   private List<Name> written = ownWritten;
   private long message;
+  private @Nullable MissingClass lastMissing;
 
   ClassNames(
       ApplicationClasses classes, ToLongFunction<Class<?>> fingerprintOf, SchemaResolver schemas) {
@@ -46,15 +50,25 @@ final class ClassNames {
     private final Class<?> type;
     private final long fingerprint;
     private final byte[] bytes;
+    private final @Nullable MissingClass missing;
     private long message;
     private int index;
 
     private Name(Class<?> type, long fingerprint) {
+      this(type, fingerprint, type.getName(), null);
+    }
+
+    private Name(MissingClass missing) {
+      this(GenericValue.class, missing.fingerprint(), missing.name(), missing);
+    }
+
+    private Name(Class<?> type, long fingerprint, String name, @Nullable MissingClass missing) {
+      this.missing = missing;
       this.type = type;
       this.fingerprint = fingerprint;
-      var output = new Output(Long.BYTES + 4 * type.getName().length() + Integer.BYTES);
+      var output = new Output(Long.BYTES + 4 * name.length() + Integer.BYTES);
       output.writeLong(fingerprint);
-      output.writeString(type.getName());
+      output.writeString(name);
       this.bytes = output.toBytes();
     }
   }
@@ -65,6 +79,7 @@ final class ClassNames {
     ownWritten.clear();
     written = ownWritten;
     read.clear();
+    lastMissing = null;
   }
 
   /** Continues an earlier message that has written these names, and adds further ones to them. */
@@ -102,11 +117,32 @@ final class ClassNames {
     fingerprints.add(name.fingerprint);
     schemas.register(name.fingerprint, name.type);
     output.writeVarInt(name.index, true);
+    SchemaResolver.StoredSchema extended = schemas.registerExtended(name.type);
+    output.writeBytes(
+        extended == null ? name.bytes : new Name(name.type, extended.fingerprint()).bytes);
+  }
+
+  /** Writes the name of a class that this build lacks. */
+  void writeMissing(Output output, MissingClass type) {
+    for (int i = 0; i < written.size(); i++) {
+      MissingClass earlier = written.get(i).missing;
+      if (earlier != null && earlier.name().equals(type.name())) {
+        if (!earlier.schema().equals(type.schema())) {
+          throw new UnsupportedTypeException("has two versions of class " + type.name());
+        }
+        output.writeVarInt(i, true);
+        return;
+      }
+    }
+    var name = new Name(type);
+    output.writeVarInt(written.size(), true);
     output.writeBytes(name.bytes);
+    written.add(name);
   }
 
   /**
-   * Reads a name and returns its class.
+   * Reads a name and returns its class. In an unknown component, that is {@link GenericValue} for a
+   * missing record or enum.
    *
    * @param check returns why a class of this name must not be loaded, or empty if it may be
    * @throws IncompatibleClassException if this node does not have the class or has a different
@@ -115,7 +151,7 @@ final class ClassNames {
   Class<?> read(GuardedInput input, Function<String, Optional<String>> check) {
     int index = input.readVarInt(true);
     if (index >= 0 && index < read.size()) {
-      return read.get(index);
+      return typeOf(read.get(index));
     }
     if (index != read.size()) {
       throw new UnsupportedTypeException(
@@ -127,15 +163,39 @@ final class ClassNames {
         known != null && input.skipIfNext(known.bytes, Long.BYTES)
             ? known
             : resolve(fingerprint, String.valueOf(input.readString()), check);
-    schemas.register(name.fingerprint, name.type);
-    read.add(name.type);
+    if (name.missing == null) {
+      schemas.register(name.fingerprint, name.type);
+    }
+    read.add(name);
+    return typeOf(name);
+  }
+
+  private Class<?> typeOf(Name name) {
+    if (name.missing != null) {
+      if (!schemas.isInUnknownComponent()) {
+        throw notFound(name.fingerprint, name.missing.name());
+      }
+      lastMissing = name.missing;
+    }
     return name.type;
+  }
+
+  /** Returns the class for which {@link #read} has last returned {@link GenericValue}. */
+  MissingClass lastMissing() {
+    return Objects.requireNonNull(lastMissing, "missing class");
+  }
+
+  static IncompatibleClassException notFound(long fingerprint, String name) {
+    return new IncompatibleClassException(fingerprint, ApplicationClasses.notFoundMessage(name));
   }
 
   private Name resolve(long fingerprint, String name, Function<String, Optional<String>> check) {
     Class<?> type = classes.find(name, check);
     if (type == null) {
-      throw new IncompatibleClassException(fingerprint, ApplicationClasses.notFoundMessage(name));
+      return schemas
+          .schemaOfMissing(fingerprint)
+          .map(schema -> new Name(new MissingClass(name, fingerprint, schema)))
+          .orElseThrow(() -> notFound(fingerprint, name));
     }
     Name here = of(type);
     if (fingerprint != here.fingerprint && !schemas.resolve(fingerprint, type)) {

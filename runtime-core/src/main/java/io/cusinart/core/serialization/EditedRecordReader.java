@@ -6,43 +6,41 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.Util;
-import java.lang.reflect.Array;
+import io.cusinart.core.internal.schemas.UnknownComponent;
 import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a record that was stored with other components, which it matches by name. An added
- * component is null, 0 or an empty {@code Optional}, and a removed one is skipped. Not thread-safe.
+ * component is null, 0 or an empty {@code Optional}, and an unknown one is reported to the {@link
+ * SchemaResolver}. Not thread-safe.
  */
 final class EditedRecordReader extends Serializer<Object> {
-
-  private static final Map<Class<?>, Object> EMPTY_OPTIONALS =
-      Map.of(
-          Optional.class, Optional.empty(),
-          OptionalInt.class, OptionalInt.empty(),
-          OptionalLong.class, OptionalLong.empty(),
-          OptionalDouble.class, OptionalDouble.empty());
 
   /**
    * A stored component.
    *
-   * @param index its position among the current components; -1 if it was removed
+   * @param index its position among the current components; -1 if it is unknown
+   * @param origin the fingerprint of the version that has declared it
    */
-  private record Stored(ComponentSerializer serializer, String type, int index, boolean retyped) {}
+  private record Stored(
+      ComponentSerializer serializer,
+      ClassSchema.Part part,
+      int index,
+      boolean retyped,
+      long origin,
+      @Nullable Object defaultValue) {}
 
   private final RecordSerializer current;
   private final RecordComponent[] components;
   private final @Nullable Object[] defaults;
-  private final List<Stored> stored;
+  private final List<Stored> stored = new ArrayList<>();
   private final ObjectPath path;
+  private final SchemaResolver schemas;
+  private final long fingerprint;
 
   /**
    * Creates the reader of one version.
@@ -50,7 +48,11 @@ final class EditedRecordReader extends Serializer<Object> {
    * @throws UnsupportedTypeException if no value of that version can be read
    */
   EditedRecordReader(
-      Registration registration, ClassSchema schema, WireClasses classes, ObjectPath path) {
+      Registration registration,
+      SchemaResolver.StoredSchema version,
+      WireClasses classes,
+      ObjectPath path) {
+    ClassSchema schema = ClassSchema.parse(version.text());
     Class<?> type = registration.getType();
     if (!schema.isRecord() || !(registration.getSerializer() instanceof RecordSerializer records)) {
       throw new UnsupportedTypeException(
@@ -62,8 +64,21 @@ final class EditedRecordReader extends Serializer<Object> {
     this.current = records;
     this.path = path;
     this.components = type.getRecordComponents();
-    this.defaults = Arrays.stream(components).map(each -> defaultOf(each.getType())).toArray();
-    this.stored = schema.parts().stream().map(each -> match(each, now, classes)).toList();
+    this.defaults = now.parts().stream().map(ClassSchema.Part::defaultValue).toArray();
+    this.schemas = classes.schemas();
+    this.fingerprint = version.fingerprint();
+    long origin = fingerprint;
+    for (ClassSchema.Part part : schema.parts()) {
+      origin = part.isMarker() ? part.origin() : origin;
+      stored.add(
+          new Stored(
+              part.serializer(classes),
+              part,
+              now.names().indexOf(part.name()),
+              !now.parts().contains(part),
+              origin,
+              part.defaultValue()));
+    }
   }
 
   private static void requireNoRename(List<String> before, List<String> now) {
@@ -76,22 +91,6 @@ final class EditedRecordReader extends Serializer<Object> {
     }
   }
 
-  private static @Nullable Object defaultOf(Class<?> type) {
-    return type.isPrimitive()
-        ? Array.get(Array.newInstance(type, 1), 0)
-        : EMPTY_OPTIONALS.get(type);
-  }
-
-  private static Stored match(ClassSchema.Part part, ClassSchema now, WireClasses classes) {
-    Class<?> encodedAs =
-        Objects.requireNonNullElse(Class.forPrimitiveName(part.type()), Object.class);
-    return new Stored(
-        classes.componentSerializer(part.name(), encodedAs),
-        part.type(),
-        now.names().indexOf(part.name()),
-        !now.parts().contains(part));
-  }
-
   @Override
   public void write(Kryo kryo, Output output, Object value) {
     current.write(kryo, output, value);
@@ -100,15 +99,33 @@ final class EditedRecordReader extends Serializer<Object> {
   @Override
   public @Nullable Object read(Kryo kryo, Input input, Class<? extends Object> type) {
     @Nullable Object[] values = defaults.clone();
+    var unknown = new ArrayList<UnknownComponent>();
+    boolean hasContent = false;
     for (Stored each : stored) {
       path.enter(each.serializer.name());
-      Object value = each.serializer.read(kryo, input);
       if (each.index >= 0) {
+        Object value = each.serializer.read(kryo, input);
         values[each.index] = each.retyped ? convert(value, each) : value;
+      } else {
+        Object value = schemas.readUnknown(each.serializer, kryo, input);
+        if (!each.part.isMarker()) {
+          hasContent |= !Objects.equals(value, each.defaultValue);
+          unknown.add(
+              new UnknownComponent(
+                  each.part.name(),
+                  each.part.type(),
+                  each.origin,
+                  ClassFingerprint.of(type),
+                  value));
+        }
       }
       path.leave();
     }
-    return current.create(values);
+    Object created = current.create(values);
+    if (hasContent && created != null) {
+      schemas.reportUnknown(created, unknown);
+    }
+    return created;
   }
 
   /** Refuses a generic type, because the types of the value's elements are not checked. */
@@ -120,13 +137,14 @@ final class EditedRecordReader extends Serializer<Object> {
         widened == null
             ? !target.getType().isPrimitive()
             : target.getGenericType() instanceof Class<?> && boxed.isInstance(widened);
-    if (!fits) {
+    // A kept component may have been removed in order to add it again with another type.
+    if (!fits && from.origin == fingerprint) {
       throw new UnsupportedTypeException(
           UnsupportedTypeException.oneLine(
               "its type has changed from %s to %s"
-                  .formatted(from.type, target.getGenericType().getTypeName())));
+                  .formatted(from.part.type(), target.getGenericType().getTypeName())));
     }
-    return widened == null ? defaults[from.index] : widened;
+    return widened == null || !fits ? defaults[from.index] : widened;
   }
 
   private static Number widen(Number value, Class<?> type) {

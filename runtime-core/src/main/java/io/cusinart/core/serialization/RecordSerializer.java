@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordSerializer extends Serializer<Object> {
 
+  private final WireClasses classes;
   private final ObjectPath path;
   private final ComponentSerializer[] serializers;
   private final Method[] accessors;
@@ -30,6 +31,7 @@ final class RecordSerializer extends Serializer<Object> {
    */
   RecordSerializer(WireClasses classes, ObjectPath path, Class<?> type, boolean inGraph) {
     this.readResolve = inGraph ? readResolveOfProxy(type) : null;
+    this.classes = classes;
     this.path = path;
     RecordComponent[] components = type.getRecordComponents();
     this.serializers = new ComponentSerializer[components.length];
@@ -68,6 +70,7 @@ final class RecordSerializer extends Serializer<Object> {
       serializers[i].write(kryo, output, component(value, i));
       path.leave();
     }
+    classes.schemas().writeKept(kryo, output, value, classes, path);
   }
 
   @Override

@@ -1,10 +1,16 @@
 package io.cusinart.core.serialization;
 
+import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Registration;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
 import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.internal.schemas.UnknownComponent;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,18 +21,31 @@ final class SchemaResolver {
 
   private static final int MAX_CACHED_READERS = 256;
 
-  private record Version(Registration current, String storedSchema) {}
+  /** The text of a schema, with the fingerprint that it is stored under. */
+  record StoredSchema(long fingerprint, String text) {}
+
+  private record Version(Registration current, StoredSchema stored) {}
 
   /** The stored schemas of the value's classes whose layout has changed. */
-  private final Map<Class<?>, String> changed = new HashMap<>();
+  private final Map<Class<?>, StoredSchema> changed = new HashMap<>();
 
   private final Map<Version, Registration> readers = new HashMap<>();
   private @Nullable SchemaRegistry registry;
   private @Nullable Class<?> edited;
+  private @Nullable KeptComponentWriter kept;
+  private @Nullable BiConsumer<Object, List<UnknownComponent>> unknown;
 
-  /** Begins a stored value. */
-  void useRegistry(SchemaRegistry schemas) {
+  /** The number of unknown components that enclose the object being read. */
+  private int unknownDepth;
+
+  void beginWrite(SchemaRegistry schemas, @Nullable KeptComponentWriter writer) {
     registry = schemas;
+    kept = writer;
+  }
+
+  void beginRead(SchemaRegistry schemas, BiConsumer<Object, List<UnknownComponent>> onUnknown) {
+    registry = schemas;
+    unknown = onUnknown;
   }
 
   /** Ends a stored value, if one has begun. */
@@ -34,6 +53,9 @@ final class SchemaResolver {
     if (registry != null) {
       registry = null;
       edited = null;
+      kept = null;
+      unknown = null;
+      unknownDepth = 0;
       changed.clear();
     }
   }
@@ -45,7 +67,7 @@ final class SchemaResolver {
 
   /** Records that the value contains the current version of a class. */
   void register(long fingerprint, Class<?> type) {
-    if (registry != null && !type.isEnum()) {
+    if (registry != null) {
       registry.register(fingerprint, ClassSchema.textOf(type));
     }
   }
@@ -71,14 +93,14 @@ final class SchemaResolver {
             .find(fingerprint)
             .orElseThrow(() -> new UnsupportedTypeException("its schema was not stored"));
     if (!stored.equals(ClassSchema.textOf(type))) {
-      changed.put(type, stored);
+      changed.put(type, new StoredSchema(fingerprint, stored));
     }
     return true;
   }
 
   /** Returns the registration that reads the value's version of a class. */
   Registration readerOf(Registration current, WireClasses classes, ObjectPath path) {
-    String stored = changed.isEmpty() ? null : changed.get(current.getType());
+    StoredSchema stored = changed.isEmpty() ? null : changed.get(current.getType());
     if (stored == null) {
       return current;
     }
@@ -90,7 +112,54 @@ final class SchemaResolver {
         _ ->
             new Registration(
                 current.getType(),
-                new EditedRecordReader(current, ClassSchema.parse(stored), classes, path),
+                new EditedRecordReader(current, stored, classes, path),
                 current.getId()));
+  }
+
+  /** Reads a component that the current version lacks, whose classes may be missing too. */
+  @Nullable Object readUnknown(ComponentSerializer serializer, Kryo kryo, Input input) {
+    unknownDepth++;
+    Object value = serializer.read(kryo, input);
+    unknownDepth--;
+    return value;
+  }
+
+  boolean isInUnknownComponent() {
+    return unknownDepth > 0;
+  }
+
+  /**
+   * Returns the schema of a class that this build lacks; empty unless it can be read without it.
+   */
+  Optional<ClassSchema> schemaOfMissing(long fingerprint) {
+    return registry == null || !isInUnknownComponent()
+        ? Optional.empty()
+        : registry
+            .find(fingerprint)
+            .map(ClassSchema::parse)
+            .filter(schema -> schema.isRecord() || schema.isEnum());
+  }
+
+  void reportUnknown(Object value, List<UnknownComponent> components) {
+    if (registry != null && unknown != null) {
+      registry.reportUnknown(value.getClass(), components);
+      unknown.accept(value, components);
+    }
+  }
+
+  /** Registers the schema of a class with its kept components; null if the value has none. */
+  @Nullable StoredSchema registerExtended(Class<?> type) {
+    StoredSchema extended = kept == null ? null : kept.schemaOf(type);
+    if (registry != null && extended != null) {
+      registry.register(extended.fingerprint, extended.text);
+    }
+    return extended;
+  }
+
+  /** Writes the kept components of a record, after its own. */
+  void writeKept(Kryo kryo, Output output, Object value, WireClasses classes, ObjectPath path) {
+    if (kept != null) {
+      kept.write(kryo, output, value, classes, path);
+    }
   }
 }

@@ -11,15 +11,18 @@ import io.cusinart.core.internal.libraries.LibraryConflicts;
 import io.cusinart.core.internal.schemas.EditedClassException;
 import io.cusinart.core.internal.schemas.EvolvingCodec;
 import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.SerializationSettings;
 import java.util.Arrays;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -158,11 +161,22 @@ public final class UserObjectCodec {
     return packWith(acquireSession(), value);
   }
 
-  /** See {@link EvolvingCodec#encode}. Blocks if the registry does. */
+  /** Encodes a value to be stored, without unknown components. Blocks if the registry does. */
   public byte[] encodeStored(Object value, SchemaRegistry schemas) {
+    return encodeStored(value, schemas, Map.of());
+  }
+
+  /** See {@link EvolvingCodec#encode}. Blocks if the registry does. */
+  public byte[] encodeStored(
+      Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept) {
+    KeptComponentWriter writer = kept.isEmpty() ? null : new KeptComponentWriter(kept);
     KryoSession session = acquireSession();
-    session.schemas().useRegistry(schemas);
-    return requireNoResults(packWith(session, value)).bytes();
+    session.schemas().beginWrite(schemas, writer);
+    byte[] bytes = requireNoResults(packWith(session, value)).bytes();
+    if (writer != null) {
+      writer.requireAllWritten();
+    }
+    return bytes;
   }
 
   private Payload packWith(KryoSession session, @Nullable Object value) {
@@ -228,10 +242,16 @@ public final class UserObjectCodec {
     }
   }
 
-  /** See {@link EvolvingCodec#decode}. Blocks if the registry does. */
+  /** Decodes a stored value, and skips its unknown components. Blocks if the registry does. */
   public @Nullable Object decodeStored(byte[] bytes, SchemaRegistry schemas) {
+    return decodeStored(bytes, schemas, (_, _) -> {});
+  }
+
+  /** See {@link EvolvingCodec#decode}. Blocks if the registry does. */
+  public @Nullable Object decodeStored(
+      byte[] bytes, SchemaRegistry schemas, BiConsumer<Object, List<UnknownComponent>> unknown) {
     KryoSession session = acquireSession();
-    session.schemas().useRegistry(schemas);
+    session.schemas().beginRead(schemas, unknown);
     try {
       return session.read(bytes, 0, bytes.length);
     } catch (RuntimeFailure.Unavailable ofRegistry) {

@@ -145,6 +145,10 @@ final class WireClasses implements ClassResolver {
     return id >= 0 && id < IDS ? byId[id] : null;
   }
 
+  SchemaResolver schemas() {
+    return schemas;
+  }
+
   boolean isForShippedBuild() {
     return policy.isForShippedBuild();
   }
@@ -189,7 +193,11 @@ final class WireClasses implements ClassResolver {
     }
     output.writeVarInt(-id, true);
     switch (-id) {
-      case NAMED, CUSTOM -> names.write(output, ((Named) registration).name, fingerprints);
+      case NAMED, CUSTOM -> {
+        if (registration instanceof Named named) { // A GenericValue writes its own name.
+          names.write(output, named.name, fingerprints);
+        }
+      }
       case ARRAY -> writeArrayClass(output, type);
       default -> {} // the class of a lambda has no name that other nodes know
     }
@@ -368,6 +376,9 @@ final class WireClasses implements ClassResolver {
                 (GuardedInput) input,
                 serializers.isEmpty() ? policy::checkElementName : policy::checkSyntax)
             : registration.getType();
+    if (type == GenericValue.class) {
+      throw ClassNames.notFound(names.lastMissing().fingerprint(), names.lastMissing().name());
+    }
     for (int i = 0; i < dimensions; i++) {
       type = type.arrayType();
     }
@@ -432,6 +443,9 @@ final class WireClasses implements ClassResolver {
   }
 
   private Registration registrationOfUser(Class<?> type) {
+    if (type == GenericValue.class) {
+      return new Registration(type, new GenericValue.GenericSerializer(this, names, path), -NAMED);
+    }
     if (type == SharedHandle.class) {
       return new Named(type, new SharedHandle.HandleSerializer(), names.of(type));
     }

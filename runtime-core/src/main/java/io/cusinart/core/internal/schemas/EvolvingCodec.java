@@ -1,6 +1,9 @@
 package io.cusinart.core.internal.schemas;
 
 import io.cusinart.api.RuntimeFailure;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A codec that also reads the values of other versions of records and enums. Thread-safe. */
@@ -9,15 +12,20 @@ public interface EvolvingCodec {
   /**
    * Encodes an object like the input of a task, and registers the schemas of its classes.
    *
-   * @throws RuntimeFailure.Invalid if it contains a class that must not be sent, or is too large
+   * @param kept the components that records get in addition to their own, by identity
+   * @throws RuntimeFailure.Invalid if it contains a class that must not be sent, is too large, or
+   *     cannot hold these components
    */
-  byte[] encode(Object value, SchemaRegistry schemas);
+  byte[] encode(Object value, SchemaRegistry schemas, Map<Object, List<UnknownComponent>> kept);
 
   /**
    * Decodes an object, and registers the schemas of its classes.
    *
+   * @param unknown receives each record with its unknown components, unless all of these have the
+   *     values that an added component gets
    * @throws RuntimeFailure.Invalid if it cannot be read; the cause is an {@link
    *     EditedClassException} if the value has another version of one of this codec's classes
    */
-  @Nullable Object decode(byte[] bytes, SchemaRegistry schemas);
+  @Nullable Object decode(
+      byte[] bytes, SchemaRegistry schemas, BiConsumer<Object, List<UnknownComponent>> unknown);
 }

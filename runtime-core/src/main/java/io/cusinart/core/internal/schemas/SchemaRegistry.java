@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.schemas;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,4 +18,17 @@ public interface SchemaRegistry {
    * @throws io.cusinart.api.RuntimeFailure.Unavailable if the schemas cannot be read now
    */
   Optional<String> find(long fingerprint);
+
+  /**
+   * Tests if the reader's version of the record was first stored after the version with this
+   * component. Returns false if the order is unknown. May block.
+   *
+   * @throws io.cusinart.api.RuntimeFailure.Unavailable if the schemas cannot be read now
+   */
+  default boolean wasRemoved(UnknownComponent component) {
+    return false;
+  }
+
+  /** Reports that a record with unknown components was read. Called for each such record. */
+  default void reportUnknown(Class<?> type, List<UnknownComponent> components) {}
 }
