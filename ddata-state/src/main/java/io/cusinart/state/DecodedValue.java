@@ -21,7 +21,7 @@ final class DecodedValue<T> {
   /** The encoding before the function ran; null for an immutable object. */
   private final @Nullable EncodedValue snapshot;
 
-  private Map<Object, List<UnknownComponent>> unknown = Map.of();
+  private @Nullable IdentityHashMap<Object, List<UnknownComponent>> unknown;
 
   /**
    * Decodes an object.
@@ -47,7 +47,7 @@ final class DecodedValue<T> {
   }
 
   private void addUnknown(Object owner, List<UnknownComponent> components) {
-    if (unknown.isEmpty()) {
+    if (unknown == null) {
       unknown = new IdentityHashMap<>(1);
     }
     unknown.put(owner, components);
@@ -71,7 +71,7 @@ final class DecodedValue<T> {
 
   /** Returns the stored components that this build lacks, by the identity of their records. */
   Map<Object, List<UnknownComponent>> unknown() {
-    return unknown;
+    return unknown == null ? Map.of() : unknown;
   }
 
   /** Tests if the object was changed in place, which {@code equals} cannot tell. */

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -227,9 +226,8 @@ final class MultiValue<T> extends BucketHandle<Optional<T>> implements Versioned
     List<DecodedValue<T>> read = decode(writes);
     var update = new ValueUpdate(context.values(), name(), read);
     // Versions that look equal to this build may differ in their unknown components.
-    Map<T, List<DecodedValue<T>>> equal =
-        read.stream().collect(Collectors.groupingBy(DecodedValue::value));
-    var twins = new IdentityHashMap<T, List<DecodedValue<T>>>(equal);
+    var twins = new IdentityHashMap<T, List<DecodedValue<T>>>(read.size());
+    read.stream().collect(Collectors.groupingBy(DecodedValue::value)).forEach(twins::put);
     Optional<T> merged =
         resolved(
             withoutDuplicates(
