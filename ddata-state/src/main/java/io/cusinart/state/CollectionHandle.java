@@ -85,17 +85,14 @@ abstract class CollectionHandle<K, V> implements Replicated<V> {
       return key;
     }
     var ofCopy = new AtomicReference<@Nullable ElementKey>();
-    return new ElementKey(
-        key.encoded(),
-        key.tag(),
-        other -> {
-          ElementKey copy = ofCopy.get();
-          if (copy == null) {
-            copy = ElementKey.of(values, values.decode(key.encoded()));
-            ofCopy.set(copy);
-          }
-          return copy.isEqual().test(other);
-        });
+    return key.withComparison(other -> {
+      ElementKey copy = ofCopy.get();
+      if (copy == null) {
+        copy = ElementKey.of(values, values.decode(key.encoded()));
+        ofCopy.set(copy);
+      }
+      return copy.isEqual().test(other);
+    });
   }
 
   @Override
