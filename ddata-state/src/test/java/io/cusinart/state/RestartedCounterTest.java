@@ -3,6 +3,7 @@ package io.cusinart.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.Stages;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
@@ -14,21 +15,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a durable counter on a single worker without a configured cluster size. */
+/** Tests a durable counter on a single worker that knows the size of its cluster. */
 @Tag("cluster")
 @Tag("slow")
 @Timeout(180)
 final class RestartedCounterTest {
   @Test
-  void restartsLeaveAtMostThreeCounts(@TempDir Path data) {
+  void restartsLeaveAtMostTwoCounts(@TempDir Path data) {
+    var config =
+        ConfigFactory.parseString("cusinart.cluster.size = 1").withFallback(ConfigFactory.load());
     for (int run = 1; run <= 5; run++) {
       try (var node =
-              Cusinart.start(NodeSettings.defaults().withPort(0).withData(data.toString()));
+              Cusinart.start(NodeSettings.from(config).withPort(0).withData(data.toString()));
           var state = ReplicatedState.start(node)) {
         var counter = state.with(StateOptions.DEFAULT.onDisk()).gCounter("runs");
         counter.blocking().increment();
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> countsOf((Counter) counter) <= 3);
+        await().atMost(Duration.ofSeconds(30)).until(() -> countsOf((Counter) counter) <= 2);
         assertThat(counter.blocking().get()).isEqualTo(run);
       }
     }

@@ -85,9 +85,6 @@ final class InitialFetch {
                   replica, StateTransfer.ALL, replica::adoptEarlierRuns, replica::isClosed)
               .start(replica.slotsOfEarlierRuns())
               .thenRun(this::foldCounts);
-    } else if (membership.now().others().isEmpty()) {
-      replica.slotsOfEarlierRuns().forEach(replica.retired()::inheritStoredRuns);
-      foldCounts();
     }
   }
 

@@ -9,7 +9,6 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.DotStore.Write;
 import io.cusinart.state.crdt.DotValue.Count;
 import io.cusinart.state.crdt.EntryKey;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -59,21 +58,6 @@ final class RetiredCounts {
     earlierRuns.put(slot, last);
     unfolded = true;
     slot.sweepAt(0);
-  }
-
-  /**
-   * Takes over earlier counts without asking other workers, if only this replica has written to a
-   * durable bucket. The latest stored run is left out: the disk may be a backup from its middle.
-   */
-  void inheritStoredRuns(BucketSlot slot) {
-    DeltaBuilder view = replica.builderOf(slot);
-    CausalContext context = view.before().context();
-    var runEnds = new ArrayList<Dot>();
-    context.forEach(range -> runEnds.add(new Dot(range.replica(), range.last())));
-    runEnds.removeIf(view::isOwn);
-    if (slot.id().durable() && context.replicas() == 1 && runEnds.size() > 1) {
-      inheritEarlierRuns(slot, runEnds.get(runEnds.size() - 2));
-    }
   }
 
   /** Takes over counts whose final values this replica has; returns false if it is closed. */
