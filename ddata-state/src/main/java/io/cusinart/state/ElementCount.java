@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -51,7 +52,7 @@ record ElementCount(int distinct, List<EncodedValue> undecided) {
     if (mixed || !shared.isEmpty()) {
       forEach.accept((element, tag) -> {
         if (!ElementTag.hasOneEncoding(tag)
-            && !element.equals(census.samples.get((int) tag))
+            && !Objects.equals(element, census.samples.get((int) tag))
             && (shared.contains(ElementTag.hashOf(tag))
                 || (mixed && atHome.containsKey(element)))) {
           undecided.add(element);

@@ -95,7 +95,7 @@ final class SlowSourceTest extends MapPublisherFixture {
             todo, () -> batcher, OPEN, () -> now += 100 * MILLI);
 
     try (var outcomes = OutcomeStream.of(job, () -> {})) {
-      outcomes.forEach(each -> todo.remove(each.orThrow()));
+      outcomes.forEach(each -> todo.removeIf(each.orThrow()::equals));
     }
 
     assertThat(todo).isEmpty();

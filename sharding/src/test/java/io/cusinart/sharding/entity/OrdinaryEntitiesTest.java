@@ -11,7 +11,6 @@ import io.cusinart.sharding.entity.TextRegister.Transform;
 import io.cusinart.testkit.services.SimulatedCluster;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -56,7 +55,7 @@ final class OrdinaryEntitiesTest {
 
   @Test
   void threadSafePartOfAStoredStateIsCopiedWithoutTheMigration() {
-    var shelves = entities.stored("shelf", new Shelf(new Stock()), Map::clear);
+    var shelves = entities.stored("shelf", new Shelf(new Stock()), state -> state.remove("stock"));
 
     assertThat(List.of("a", "b")).map(id -> cluster.await(shelves.ask(id, 1))).containsOnly(1);
   }

@@ -214,11 +214,15 @@ public final class ObjectSnapshot<T> {
    * changes may remain.
    */
   public boolean restore() {
-    // Keys should be restored before their maps. A second pass is needed for a view that came
-    // before its collection.
-    return complete && (restoreAll() || restoreAll());
+    boolean restored = false;
+    // The second pass is for a view that came before its collection.
+    for (int pass = 0; complete && !restored && pass < 2; pass++) {
+      restored = restoreAll();
+    }
+    return restored;
   }
 
+  /** Begins with the deepest objects, so that keys are restored before their maps. */
   private boolean restoreAll() {
     boolean restored = true;
     for (Node each : order.reversed()) {

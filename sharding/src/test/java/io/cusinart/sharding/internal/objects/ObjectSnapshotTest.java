@@ -51,7 +51,7 @@ final class ObjectSnapshotTest {
             new PriorityQueue<Integer>(Comparator.reverseOrder()),
             queue -> queue.addAll(List.of(1, 2))),
         new Change<>(
-            new TreeSet<>(Comparator.comparing(String::length)),
+            new TreeSet<>(Comparator.comparingInt(String::length)),
             set -> set.addAll(List.of("aa", "b"))),
         new Change<>(EnumSet.noneOf(DayOfWeek.class), set -> set.add(DayOfWeek.MONDAY)),
         new Change<>(ConcurrentHashMap.newKeySet(), set -> set.add(1)),
