@@ -22,7 +22,7 @@ final class AliasIndex {
   /** An alias in a bucket. It may have been removed since. */
   private record Entry(int part, ElementAlias alias) {}
 
-  /** What was read from one bucket. */
+  /** The aliases and the checked writes of one bucket. */
   private static final class Part {
     private final Map<Entry, Integer> objectHashes = new HashMap<>();
     private CausalContext checked = CausalContext.NONE;

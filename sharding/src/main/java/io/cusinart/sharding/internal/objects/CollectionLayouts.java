@@ -1,7 +1,7 @@
 package io.cusinart.sharding.internal.objects;
 
-import io.cusinart.sharding.internal.objects.Layout.Fixed;
-import io.cusinart.sharding.internal.objects.Layout.Holder;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ final class CollectionLayouts {
 
   private CollectionLayouts() {}
 
-  static Layout of(Class<?> type) {
+  static ObjectLayout of(Class<?> type) {
     return UNMODIFIABLE.matcher(type.getName()).matches()
         ? new Fixed(CollectionLayouts::read, CollectionLayouts::createUnmodifiable)
         : new Holder(

@@ -1,9 +1,9 @@
 package io.cusinart.sharding.internal.objects;
 
-import io.cusinart.sharding.internal.objects.Layout.Fixed;
-import io.cusinart.sharding.internal.objects.Layout.Flat;
-import io.cusinart.sharding.internal.objects.Layout.Holder;
-import io.cusinart.sharding.internal.objects.Layout.Leaf;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Flat;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -65,7 +65,7 @@ final class JdkLayouts {
           OptionalLong.class,
           OptionalDouble.class);
 
-  private static final Map<Class<?>, Layout> VALUES =
+  private static final Map<Class<?>, ObjectLayout> VALUES =
       Map.ofEntries(
           flat(AtomicBoolean.class, AtomicBoolean::new, (to, from) -> to.set(from.get())),
           flat(AtomicInteger.class, AtomicInteger::new, (to, from) -> to.set(from.get())),
@@ -99,7 +99,7 @@ final class JdkLayouts {
   }
 
   /** Returns the layout of an array, or of a class that is or extends one of the JDK. */
-  static Layout of(Class<?> type) {
+  static ObjectLayout of(Class<?> type) {
     if (type.isArray()) {
       return type.componentType().isPrimitive()
           ? new Flat(JdkLayouts::copyArray, JdkLayouts::assignArray)
@@ -126,7 +126,7 @@ final class JdkLayouts {
     System.arraycopy(from, 0, to, 0, Array.getLength(from));
   }
 
-  private static <T> Map.Entry<Class<?>, Layout> flat(
+  private static <T> Map.Entry<Class<?>, ObjectLayout> flat(
       Class<T> type, Supplier<T> create, BiConsumer<T, T> assign) {
     return Map.entry(
         type,
@@ -140,12 +140,12 @@ final class JdkLayouts {
   }
 
   @SuppressWarnings("JavaUtilDate") // Users' states have dates.
-  private static Map.Entry<Class<?>, Layout> ofDate() {
+  private static Map.Entry<Class<?>, ObjectLayout> ofDate() {
     return flat(Date.class, () -> new Date(0), (to, from) -> to.setTime(from.getTime()));
   }
 
   @SuppressWarnings("unchecked") // A reference gets back its own value, or a copy of it.
-  private static Layout ofReference() {
+  private static ObjectLayout ofReference() {
     return new Holder(
         value -> single(((AtomicReference<?>) value).get()),
         _ -> new AtomicReference<>(),

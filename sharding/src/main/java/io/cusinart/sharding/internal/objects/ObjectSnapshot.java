@@ -2,10 +2,10 @@ package io.cusinart.sharding.internal.objects;
 
 import static java.util.Objects.requireNonNull;
 
-import io.cusinart.sharding.internal.objects.Layout.Fixed;
-import io.cusinart.sharding.internal.objects.Layout.Flat;
-import io.cusinart.sharding.internal.objects.Layout.Holder;
-import io.cusinart.sharding.internal.objects.Layout.Leaf;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Flat;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
 import java.lang.reflect.Array;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class ObjectSnapshot<T> {
   /** One object of the graph. */
   private static final class Node {
     final Object value;
-    final Layout layout;
+    final ObjectLayout layout;
     final List<Node> referrers = new ArrayList<>(1);
 
     /** The recorded parts; for a flat object, its copy. */
@@ -40,7 +40,7 @@ public final class ObjectSnapshot<T> {
     /** True if this object, or one that can be reached from it, is mutable. */
     boolean mayChange;
 
-    Node(Object value, Layout layout) {
+    Node(Object value, ObjectLayout layout) {
       this.value = value;
       this.layout = layout;
     }
@@ -76,7 +76,7 @@ public final class ObjectSnapshot<T> {
 
   private boolean readAll(long maxParts) {
     try {
-      add(root, Layouts.ofRoot(root), null);
+      add(root, ObjectLayouts.ofRoot(root), null);
       long count = 0;
       for (int i = 0; i < order.size(); i++) {
         Node node = order.get(i);
@@ -117,11 +117,11 @@ public final class ObjectSnapshot<T> {
   private void addParts(Node node, List<@Nullable Object> parts) {
     node.parts = parts;
     for (Object each : parts) {
-      add(each, Layouts.ofPart(each), node);
+      add(each, ObjectLayouts.ofPart(each), node);
     }
   }
 
-  private void add(@Nullable Object value, Layout layout, @Nullable Node referrer) {
+  private void add(@Nullable Object value, ObjectLayout layout, @Nullable Node referrer) {
     if (value == null || layout == Leaf.CONSTANT) {
       return;
     }

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * The way in which the objects of a class are read, copied and restored. The parts of an object are
  * the values of its fields, its elements, or its keys and values in turn. Immutable.
  */
-sealed interface Layout {
+sealed interface ObjectLayout {
 
   /** An object that is neither copied nor restored. */
-  enum Leaf implements Layout {
+  enum Leaf implements ObjectLayout {
     /** A value that cannot change, or code such as a lambda. */
     CONSTANT,
     /** An object that may change, but is made to be shared or cannot be accessed. */
@@ -26,7 +26,8 @@ sealed interface Layout {
    *
    * @param assign gives its first argument the content of the second
    */
-  record Flat(UnaryOperator<Object> copy, BiConsumer<Object, Object> assign) implements Layout {}
+  record Flat(UnaryOperator<Object> copy, BiConsumer<Object, Object> assign)
+      implements ObjectLayout {}
 
   /**
    * An object that can be created first and get its parts later, so it may be in a cycle.
@@ -39,7 +40,7 @@ sealed interface Layout {
       UnaryOperator<Object> allocate,
       BiConsumer<Object, List<@Nullable Object>> write,
       boolean mutable)
-      implements Layout {}
+      implements ObjectLayout {}
 
   /**
    * An object that gets its parts for good when it is created, such as a record.
@@ -49,5 +50,5 @@ sealed interface Layout {
   record Fixed(
       Function<Object, List<@Nullable Object>> read,
       BiFunction<Object, List<@Nullable Object>, Object> create)
-      implements Layout {}
+      implements ObjectLayout {}
 }

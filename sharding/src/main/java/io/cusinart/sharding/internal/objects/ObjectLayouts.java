@@ -1,8 +1,8 @@
 package io.cusinart.sharding.internal.objects;
 
-import io.cusinart.sharding.internal.objects.Layout.Fixed;
-import io.cusinart.sharding.internal.objects.Layout.Holder;
-import io.cusinart.sharding.internal.objects.Layout.Leaf;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Fixed;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Holder;
+import io.cusinart.sharding.internal.objects.ObjectLayout.Leaf;
 import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -20,38 +20,38 @@ import org.objenesis.strategy.StdInstantiatorStrategy;
 import org.slf4j.Logger;
 
 /** Finds the layouts of objects, by reflection for the classes of a program. Thread-safe. */
-final class Layouts {
+final class ObjectLayouts {
 
-  private static final ClassValue<Layout> OF_ROOTS =
+  private static final ClassValue<ObjectLayout> OF_ROOTS =
       new ClassValue<>() {
         @Override
-        protected Layout computeValue(Class<?> type) {
+        protected ObjectLayout computeValue(Class<?> type) {
           return inspect(type);
         }
       };
 
-  private static final ClassValue<Layout> OF_PARTS =
+  private static final ClassValue<ObjectLayout> OF_PARTS =
       new ClassValue<>() {
         @Override
-        protected Layout computeValue(Class<?> type) {
-          Layout layout = OF_ROOTS.get(type);
+        protected ObjectLayout computeValue(Class<?> type) {
+          ObjectLayout layout = OF_ROOTS.get(type);
           return layout instanceof Holder && isMadeForSharing(type) ? Leaf.SHARED : layout;
         }
       };
 
-  private Layouts() {}
+  private ObjectLayouts() {}
 
   /** Returns the layout of a state or a command, which is data whatever its fields are. */
-  static Layout ofRoot(@Nullable Object value) {
+  static ObjectLayout ofRoot(@Nullable Object value) {
     return find(value, OF_ROOTS);
   }
 
   /** Returns the layout of an object to which a state or a command refers. */
-  static Layout ofPart(@Nullable Object value) {
+  static ObjectLayout ofPart(@Nullable Object value) {
     return find(value, OF_PARTS);
   }
 
-  private static Layout find(@Nullable Object value, ClassValue<Layout> layouts) {
+  private static ObjectLayout find(@Nullable Object value, ClassValue<ObjectLayout> layouts) {
     return value == null || (value.getClass().isArray() && Array.getLength(value) == 0)
         ? Leaf.CONSTANT
         : layouts.get(value.getClass());
@@ -68,7 +68,7 @@ final class Layouts {
                     || each.getType().getName().startsWith("java.util.concurrent."));
   }
 
-  private static Layout inspect(Class<?> type) {
+  private static ObjectLayout inspect(Class<?> type) {
     if (JdkLayouts.isConstant(type) || type.isHidden() || Logger.class.isAssignableFrom(type)) {
       return Leaf.CONSTANT;
     }
@@ -120,7 +120,7 @@ final class Layouts {
     return fields;
   }
 
-  private static Layout ofRecord(Class<?> type, List<Field> unordered) {
+  private static ObjectLayout ofRecord(Class<?> type, List<Field> unordered) {
     List<String> names =
         Arrays.stream(type.getRecordComponents()).map(RecordComponent::getName).toList();
     List<Field> fields =
@@ -172,7 +172,7 @@ final class Layouts {
       case Holder holder ->
           haveSameContents(holder.read().apply(value), holder.read().apply(other));
       case Fixed fixed -> haveSameContents(fixed.read().apply(value), fixed.read().apply(other));
-      case Layout.Flat _ -> value.toString().equals(other.toString());
+      case ObjectLayout.Flat _ -> value.toString().equals(other.toString());
       case Leaf _ -> false;
     };
   }
