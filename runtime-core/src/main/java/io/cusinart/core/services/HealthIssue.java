@@ -12,6 +12,7 @@ import static java.util.Objects.requireNonNull;
 public record HealthIssue(String check, boolean blocking, String text) {
 
   private static final int MAX_CHARS = 300;
+  private static final String RESTART_SUFFIX = ":needs-restart";
 
   /** Replaces line breaks in the text and truncates it. */
   public HealthIssue {
@@ -28,6 +29,20 @@ public record HealthIssue(String check, boolean blocking, String text) {
   /** Returns an issue that makes the node not ready. */
   public static HealthIssue blocks(String check, String text) {
     return new HealthIssue(check, true, text);
+  }
+
+  /**
+   * Returns an issue that makes the node not ready, and that only a new process cures. If it lasts
+   * for a minute, a worker that a supervisor runs restarts itself as soon as the cluster can spare
+   * it. The issue's {@link #check} is the given name, followed by {@code :needs-restart}.
+   */
+  public static HealthIssue needsRestart(String check, String text) {
+    return new HealthIssue(requireNonNull(check, "check") + RESTART_SUFFIX, true, text);
+  }
+
+  /** Returns whether this issue was created by {@link #needsRestart}. */
+  public boolean asksForRestart() {
+    return blocking && check.endsWith(RESTART_SUFFIX);
   }
 
   /** Returns a warning. */
