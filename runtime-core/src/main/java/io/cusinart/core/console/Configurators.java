@@ -7,8 +7,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
@@ -30,6 +32,7 @@ public final class Configurators {
   private final List<Runnable> onRegister = new CopyOnWriteArrayList<>();
   private final Optional<Storage> storage;
   private final Clock clock;
+  private final Set<SettingName> changed = ConcurrentHashMap.newKeySet();
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
   /** Listens to changes of settings. */
@@ -46,6 +49,7 @@ public final class Configurators {
   private Configurators(Optional<Storage> storage, Clock clock) {
     this.storage = storage;
     this.clock = clock;
+    storage.ifPresent(each -> changed.addAll(each.settings().values().keySet()));
   }
 
   /** Creates an empty registry that stores nothing on disk. */
@@ -122,6 +126,17 @@ public final class Configurators {
     listeners.add(listener);
   }
 
+  /** Returns the value of a setting if it was set on the running node, even to its default. */
+  public Optional<String> findChanged(String module, String key) {
+    return Optional.of(new SettingName(module, key))
+        .filter(name -> changed.contains(name) && modules.containsKey(module))
+        .map(this::get);
+  }
+
+  void markChanged(SettingName name) {
+    changed.add(name);
+  }
+
   /** Returns the modules by name. */
   SortedMap<String, DynamicConfigurator> modules() {
     return modules;
@@ -166,6 +181,7 @@ public final class Configurators {
     } else {
       apply(name, change, () -> {});
     }
+    markChanged(name);
     LOG.info("[{}] set [{}] from [{}] to [{}]", who, name, before, change.value());
     listeners.forEach(each -> each.changed(who, name.toString(), before, change.value()));
     storage.ifPresent(each -> addToHistory(each.history(), name, before, change, who));

@@ -154,6 +154,7 @@ public final class SharedSettings {
       if (!modules.modules().containsKey(name.module())) {
         return false;
       }
+      modules.markChanged(name);
       if (!modules.get(name).equals(setting.value())) {
         modules.set(
             name, Arrays.asList(setting.value().split(" ", -1)), setting.by() + " for all nodes");

@@ -93,6 +93,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private final long createdNanos = System.nanoTime();
   private final ExecutorMetrics executorMetrics;
   private volatile boolean draining;
+  private volatile boolean refusing;
   private volatile BooleanSupplier repliesDelivered = () -> true;
   private final ExecutionStatistics statistics = new ExecutionStatistics();
 
@@ -193,7 +194,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
 
   /** Admits a task, or returns the rejection to send. */
   Optional<Reply.Refused> offer(Request.RunTask task, ReplySender replies) {
-    if (draining) {
+    if (draining || refusing) {
       return Optional.of(rejections.closing(task));
     }
     long submitter = task.key().task().submitter();
@@ -425,6 +426,16 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   /** Returns the current load of the pools. */
   public WorkerPoolLoad load() {
     return statistics.load(cpu.counts(), blocking.counts());
+  }
+
+  /** Refuses new tasks as a drain does, or accepts them again. Waiting and running ones stay. */
+  public void setRefusing(boolean newRefusing) {
+    refusing = newRefusing;
+  }
+
+  /** Tests if a drain has begun. */
+  public boolean isDraining() {
+    return draining;
   }
 
   /** Makes a drain also wait for the delivery of the replies, which would end with this node. */

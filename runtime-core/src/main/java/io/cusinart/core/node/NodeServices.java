@@ -15,6 +15,7 @@ import io.cusinart.core.internal.memory.MemoryMonitor;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.plugins.PluginHost;
 import io.cusinart.core.internal.plugins.ServiceRegistry;
+import io.cusinart.core.internal.restarts.RestartService;
 import io.cusinart.core.internal.seeds.AddressProbe;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.peers.NodePeers;
@@ -103,6 +104,10 @@ public final class NodeServices implements KernelServices, ActorAccess {
     registry.provideBuiltIn(NodeMemory.class, memory);
     registry.provideBuiltIn(
         AddressProbe.class, new NetworkProbe(rejoinState.settings(), rejoinState.streams()));
+    if (rejoinState.settings().worker()) {
+      var worker = new RunningWorker(rejoinState, current, addresses.keySet());
+      registry.provideBuiltIn(RestartService.class, new RestartService(this, worker));
+    }
     MemoryMonitor.start(this);
   }
 

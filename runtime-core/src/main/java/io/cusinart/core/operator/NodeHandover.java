@@ -129,6 +129,11 @@ public final class NodeHandover {
         : remaining;
   }
 
+  /** Tests if the handover has started, and was not cancelled. */
+  public synchronized boolean isRunning() {
+    return running;
+  }
+
   private void registerOnce() {
     if (!registered) {
       registered = true;

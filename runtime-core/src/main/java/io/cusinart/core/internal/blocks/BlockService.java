@@ -15,6 +15,7 @@ import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.UnstorableResult;
+import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -112,6 +113,7 @@ public final class BlockService implements InputLoader {
                 "Shared results fetched from other nodes",
                 fetchedBytes));
     registerUsage();
+    var _ = RestartGuard.ofLoss(this::describeRestartLoss).addTo(kernel);
     shared.readResultsWith((ref, valueCodec) -> decode(inputs.find(ref), valueCodec));
     var _ = kernel.scheduler().after(IDLE_TICK, this::giveWay);
   }
@@ -159,6 +161,12 @@ public final class BlockService implements InputLoader {
         HEALTH_CHECK,
         "shuffles and shared results cannot be written to disk: %s; free some space, or check %s"
             .formatted(problem, BlockSettings.MAX_DISK));
+  }
+
+  private Optional<String> describeRestartLoss() {
+    return Optional.of(
+            "its shared results and cached datasets would have to be computed again, and those of at-most-once tasks would be lost")
+        .filter(_ -> store.memoryBytes() + store.diskBytes() > 0);
   }
 
   private void giveWay() {

@@ -1,0 +1,50 @@
+package io.cusinart.core.node;
+
+import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.internal.restarts.RestartableWorker;
+import io.cusinart.core.services.HealthIssue;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** A started worker as its restarts see it, through all its incarnations. Thread-safe. */
+record RunningWorker(
+    RejoinState state, Supplier<Incarnation> current, Set<String> publishedServices)
+    implements RestartableWorker {
+
+  private Optional<WorkerPools> pools() {
+    return current.get().components().pools();
+  }
+
+  @Override
+  public List<HealthIssue> healthIssues() {
+    return state.diagnostics().probeIssues();
+  }
+
+  @Override
+  public int countTasks() {
+    return pools().map(WorkerPools::attemptCount).orElse(0)
+        + current.get().components().engine().tasksOut();
+  }
+
+  @Override
+  public long countEndedTasks() {
+    return pools().map(each -> each.load().completed()).orElse(0L);
+  }
+
+  @Override
+  public boolean isLeaving() {
+    return isBeingRemoved() || pools().filter(WorkerPools::isDraining).isPresent();
+  }
+
+  @Override
+  public boolean isBeingRemoved() {
+    return state.handover().isRunning();
+  }
+
+  @Override
+  public void setRefusingTasks(boolean refusing) {
+    pools().ifPresent(each -> each.setRefusing(refusing));
+  }
+}
