@@ -61,6 +61,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   private final InitialFetch initialFetch;
   private final RemovalNotice removal = new RemovalNotice();
   private final Registration removalRegistration;
+  private final Registration restartRegistration;
   private final AtomicReference<Optional<Participation>> current =
       new AtomicReference<>(Optional.empty());
 
@@ -120,6 +121,12 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
                 () -> current.get().isPresent(),
                 sender -> exchange().flatMap(each -> each.link(sender))));
     this.removalRegistration = node.beforeRemoval(removal);
+    this.restartRegistration = new StateRestartGuard(membership, this::hasCaughtUp).addTo(node);
+  }
+
+  private boolean hasCaughtUp() {
+    return initialFetch.isDone()
+        && exchange().flatMap(each -> each.findLag(System.nanoTime())).isEmpty();
   }
 
   /** Returns the protocol between the replicas. */
@@ -329,6 +336,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
           .ifPresent(each -> new StateHandover(replica, each.trusted(), each::isStarting).run());
     }
     removalRegistration.close();
+    restartRegistration.close();
     stopReplication();
     peers.close();
   }

@@ -31,8 +31,9 @@ public final class ClientPort {
    */
   public static ClientPort of(KernelServices node, String service) {
     ClientRegistry registry = ClientRegistry.of(node);
-    return new ClientPort(
-        registry, registry.accountOf(service), ConnectionSettings.from(node.config()));
+    MemoryBudget.Buffers account = registry.accountOf(service);
+    var _ = new ClientRestartGuard(service, () -> registry.countConnections(account)).addTo(node);
+    return new ClientPort(registry, account, ConnectionSettings.from(node.config()));
   }
 
   /** Creates a port with the default settings in a process that is not a node. */

@@ -127,6 +127,10 @@ final class ClientRegistry {
     }
   }
 
+  synchronized long countConnections(MemoryBudget.Buffers account) {
+    return all().filter(each -> each.port().account().equals(account)).count();
+  }
+
   private Stream<ClientConnection> all() {
     return connections.stream();
   }

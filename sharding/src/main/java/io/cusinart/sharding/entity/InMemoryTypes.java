@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
@@ -77,6 +78,15 @@ final class InMemoryTypes
     this.table = table;
     this.forwarder = new EntityForwarder(node, table, this::findRegion);
     this.peers = node.peers().register(PROTOCOL, this);
+    registrations.add(RestartGuard.ofLoss(this::describeLoss).addTo(node));
+  }
+
+  /** Even entities that are created during a restart are lost, when their shards move back. */
+  private Optional<String> describeLoss() {
+    return own.keySet().stream()
+        .sorted()
+        .reduce("%s, %s"::formatted)
+        .map("its in-memory entities (%s) would lose their state"::formatted);
   }
 
   /** Declares a type, or returns it if it was declared in the same way before. Blocks briefly. */

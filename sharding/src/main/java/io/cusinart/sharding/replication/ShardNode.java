@@ -176,6 +176,9 @@ final class ShardNode {
     registrations.add(
         new ShardCommands(inspector, recovery).register(node.admin(), context.name()));
     registrations.add(node.membership().onChange(this::onMembership));
+    registrations.add(
+        new ShardRestartGuard(node.membership().now().self().id(), inspector::describeAll)
+            .addTo(node));
     registrations.add(node.membership().beforeResize(inspector::consentToResize));
     registrations.add(
         node.beforeLeaving(() -> {
