@@ -10,6 +10,7 @@ import io.cusinart.cli.admin.HealCommand;
 import io.cusinart.cli.admin.JobsCommand;
 import io.cusinart.cli.admin.LogsCommand;
 import io.cusinart.cli.admin.ReplayCommand;
+import io.cusinart.cli.admin.RestartCommand;
 import io.cusinart.cli.admin.ResultsCommand;
 import io.cusinart.cli.admin.RunCommand;
 import io.cusinart.cli.admin.ShardsCommand;
@@ -117,6 +118,7 @@ public final class Main implements Runnable {
                   CtlCommand.class,
                   ShardsCommand.class,
                   DrainCommand.class,
+                  RestartCommand.class,
                   HealCommand.class,
                   DrillCommand.class)
               // The launcher runs `bench` from its own module, on which this one must not depend.

@@ -80,7 +80,9 @@ public final class DriverPlugin implements NodePlugin {
     });
     var commands = new DriverCommands(node, programs, registry, () -> forwarder(node));
     var _ = node.admin().register(DriverProtocol.SERVICE, commands);
-    var _ = node.beforeRemoval(new ProgramHandover(host, restartable));
+    var handover = new ProgramHandover(host, restartable);
+    var _ = node.beforeRemoval(handover);
+    var _ = new ProgramRestartGuard(handover, data.isKept()).addTo(node);
     var _ =
         node.beforeLeaving(() -> {
           host.close();

@@ -12,31 +12,42 @@ record ProgramHandover(DriverHost host, RestartablePrograms restartable) impleme
 
   @Override
   public Optional<String> findObjection() {
-    List<String> fixed =
-        host.list().stream()
-            .filter(each -> each.runs() && each.attempt() == null)
-            .map(each -> "%s of %s".formatted(each.name(), each.owner()))
-            .toList();
-    return describe(
-            "it runs programs that would be lost (%s); wait for them, or end them with `cusinart cancel NAME`",
-            fixed)
+    return findProgramsWithoutRestarts()
         .or(() ->
             describe(
                 "programs with restarts (%s) need two workers besides it that can store them; add a worker, wait for them, or end them with `cusinart cancel NAME`",
                 restartable.findEndangered()));
   }
 
+  Optional<String> findProgramsWithoutRestarts() {
+    List<String> fixed =
+        host.list().stream()
+            .filter(each -> each.runs() && each.attempt() == null)
+            .map(each -> "%s of %s".formatted(each.name(), each.owner()))
+            .toList();
+    return describe(
+        "it runs programs that would be lost (%s); wait for them, or end them with `cusinart cancel NAME`",
+        fixed);
+  }
+
   @Override
   public Optional<String> preview() {
-    return describe(
-        "programs that start again on another worker: %s",
-        attempts().stream().map(each -> each.status().name()).toList());
+    return describeAttempts("programs that start again on another worker: %s");
+  }
+
+  Optional<String> describeAttempts(String text) {
+    return describe(text, attempts().stream().map(each -> each.status().name()).toList());
   }
 
   @Override
   public Optional<String> previewLoss() {
+    return describeEndedWithFiles(
+        "it has the only copy of the files of ended programs (%s); `cusinart fetch NAME` works only before it leaves, or after it is started again with its data directory");
+  }
+
+  Optional<String> describeEndedWithFiles(String text) {
     return describe(
-        "it has the only copy of the files of ended programs (%s); `cusinart fetch NAME` works only before it leaves, or after it is started again with its data directory",
+        text,
         host.list().stream()
             .filter(ProgramStatus::hasEnded)
             .map(each -> ProgramName.parse(each.name()))

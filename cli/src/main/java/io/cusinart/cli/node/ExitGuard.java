@@ -24,18 +24,24 @@ final class ExitGuard {
   /** The exit status which tells a supervisor that a restart is useful. */
   static final int RESTART = 70;
 
-  private static final String RUN_FILE = "CUSINART_RUN_FILE";
+  static final String RUN_FILE = "CUSINART_RUN_FILE";
+
+  /** The additional time in which a node without a data directory hands over its shards. */
+  private static final Duration HANDOVER_MARGIN = Duration.ofSeconds(20);
 
   private final Optional<File> runFile;
   private final String name;
   private final PrintWriter err;
+  private final Duration closeTimeout;
+  private volatile boolean restarting;
   private volatile IntSupplier closeNode = () -> RESTART;
 
   // Guarded by this object.
   private boolean expected;
   private boolean unexpected;
 
-  private ExitGuard(Optional<File> runFile, String name, PrintWriter err) {
+  private ExitGuard(Optional<File> runFile, String name, Duration closeTimeout, PrintWriter err) {
+    this.closeTimeout = closeTimeout;
     this.runFile = runFile;
     this.name = name;
     this.err = err;
@@ -48,9 +54,10 @@ final class ExitGuard {
    */
   static ExitGuard install(String name, Duration closeTimeout, PrintWriter err) {
     var guard =
-        new ExitGuard(Optional.ofNullable(System.getenv(RUN_FILE)).map(File::new), name, err);
+        new ExitGuard(
+            Optional.ofNullable(System.getenv(RUN_FILE)).map(File::new), name, closeTimeout, err);
     guard.runFile.ifPresent(guard::create);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> guard.onJvmEnd(closeTimeout), "leave"));
+    Runtime.getRuntime().addShutdownHook(new Thread(guard::onJvmEnd, "leave"));
     return guard;
   }
 
@@ -71,6 +78,17 @@ final class ExitGuard {
     closeNode = action;
   }
 
+  /** Closes the node on another thread, after which the command exits with {@link #RESTART}. */
+  void closeForRestart() {
+    restarting = true;
+    haltAfter(closeTimeout.plus(HANDOVER_MARGIN));
+    Thread.ofPlatform().name("cusinart-restart").start(closeNode::getAsInt);
+  }
+
+  boolean isRestarting() {
+    return restarting;
+  }
+
   /** Declares that the command itself exits. Has no effect once other code has called exit. */
   synchronized void expectExit() {
     if (!unexpected) {
@@ -87,7 +105,7 @@ final class ExitGuard {
     return unexpected;
   }
 
-  private void onJvmEnd(Duration closeTimeout) {
+  private void onJvmEnd() {
     if (!detectUnexpectedExit()) {
       int _ = closeNode.getAsInt();
       return;

@@ -11,6 +11,7 @@ import io.cusinart.cli.options.DriverMemory;
 import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.internal.restarts.RestartService;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
 import io.cusinart.core.services.KernelServices;
@@ -49,6 +50,7 @@ final class NodeProcess {
   private final CommandLine commandLine;
   private final Optional<String> ownService;
   private final ExitGuard guard;
+  private boolean supervised;
 
   private NodeProcess(
       Cusinart node,
@@ -152,6 +154,19 @@ final class NodeProcess {
     return node;
   }
 
+  /** Records that {@code up} starts this process again when it ends. */
+  void markSupervised() {
+    supervised = true;
+  }
+
+  /** Supervisors parse the line, and then do not count the exit as a failure. */
+  private void restart(String reason) {
+    if (!node.closed()) {
+      commandLine.getOut().printf("node %s restarts: %s%n", node.self().id(), reason);
+      guard.closeForRestart();
+    }
+  }
+
   /** Returns the port that a service has published. */
   Optional<Integer> portOf(String service) {
     return Optional.ofNullable(node.serviceAddresses().get(service))
@@ -181,6 +196,11 @@ final class NodeProcess {
    * the exit status.
    */
   int awaitEnd() {
+    if (supervised || ProcessRestart.hasPlatformSupervisor()) {
+      node.services()
+          .findService(RestartService.class)
+          .ifPresent(each -> each.enable(new ProcessRestart(node, this::restart)));
+    }
     servicesStarted.complete(null);
     String name = node.self().id().value();
     printServices(name);
@@ -190,6 +210,9 @@ final class NodeProcess {
         if (node.drained()) {
           commandLine.getOut().println(drainedLine(name));
           guard.expectExit();
+        } else if (guard.isRestarting()) {
+          guard.expectExit();
+          return ExitGuard.RESTART;
         }
         // If neither a drain nor a signal has closed the node, the guard replaces this status.
         return 0;
