@@ -27,7 +27,7 @@ public record RestartStatus(
     String starting) {
 
   /** The name of the protocol, and of the service that takes the commands. */
-  public static final String SERVICE = "cusinart-restarts";
+  public static final String SERVICE = "cusinart-worker-restarts";
 
   /**
    * The parameters of the command {@code request}, which is idempotent.
