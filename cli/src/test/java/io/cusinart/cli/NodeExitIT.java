@@ -117,6 +117,22 @@ final class NodeExitIT extends CommandFixture {
   }
 
   @Test
+  void restartedNodeExitsForItsSupervisorAndTheCommandWaitsForItsReturn() {
+    JavaProcess node = start();
+    String address = awaitAddress(node);
+    assertThat(run("restart", "only", "--at", address)).isNotZero();
+    assertThat(err).contains("only with --force", "the only worker");
+
+    String port = "-Dcusinart.node.port=" + address.replaceFirst(".*:", "");
+    var _ = node.onExit().thenRun(() -> start(port));
+    assertThat(run("restart", "only", "--force", "--at", address)).as(err).isZero();
+
+    assertThat(out).contains("note on only: it is the only worker", "only is back");
+    assertThat(node.awaitExit(TIMEOUT)).isEqualTo(70);
+    assertThat(node.lines()).anyMatch(line -> line.startsWith("node only restarts: requested by"));
+  }
+
+  @Test
   void nodeWithInvalidSettingsDeletesTheRunFile() {
     assertThat(start("-Dcusinart.drivers.max-running=-1").awaitExit(TIMEOUT)).isEqualTo(2);
     assertThat(runFile()).doesNotExist();

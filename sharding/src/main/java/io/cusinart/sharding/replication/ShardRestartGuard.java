@@ -10,13 +10,18 @@ import java.util.stream.Stream;
 /**
  * Delays the restart of a voter until the other replicas of its shards have caught up. A worker
  * whose own replica has stopped need not wait, because a restart may be its cure. Thread-safe.
+ *
+ * @param catchUp returns the reason why this node has not caught up since its start
  */
-record ShardRestartGuard(NodeId self, Supplier<List<ShardStatus>> shards) implements RestartGuard {
+record ShardRestartGuard(NodeId self, Supplier<List<ShardStatus>> shards, Supplier<Optional<String>> catchUp) implements RestartGuard {
 
   private static final int MIN_REDUNDANT_REPLICAS = 3;
 
   @Override
   public Optional<String> findNeedFor(NodeId worker) {
+    if (!worker.equals(self) && catchUp.get().isPresent()) {
+      return Optional.of(self + " is catching up with its shards");
+    }
     return shardsServedBy(worker)
         .flatMap(shard ->
             shard.replicas().stream()

@@ -27,8 +27,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestartService {
 
-  /** The check that warns while this worker is going to restart, or awaits another's return. */
+  /** The check that warns while this worker has its turn, or awaits another's return. */
   public static final String CHECK = "restart";
+
+  /** The check that warns while this worker wants to restart, which may take any time. */
+  public static final String PENDING_CHECK = "restart-pending";
 
   private static final Logger LOG = LoggerFactory.getLogger(RestartService.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -105,13 +108,11 @@ public final class RestartService {
   }
 
   private synchronized Optional<HealthIssue> findIssue() {
-    Optional<String> text =
-        pending
-            ? Optional.of("the node " + progress)
-            : turns
-                .findAwaited()
-                .map("%s is restarting; if it does not return, see its log"::formatted);
-    return text.map(each -> HealthIssue.warns(CHECK, each));
+    Optional<PeerId> awaited = turns.findAwaited();
+    String check = hasTurn || exiting || awaited.isPresent() ? CHECK : PENDING_CHECK;
+    return Optional.of("the node " + progress).filter(_ -> pending)
+        .or(() -> awaited.map("%s is restarting; if it does not return, see its log"::formatted))
+        .map(text -> HealthIssue.warns(check, text));
   }
 
   private synchronized void stepLater(SupervisedProcess supervised) {
