@@ -150,6 +150,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     node.probesIn(line).ifPresent(probes -> loop.run(() -> onProbes(node, process, probes)));
     node.serviceIn(line).ifPresent(service -> loop.run(() -> onService(node, process, service)));
     node.endpointIn(line).ifPresent(endpoint -> loop.run(() -> onUp(node, process, endpoint)));
+    node.restartReasonIn(line).ifPresent(reason -> loop.run(() -> node.planRestart(reason)));
     if (node.isRemovedLine(line)) {
       loop.run(() -> onRemoved(node, process));
     }
@@ -198,14 +199,25 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     if (node.runs(process)) {
       running.remove(node.name(), process);
       loop.runGuarded(() -> settings.commands().onExit(node.spec()));
+      Optional<String> planned = node.findPlannedRestart(status);
       if (node.isRetired()) {
         forgetNode(node);
+      } else if (planned.isPresent()) {
+        onPlannedExit(node, planned.get());
       } else if (node.wasDrained()) {
         onLeft(node);
       } else {
         onFailure(node, status);
       }
     }
+  }
+
+  private void onPlannedExit(SupervisedNode node, String reason) {
+    Duration delay = settings.policy().firstDelay();
+    node.markEnded(new RestartPolicy.Restart(delay, 0));
+    publish();
+    emit(new SupervisorEvent.NodeRestartsAsPlanned(node.name(), reason, System.nanoTime()));
+    loop.runAfter(delay, () -> restart(node));
   }
 
   private void onLeft(SupervisedNode node) {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SupervisedNode {
 
+  /** The exit status with which a node asks for its restart. */
+  private static final int RESTART_STATUS = 70;
+
   private final NodeSpec spec;
   private final NodeLog log;
   private final Pattern probesLine;
@@ -30,6 +33,7 @@ final class SupervisedNode {
   private String endpoint;
   private @Nullable String probes;
   private @Nullable Long upSinceNanos;
+  private @Nullable String restartReason;
   private int failures;
   private int restarts;
   private boolean drained;
@@ -121,6 +125,23 @@ final class SupervisedNode {
     return drained;
   }
 
+  /** Returns the reason if this line of the output announces a planned restart. */
+  Optional<String> restartReasonIn(String line) {
+    String prefix = "node " + name() + " restarts: ";
+    return line.startsWith(prefix)
+        ? Optional.of(line.substring(prefix.length()))
+        : Optional.empty();
+  }
+
+  void planRestart(String reason) {
+    restartReason = reason;
+  }
+
+  /** Returns the reason of the restart if an exit with this status is a planned one. */
+  Optional<String> findPlannedRestart(int status) {
+    return Optional.ofNullable(restartReason).filter(_ -> status == RESTART_STATUS);
+  }
+
   /** Marks the node as having left the cluster for good. */
   void markLeft() {
     process = null;
@@ -130,7 +151,6 @@ final class SupervisedNode {
 
   /** Forgets earlier failures before a restart that a user requested. */
   void resetFailures() {
-    drained = false;
     failures = 0;
   }
 
@@ -145,6 +165,8 @@ final class SupervisedNode {
   void markStarted(JavaProcess newProcess) {
     process = newProcess;
     stopping = false;
+    drained = false;
+    restartReason = null;
     probes = null;
     state = NodeStatus.State.STARTING;
   }

@@ -78,6 +78,15 @@ public sealed interface SupervisorEvent {
     }
   }
 
+  /** The node has ended in order to be restarted, which is not a failure. */
+  record NodeRestartsAsPlanned(String node, String reason, long atNanos)
+      implements SupervisorEvent {
+    @Override
+    public Optional<String> line() {
+      return Optional.of(node + " restarts: " + reason);
+    }
+  }
+
   /** The cluster removed the node. Its process asks to rejoin and is not restarted. */
   record NodeRemoved(String node, long atNanos) implements SupervisorEvent {
     @Override

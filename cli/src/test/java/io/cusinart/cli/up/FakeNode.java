@@ -30,6 +30,12 @@ final class FakeNode {
         announce(args);
         System.out.printf("node %s was drained and has left%n", args[1]);
       }
+      case "restarts" -> {
+        announce(args);
+        System.out.printf("node %s restarts: it is used up%n", args[1]);
+        System.exit(70);
+      }
+      case "exits" -> System.exit(70);
       case "silent" -> waitForever();
       case "crash" -> System.exit(3);
       default -> throw new IllegalArgumentException(args[0]);

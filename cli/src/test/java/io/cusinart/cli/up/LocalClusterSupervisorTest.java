@@ -200,6 +200,31 @@ final class LocalClusterSupervisorTest {
     }
   }
 
+  /** Returns settings for one node that starts in these modes in turn, and then works. */
+  private LocalClusterSettings startingAs(String... modes) {
+    return LocalClusterSettings.of(
+            1,
+            directory,
+            spec -> recordSpec(specs.size() < modes.length ? modes[specs.size()] : "good", spec))
+        .withPolicy(SHORT_DELAYS)
+        .withOut(lines::add)
+        .withListener(events::add);
+  }
+
+  @Test
+  void plannedRestartsShowTheirReasonAndAreNoFailures() {
+    try (var _ = LocalClusterSupervisor.start(startingAs("restarts", "restarts", "exits"))) {
+      awaitEvents("it is up three times", NodeUp.class, "node-1", 3);
+
+      assertThat(lines)
+          .filteredOn(line -> !line.contains(" is up at "))
+          .containsExactly(
+              "node-1 restarts: it is used up",
+              "node-1 restarts: it is used up",
+              "node-1 died (exit 70), restarting in 10 ms");
+    }
+  }
+
   @Test
   void eventsOfARestartArriveInOrderWithTheirTimes() {
     var settings = settings(1, "good").withFirstRestartDelay(Duration.ZERO);
