@@ -10,6 +10,7 @@ import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.transport.NegotiationFailure;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -35,12 +36,20 @@ public final class PeerSettingsQuery implements PeerSettingsClient {
 
   @Override
   public List<Reply> ask(OperatorRequest request) {
-    List<CompletableFuture<Reply>> replies =
+    List<CompletableFuture<Optional<Reply>>> replies =
         nodes.nodes().stream()
             .filter(each -> each.incarnation() != self.getAsLong())
-            .map(each -> ask(each, request))
+            .map(each -> ask(each, request).thenApply(reply -> unlessIrrelevant(each, reply)))
             .toList();
-    return replies.stream().map(CompletableFuture::join).toList();
+    return replies.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
+  }
+
+  /** Omits a client that lacks a module of the workers. All releases say that in these words. */
+  private static Optional<Reply> unlessIrrelevant(NodeInfo node, Reply reply) {
+    boolean lacksModule =
+        !reply.done()
+            && reply.lines().stream().anyMatch(line -> line.startsWith("there is no module ["));
+    return Optional.of(reply).filter(_ -> node.worker() || !lacksModule);
   }
 
   private CompletableFuture<Reply> ask(NodeInfo node, OperatorRequest request) {

@@ -113,8 +113,7 @@ final class PeerSettingsQueryTest {
         .contains("\nd: did not reply at 127.0.0.1:", ", its value may have been changed (");
   }
 
-  @Test
-  void nodeWithoutTheModuleRefusesTheChange() {
+  private void registerOwnModule() {
     own.register(
         new RecordConfigurator<>(
             "Newer",
@@ -122,6 +121,28 @@ final class PeerSettingsQueryTest {
             List.of(
                 LiveSetting.<Sample>whole("Key", "a key", 1, 9)
                     .in(Sample::connections, Sample::withConnections))));
+  }
+
+  @Test
+  void clientWithoutTheModuleIsLeftOut() {
+    registerOwnModule();
+    var clients = new NodeManager();
+    String address = "127.0.0.1:" + peerStreams.address().getPort();
+    clients.enrol(2);
+    clients.register(new NodeInfo(new NodeId("b"), 2, address, Set.of(), false, NodeState.UP), "");
+    var query = new PeerSettingsQuery(clients, () -> 1, new NodeClient(ownStreams));
+    var worker =
+        new ConsoleCommandHandler("a", own, new SharedSettings(own, Optional.empty()), query);
+
+    assertThat(worker.answer("set Newer::Key 5 --all-nodes", "ada"))
+        .isEqualTo(ConfigurationView.done(List.of("a: Newer::Key is now 5.")));
+    assertThat(worker.answer("set TCP::Share 0.25 --all-nodes", "ada").lines())
+        .contains("b: TCP::Share is now 0.25.");
+  }
+
+  @Test
+  void nodeWithoutTheModuleRefusesTheChange() {
+    registerOwnModule();
 
     assertThat(execute("set Newer::Key 5 --all-nodes"))
         .contains("a: Newer::Key is now 5.", "b: there is no module [Newer]; there are TCP");
