@@ -21,9 +21,6 @@ final class Rebalancer {
   /** A job's input is recalled when it has spent its timeout divided by this number in a queue. */
   private static final int TIMEOUT_PARTS = 10;
 
-  /** Limits a report to about ten days, so that sums of reports cannot overflow. */
-  private static final double MAX_BACKLOG_NANOS = 1e15;
-
   private final PendingTasks.Dependencies dependencies;
   private final AttemptPlacer placer;
   private boolean subscribed;
@@ -53,13 +50,15 @@ final class Rebalancer {
     var policy = new RecallPolicy(placer.windows, dependencies.views().view());
     boolean reportDue = !subscribed || nowNanos - reportedNanos >= REPORT_INTERVAL_NANOS;
     boolean waiting = false;
-    double backlogNanos = 0;
+    var backlog = new HeldBacklog();
     for (PendingTask entry : entries) {
       synchronized (entry) {
         PendingTask.Charge sent = entry.onlyCharge();
         if (entry.ticket != null) {
           waiting = true;
-          backlogNanos += reportDue ? backlogOf(entry) : 0;
+          if (reportDue) {
+            backlog.add(entry.task.options().target(), backlogOf(entry));
+          }
         } else if (sent != null && policy.isLate(sent.incarnation(), nowNanos - sent.sentNanos())) {
           waiting = true;
           recallIfQueued(entry, sent, policy, nowNanos);
@@ -69,7 +68,7 @@ final class Rebalancer {
     if (reportDue && (waiting || subscribed)) {
       reportedNanos = nowNanos;
       subscribed = waiting;
-      report(backlogNanos);
+      report(backlog);
       if (!waiting) {
         placer.windows.expireReports();
       }
@@ -110,11 +109,16 @@ final class Rebalancer {
         || policy.hasIdleWorker(placer.requestFor(entry, placer.suspectsOf(entry)), entry.lane());
   }
 
-  private void report(double backlogNanos) {
+  private void report(HeldBacklog backlog) {
     Map<Long, ExecutorRoute> routes = placer.routes().byIncarnation();
-    long share = (long) (Math.min(backlogNanos, MAX_BACKLOG_NANOS) / Math.max(1, routes.size()));
+    Map<Long, Long> shares =
+        backlog.divideAmong(
+            routes.keySet(),
+            dependencies.views().view().nodes().stream().map(each -> each.info()).toList());
     var submitter = new TaskId(dependencies.incarnation(), 0);
     routes.forEach((incarnation, route) ->
-        route.send(new Request.Backlog(new AttemptKey(submitter, 0, incarnation), share)));
+        route.send(
+            new Request.Backlog(
+                new AttemptKey(submitter, 0, incarnation), shares.getOrDefault(incarnation, 0L))));
   }
 }
