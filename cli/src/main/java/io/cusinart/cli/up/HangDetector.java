@@ -80,7 +80,8 @@ public final class HangDetector {
   }
 
   private void checkNode(NodeStatus node, long pid, int slowdown) {
-    boolean starting = node.state() == NodeStatus.State.STARTING;
+    boolean starting =
+        node.state() == NodeStatus.State.STARTING || node.state() == NodeStatus.State.FAILED;
     Probes probes = processes.computeIfAbsent(pid, _ -> new Probes());
     if (probes.starting && !starting) {
       probes.starting = false;

@@ -14,7 +14,8 @@ import java.util.function.Predicate;
  * A probe that asks a node at its port who it is. Thread-safe; blocks.
  *
  * <p>A prompt failure is no silence: the node may be at its limit of connections, or its
- * certificate may have expired, in which case it could not start again. Its console decides then.
+ * certificate may have expired, in which case it could not start again. Its console decides then. A
+ * {@link DescriptorShortage} is no silence either.
  *
  * @param settings the nodes' settings; with TLS, the probe shows each node its own certificate
  */
@@ -30,7 +31,9 @@ public record IntroductionProbe(NodeSettings settings, Path directory)
       client.introduction();
       return true;
     } catch (RuntimeFailure _) {
-      return System.nanoTime() - startNanos < PROMPT.toNanos() && consoleReplies(node);
+      Long pid = node.pid();
+      return (pid != null && DescriptorShortage.affects(pid))
+          || (System.nanoTime() - startNanos < PROMPT.toNanos() && consoleReplies(node));
     }
   }
 

@@ -9,6 +9,7 @@ import io.cusinart.testkit.process.ProcessGroup;
 import io.cusinart.testkit.process.ShutdownGuard;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -181,6 +182,8 @@ public final class LocalClusterSupervisor implements AutoCloseable {
       return;
     }
     long now = System.nanoTime();
+    // A request that arrived during the start must not undo a later drain.
+    boolean _ = StartRequests.consume(settings.directory(), node.name());
     node.markUp(endpoint, now);
     publish();
     emit(new SupervisorEvent.NodeUp(node.name(), endpoint, process.pid(), now));
@@ -224,16 +227,19 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     node.markLeft();
     publish();
     emit(new SupervisorEvent.NodeLeft(node.name(), System.nanoTime()));
-    awaitRequest(node);
+    awaitRequest(node, ChronoUnit.FOREVER.getDuration());
   }
 
-  /** Restarts a node that is out of the cluster as soon as a user requests it. */
-  private void awaitRequest(SupervisedNode node) {
+  /** Restarts a node that is out of the cluster when a user requests it, or else after a delay. */
+  private void awaitRequest(SupervisedNode node, Duration delay) {
     if (StartRequests.consume(settings.directory(), node.name())) {
       node.resetFailures();
       restart(node);
+    } else if (!delay.isPositive()) {
+      restart(node);
     } else if (!node.isRetired()) {
-      loop.runAfter(REQUEST_POLL_INTERVAL, () -> awaitRequest(node));
+      Duration remaining = delay.minus(REQUEST_POLL_INTERVAL);
+      loop.runAfter(REQUEST_POLL_INTERVAL, () -> awaitRequest(node, remaining));
     }
   }
 
@@ -251,7 +257,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
       }
       case RestartPolicy.GiveUp(int failures) -> {
         emit(new SupervisorEvent.NodeGaveUp(node.name(), failures, node.log().file(), now));
-        awaitRequest(node);
+        awaitRequest(node, settings.policy().maxDelay());
       }
     }
   }
@@ -379,7 +385,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
    * Waits until every node is up. Blocks.
    *
    * @param timeout the longest time in which no further node comes up
-   * @throws ProcessFailure when the timeout expires, or as soon as a node has failed for good
+   * @throws ProcessFailure when the timeout expires, or as soon as a node has failed too often
    */
   public void awaitAllUp(Duration timeout) {
     board.awaitAllUp(timeout, settings.directory().resolve("logs"));

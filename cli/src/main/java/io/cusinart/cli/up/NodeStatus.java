@@ -75,7 +75,7 @@ public record NodeStatus(
     RESTARTING,
     /** The node was told to end, for a restart or for good. */
     STOPPING,
-    /** The node died too often and will not be restarted. */
+    /** The node died too often. It is still restarted, and keeps this state until it is up. */
     FAILED,
     /** The node was drained and will not be restarted. */
     LEFT;

@@ -61,7 +61,7 @@ final class NodeStatusBoard {
   /**
    * Waits until every node is up, for as long as another one comes up within each timeout. Blocks.
    *
-   * @throws ProcessFailure when the timeout expires, or as soon as a node has failed for good
+   * @throws ProcessFailure when the timeout expires, or as soon as a node has failed too often
    */
   void awaitAllUp(Duration timeout, Path logs) {
     long mostUp = -1;

@@ -4,8 +4,8 @@ import io.cusinart.core.internal.retries.Backoff;
 import java.time.Duration;
 
 /**
- * Decides whether and when a node that ended is restarted, with exponential backoff. Immutable. Has
- * no clock or counter of its own; the caller passes in both.
+ * Decides when a node that ended is restarted, with exponential backoff. Immutable. Has no clock or
+ * counter of its own; the caller passes in both.
  *
  * <p>Failures form a series as long as the node is never up for {@code steadyAfter}; a failure
  * after such a time starts a new series. The first failure of a series leads to a delay of {@code
@@ -16,8 +16,8 @@ import java.time.Duration;
  * @param step positive, and at most {@code maxDelay}
  * @param maxDelay positive
  * @param steadyAfter positive
- * @param maxFailures number of failures in a series after which the node is no longer restarted; at
- *     least 1
+ * @param maxFailures number of failures in a series after which the node counts as failed; at least
+ *     1
  */
 public record RestartPolicy(
     Duration firstDelay, Duration step, Duration maxDelay, Duration steadyAfter, int maxFailures) {
@@ -35,7 +35,7 @@ public record RestartPolicy(
   /** The node is restarted after this delay. */
   public record Restart(Duration delay, int failures) implements Decision {}
 
-  /** The node is not restarted, because it has failed too often. */
+  /** The cluster stops counting on the node, which is still restarted after {@code maxDelay}. */
   public record GiveUp(int failures) implements Decision {}
 
   /** Validates the limits. */
@@ -68,8 +68,8 @@ public record RestartPolicy(
   }
 
   /**
-   * Returns the default policy: delays from 1 s doubling to 60 s, a new series after 60 s up, and
-   * giving up at the tenth failure.
+   * Returns the default policy: delays from 1 s doubling to 60 s, a new series after 60 s up, and a
+   * node that counts as failed from its tenth failure.
    */
   public static RestartPolicy defaults() {
     Duration minute = Duration.ofSeconds(60);

@@ -168,7 +168,10 @@ final class SupervisedNode {
     drained = false;
     restartReason = null;
     probes = null;
-    state = NodeStatus.State.STARTING;
+    // The reconciler would otherwise wait for a failed node during each further attempt.
+    if (state != NodeStatus.State.FAILED || failures == 0) {
+      state = NodeStatus.State.STARTING;
+    }
   }
 
   void markUp(String newEndpoint, long nowNanos) {

@@ -65,7 +65,8 @@ public sealed interface SupervisorEvent {
   }
 
   /**
-   * The node will not be restarted, because it has failed too often.
+   * The cluster no longer counts on the node, because it has failed too often. It is still
+   * restarted after the longest delay.
    *
    * @param failures number of failures in the current series
    * @param log the file with the node's output
@@ -74,7 +75,12 @@ public sealed interface SupervisorEvent {
     @Override
     public Optional<String> line() {
       return Optional.of(
-          String.format(Locale.ROOT, "%s gave up after %d failures: see %s", node, failures, log));
+          String.format(
+              Locale.ROOT,
+              "%s has failed %d times in a row, and `up` keeps trying: see %s",
+              node,
+              failures,
+              log));
     }
   }
 

@@ -68,7 +68,7 @@ public final class UpCommand implements Callable<Integer> {
       names = "--again",
       paramLabel = "NODE",
       description =
-          "Restarts a node that was drained or given up, through the `up` that is running.")
+          "Restarts a node that was drained or has failed, through the `up` that is running.")
   private @Nullable String again;
 
   @Option(
@@ -308,13 +308,7 @@ public final class UpCommand implements Callable<Integer> {
       if (!noDashboard) {
         dashboard.start(dashboardSettings());
       }
-      supervisor.awaitAllUp(START_TIMEOUT);
-      int count = supervisor.nodes().size();
-      supervisor.printLine(
-          count == 1
-              ? "1 node is up; `cusinart status --dir %s` shows it".formatted(directory)
-              : count
-                  + " nodes are up; `cusinart status --dir %s` shows them".formatted(directory));
+      new ClusterStart(supervisor, directory).awaitNodes(START_TIMEOUT);
       supervisor.awaitClosed();
     } finally {
       guard.remove();

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ final class LocalClusterSupervisorTest {
 
   private static final RestartPolicy SHORT_DELAYS =
       new RestartPolicy(
-          Duration.ofMillis(10), Duration.ofMillis(10), Duration.ofMillis(40), TIMEOUT, 4);
+          Duration.ofMillis(10), Duration.ofMillis(10), Duration.ofHours(1), TIMEOUT, 4);
 
   @TempDir private Path directory;
 
@@ -226,6 +227,44 @@ final class LocalClusterSupervisorTest {
   }
 
   @Test
+  void failedNodeReturnsWhenItCan() {
+    Duration brief = Duration.ofMillis(1);
+    var settings =
+        startingAs("crash", "crash").withPolicy(new RestartPolicy(brief, brief, brief, TIMEOUT, 1));
+    try (var supervisor = LocalClusterSupervisor.start(settings)) {
+      awaitEvents("it is up", NodeUp.class, "node-1", 1);
+
+      assertThat(events).filteredOn(NodeGaveUp.class::isInstance).hasSize(2);
+      assertThat(supervisor.nodes().getFirst().state()).isEqualTo(NodeStatus.State.UP);
+    }
+  }
+
+  @Test
+  void nodeThatCannotStartLeavesTheOthersRunning() {
+    var mode = new AtomicReference<>("crash");
+    var settings =
+        LocalClusterSettings.of(
+                2,
+                directory,
+                spec -> FakeNode.command(spec.name().equals("node-1") ? "good" : mode.get(), spec))
+            .withPolicy(SHORT_DELAYS)
+            .withOut(lines::add)
+            .withListener(events::add);
+    try (var supervisor = LocalClusterSupervisor.start(settings)) {
+      awaitEvent(NodeUp.class::isInstance);
+      new ClusterStart(supervisor, Path.of("d")).awaitNodes(TIMEOUT);
+      awaitEvent(NodeGaveUp.class::isInstance);
+      assertThat(lines).noneMatch(line -> line.contains("nodes are up"));
+
+      mode.set("good");
+      var _ = StartRequests.startAgain(directory, "node-2", TIMEOUT);
+
+      awaitLine("2 nodes are up; `cusinart status --dir d` shows them");
+      assertThat(lines).anyMatch(line -> line.contains("the others keep running"));
+    }
+  }
+
+  @Test
   void eventsOfARestartArriveInOrderWithTheirTimes() {
     var settings = settings(1, "good").withFirstRestartDelay(Duration.ZERO);
     try (var supervisor = LocalClusterSupervisor.start(settings)) {
@@ -246,7 +285,7 @@ final class LocalClusterSupervisorTest {
 
   // Fails if the supervisor does not pass the number of failures to the next decision.
   @Test
-  void crashingNodeIsRestartedWithGrowingDelaysAndThenGivenUp() throws IOException {
+  void crashingNodeIsRestartedWithGrowingDelaysAndThenCountsAsFailed() throws IOException {
     try (var supervisor = LocalClusterSupervisor.start(settings(1, "crash"))) {
       awaitEvent(event -> event instanceof NodeGaveUp);
 
@@ -256,7 +295,7 @@ final class LocalClusterSupervisorTest {
               "node-1 died (exit 3), restarting in 10 ms",
               "node-1 died (exit 3), restarting in 20 ms",
               "node-1 died (exit 3), restarting in 40 ms",
-              "node-1 gave up after 4 failures: see " + log);
+              "node-1 has failed 4 times in a row, and `up` keeps trying: see " + log);
       assertThat(Files.readAllLines(log)).hasSize(4).allMatch(l -> l.startsWith("fake crash"));
       NodeStatus node = ClusterFile.read(directory).nodes().getFirst();
       assertThat(node.state()).isEqualTo(NodeStatus.State.FAILED);
@@ -291,7 +330,8 @@ final class LocalClusterSupervisorTest {
   @Test
   void nodeThatIsNotUpInTimeIsNamedInTheException() {
     try (var supervisor = LocalClusterSupervisor.start(settings(1, "silent"))) {
-      assertThatThrownBy(() -> supervisor.awaitAllUp(Duration.ofMillis(50)))
+      assertThatThrownBy(
+              () -> new ClusterStart(supervisor, directory).awaitNodes(Duration.ofMillis(50)))
           .isInstanceOf(ProcessFailure.class)
           .hasMessageContainingAll("after 0.05 s", "node-1 starting", "logs");
     }

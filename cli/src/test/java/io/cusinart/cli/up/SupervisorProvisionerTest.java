@@ -32,7 +32,7 @@ final class SupervisorProvisionerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final RestartPolicy THREE_FAILURES =
       new RestartPolicy(
-          Duration.ZERO, Duration.ofMillis(1), Duration.ofMillis(1), Duration.ofHours(1), 3);
+          Duration.ZERO, Duration.ofMillis(1), Duration.ofHours(1), Duration.ofHours(1), 3);
 
   private final Path directory;
   private final LocalClusterSupervisor supervisor;
