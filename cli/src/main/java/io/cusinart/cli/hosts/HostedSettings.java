@@ -9,6 +9,7 @@ import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.core.internal.plugins.PluginCatalog;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.core.settings.WrongSettingsException;
+import io.cusinart.healing.plan.HealingSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -178,6 +179,10 @@ final class HostedSettings {
   /** Returns the time after which a node that is stopped is killed. */
   Duration stopTimeout() {
     return StopDeadline.of(config.getDuration("execution.drain-timeout"));
+  }
+
+  HealingSettings healing() {
+    return HealingSettings.from(config.atKey("cusinart"));
   }
 
   /** Returns the keys of the hosts of services that are to listen on the address of their node. */

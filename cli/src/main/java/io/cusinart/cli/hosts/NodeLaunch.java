@@ -1,6 +1,7 @@
 package io.cusinart.cli.hosts;
 
 import io.cusinart.cli.options.DriverMemory;
+import io.cusinart.healing.plan.HealingSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -58,8 +59,24 @@ record NodeLaunch(String text, String fingerprint) {
         command
             + assignment("export JAVA_HOME", java)
             + assignment("heap_percent", String.valueOf(heapPercent))
+            + probeOf(bind, settings)
             + assignment("fingerprint", fingerprint),
         fingerprint);
+  }
+
+  /** Returns the settings of the liveness check, which a node that accepts a debugger lacks. */
+  private static String probeOf(String bind, HostedSettings settings) {
+    if (settings.options().jvm().stream().anyMatch(option -> option.contains("jdwp"))) {
+      return "";
+    }
+    HealingSettings healing = settings.healing();
+    long interval = Math.ceilDiv(healing.interval().toMillis(), 1_000);
+    // The supervisor counts whole seconds, and sees a reply in the second after its probe.
+    long silence = Math.max(interval + 2, Math.ceilDiv(healing.silence().toMillis(), 1_000));
+    return assignment("probe_host", bind.equals(ALL_ADDRESSES) ? "127.0.0.1" : bind)
+        + assignment("probe_port", String.valueOf(settings.nodePort()))
+        + assignment("probe_interval", String.valueOf(interval))
+        + assignment("max_silence", String.valueOf(silence));
   }
 
   /**

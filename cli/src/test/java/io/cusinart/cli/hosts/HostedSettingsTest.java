@@ -136,4 +136,12 @@ final class HostedSettingsTest {
   void hostsNeedNotReachThePortsOfDrivers() throws Exception {
     assertThat(settings("").peerPorts()).containsExactly(7000, 7001);
   }
+
+  @Test
+  void supervisorProbesTheAddressOnWhichTheNodeListens() {
+    assertThat(launch(settings(""), "r", "10.0.0.1").text().replace("'", "").lines())
+        .contains("probe_host=10.0.0.1", "probe_port=7000", "probe_interval=5", "max_silence=25");
+    assertThat(launch(settings("healing.silence = '2 m'"), "r", "").text().replace("'", "").lines())
+        .contains("probe_host=127.0.0.1", "max_silence=120");
+  }
 }

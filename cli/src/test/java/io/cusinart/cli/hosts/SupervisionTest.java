@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -105,5 +107,23 @@ final class SupervisionTest {
     assertThat(Files.readAllLines(directory.resolve("u")))
         .containsSubsequence(
             "[Unit]", "ConditionHost=ada", "[Service]", "OOMPolicy=continue", "Restart=on-failure");
+  }
+
+  @Test
+  @Tag("long")
+  void supervisorRestartsANodeThatAcceptsConnectionsButDoesNotReply() throws Exception {
+    Path node = writeNode(false, 1);
+    Files.writeString(node, Files.readString(node).replace("exit 1", "exec sleep 100"));
+    Files.writeString(directory.resolve("supervisor.sh"), HostShell.resource("supervisor.sh"));
+    try (var port = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"))) {
+      Files.writeString(
+          directory.resolve("launch"),
+          "release=r max_silence=7 start_silence=7 probe_host=127.0.0.1 probe_port="
+              + port.getLocalPort());
+
+      assertThat(run("exec bash ./supervisor.sh")).isZero();
+    }
+    assertThat(directory.resolve("node.log")).content().contains("has not replied", "status 137");
+    assertThat(Files.readAllLines(directory.resolve("starts"))).hasSize(2);
   }
 }
