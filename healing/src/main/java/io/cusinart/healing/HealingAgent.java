@@ -1,11 +1,15 @@
 package io.cusinart.healing;
 
 import io.cusinart.core.events.EventDetails;
+import io.cusinart.core.execution.PoolUsage;
 import io.cusinart.core.node.NodeControl;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.WorkerReport;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,6 +25,9 @@ final class HealingAgent {
   private Optional<PeerId> redirected = Optional.empty();
   private HealingRequest.Replicate round = new HealingRequest.Replicate(0, false);
   private CompletableFuture<Void> replicated = CompletableFuture.completedFuture(null);
+
+  /** The age of the pools when this worker was first seen to need a restart, if it needs one. */
+  private long sickSinceAgeNanos = Long.MAX_VALUE;
 
   HealingAgent(Membership membership, NodeControl node) {
     this.membership = membership;
@@ -54,9 +61,31 @@ final class HealingAgent {
 
   /** Carries out a request and returns its reply. May block while a setting is stored. */
   Record replyTo(PeerId from, HealingRequest request) {
-    return request instanceof HealingRequest.CountLongTasks
-        ? new HealingRequest.LongTasks(node.countLongTasks())
-        : handleRequest(from, request);
+    return switch (request) {
+      case HealingRequest.CountLongTasks _ -> new HealingRequest.LongTasks(node.countLongTasks());
+      case HealingRequest.Report report when report.detailed() ->
+          new HealingRequest.DetailedReport(handleRequest(from, request), readCondition());
+      default -> handleRequest(from, request);
+    };
+  }
+
+  /** Returns the condition of a worker as far as this node knows it without asking. */
+  WorkerCondition knownConditionOf(PeerId worker) {
+    return WorkerCondition.ofIssues(node.healthIssuesOf(worker));
+  }
+
+  private synchronized WorkerCondition readCondition() {
+    List<HealthIssue> issues = node.healthIssuesOf(membership.now().self());
+    PoolUsage usage = node.poolUsage().orElseThrow();
+    boolean sick =
+        isRedirected() || usage.stuck() || issues.stream().anyMatch(HealthIssue::asksForRestart);
+    sickSinceAgeNanos = sick ? Math.min(sickSinceAgeNanos, usage.ageNanos()) : Long.MAX_VALUE;
+    return new WorkerCondition(
+        issues,
+        sick ? usage.ageNanos() - sickSinceAgeNanos : 0,
+        sick ? node.findObjection().orElse("") : "",
+        node.previewLoss(),
+        usage.blockingTasks() == 0 ? 0 : node.countLongBlockingTasks());
   }
 
   private boolean isRedirected() {
@@ -64,7 +93,10 @@ final class HealingAgent {
   }
 
   private void redirectTraffic() {
-    if (node.poolUsage().orElseThrow().stuck()) {
+    WorkerCondition condition = readCondition();
+    boolean sick =
+        node.poolUsage().orElseThrow().stuck() || condition.findRestartCause().isPresent();
+    if (sick && condition.findPlannedRestart().isEmpty()) {
       redirected = Optional.of(membership.now().self());
       node.rejectTasks();
     }

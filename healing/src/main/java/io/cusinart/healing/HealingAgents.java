@@ -8,6 +8,8 @@ import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.healing.internal.ClusterHealth;
+import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.ClusterSnapshot;
 import io.cusinart.healing.plan.ProvisionedNodes;
 import io.cusinart.healing.plan.WorkerReport;
@@ -38,6 +40,9 @@ final class HealingAgents {
 
   private static final Duration EXPLAIN_TIMEOUT = Duration.ofSeconds(15);
 
+  /** A snapshot, and the health of the workers at that moment. */
+  record Observation(ClusterSnapshot seen, ClusterHealth health) {}
+
   private final KernelServices services;
   private final HealingAgent local;
   private final PeerClient<HealingRequest, Record> peers;
@@ -67,8 +72,8 @@ final class HealingAgents {
    */
   PeerId findLeader() {
     for (PeerId each : workersUp(services.membership().now())) {
-      if (replyOf(call(each, new HealingRequest.Report()))
-          .filter(report -> !report.redirected())
+      if (replyOf(call(each, new HealingRequest.Report(false)))
+          .filter(reply -> reply instanceof WorkerReport report && !report.redirected())
           .isPresent()) {
         return each;
       }
@@ -80,16 +85,32 @@ final class HealingAgents {
    * Asks all provisioned workers that are up for their reports. Blocks until each has replied or
    * timed out.
    */
-  ClusterSnapshot observe(ProvisionedNodes provisioned) {
+  Observation observe(ProvisionedNodes provisioned) {
     MembershipView view = services.membership().now();
     var calls = new TreeMap<String, CompletableFuture<Record>>();
-    workersUp(view).stream()
-        .filter(each -> provisioned.find(each.id().value()).isPresent())
-        .forEach(each -> calls.put(each.id().value(), call(each, new HealingRequest.Report())));
+    var conditions = new HashMap<String, WorkerCondition>();
+    for (PeerId each : workersUp(view)) {
+      String name = each.id().value();
+      if (provisioned.find(name).isPresent()) {
+        calls.put(name, call(each, new HealingRequest.Report(true)));
+      } else {
+        conditions.put(name, local.knownConditionOf(each));
+      }
+    }
     var reports = new HashMap<String, WorkerReport>();
-    calls.forEach((name, call) -> replyOf(call).ifPresent(report -> reports.put(name, report)));
-    return new ClusterSnapshot(
-        services.scheduler().nanoTime(), provisioned, statesOf(view), reports);
+    calls.forEach((name, call) -> {
+      Record reply = replyOf(call).orElse(null);
+      if (reply instanceof HealingRequest.DetailedReport detailed) {
+        reports.put(name, detailed.report());
+        conditions.put(name, detailed.condition());
+      } else if (reply instanceof WorkerReport ofEarlierRelease) {
+        reports.put(name, ofEarlierRelease);
+        conditions.put(name, local.knownConditionOf(ofEarlierRelease.peer(name)));
+      }
+    });
+    return new Observation(
+        new ClusterSnapshot(services.scheduler().nanoTime(), provisioned, statesOf(view), reports),
+        new ClusterHealth(conditions));
   }
 
   /** Of two incarnations of one name, the one that is not up counts: the node has not settled. */
@@ -166,9 +187,9 @@ final class HealingAgents {
         : peers.call(peer, request).toCompletableFuture();
   }
 
-  private static Optional<WorkerReport> replyOf(CompletableFuture<Record> call) {
+  private static Optional<Record> replyOf(CompletableFuture<Record> call) {
     try {
-      return Optional.of((WorkerReport) call.join());
+      return Optional.of(call.join());
     } catch (CompletionException _) {
       return Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.cusinart.healing;
 
 import io.cusinart.core.events.EventDetails;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.healing.internal.ClusterHealth;
 import io.cusinart.healing.plan.ClusterSnapshot;
 import io.cusinart.healing.plan.HealthEvent;
 import io.cusinart.healing.plan.RecoveryPlan;
@@ -86,10 +87,11 @@ final class HealingEvents {
   }
 
   /** Reports the problems that are new, and the nodes that work again. */
-  void updateProblems(List<HealthEvent> found, ClusterSnapshot seen) {
+  void updateProblems(List<HealthEvent> found, ClusterSnapshot seen, ClusterHealth health) {
     problems.keySet().removeIf(node -> seen.provisioned().find(node).isEmpty());
     for (String node : List.copyOf(problems.keySet())) {
       if (seen.reportOf(node).isPresent()
+          && health.of(node).findRestartCause().isEmpty()
           && found.stream().noneMatch(each -> each.node().equals(node))) {
         problems.remove(node);
         emit("recovered", node, node + " works again");
@@ -97,7 +99,7 @@ final class HealingEvents {
     }
     for (HealthEvent each : found) {
       if (!each.equals(problems.put(each.node(), each))) {
-        emit("failure", each.node(), each.describe());
+        emit("failure", each.node(), each.describe(health));
       }
     }
   }

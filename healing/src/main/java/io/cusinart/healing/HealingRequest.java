@@ -3,6 +3,7 @@ package io.cusinart.healing;
 import io.cusinart.core.events.EventDetails;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.RecordCodec;
+import io.cusinart.healing.internal.WorkerCondition;
 import io.cusinart.healing.plan.WorkerReport;
 
 /** A request in the protocol {@code healing}. The reply is a {@link WorkerReport} unless stated. */
@@ -21,10 +22,18 @@ sealed interface HealingRequest {
               Exit.class,
               HandOver.class,
               CountLongTasks.class),
-          RecordCodec.of(WorkerReport.class, HealingStatus.class, LongTasks.class));
+          RecordCodec.of(
+              WorkerReport.class, HealingStatus.class, LongTasks.class, DetailedReport.class));
 
-  /** Changes nothing. */
-  record Report() implements HealingRequest {}
+  /**
+   * Changes nothing.
+   *
+   * @param detailed asks for a {@link DetailedReport}; a worker of an earlier release ignores it
+   */
+  record Report(boolean detailed) implements HealingRequest {}
+
+  /** A worker's report together with its condition. */
+  record DetailedReport(WorkerReport report, WorkerCondition condition) {}
 
   /** Asks the leader for its {@link HealingStatus}. */
   record Explain() implements HealingRequest {}

@@ -9,7 +9,8 @@ import java.util.List;
  * @param mode {@code off}, {@code advise} or {@code act}
  * @param step the next step; empty if there is none
  * @param acts whether that step is carried out, and not only advised
- * @param reason the reason for the step, or for doing nothing
+ * @param reason the reason for the step, or for doing nothing, followed by the health issues that
+ *     affect the decision
  * @param underWay steps that have begun and not ended
  */
 public record HealingStatus(

@@ -3,6 +3,8 @@ package io.cusinart.healing;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Registration;
+import io.cusinart.healing.HealingAgents.Observation;
+import io.cusinart.healing.internal.ClusterHealth;
 import io.cusinart.healing.plan.ClusterHistory;
 import io.cusinart.healing.plan.ClusterSnapshot;
 import io.cusinart.healing.plan.HealingSettings;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,9 +115,10 @@ final class Reconciler implements Registration {
       handover = Optional.empty();
     }
     if (leads || !underWay.isEmpty()) {
-      ClusterSnapshot seen = agents.observe(provisioner.observeNodes());
+      Observation observed = agents.observe(provisioner.observeNodes());
+      ClusterSnapshot seen = observed.seen();
       events.closeSteps(seen);
-      if (leads && takeNextStep(seen)) {
+      if (leads && takeNextStep(seen, observed.health())) {
         return AFTER_STEP;
       }
       if (!seen.silentMembers().isEmpty()) {
@@ -130,7 +134,8 @@ final class Reconciler implements Registration {
     history = new ClusterHistory(settings.get());
   }
 
-  private synchronized List<HealthEvent> addToHistory(ClusterSnapshot seen) {
+  private synchronized List<HealthEvent> addToHistory(ClusterSnapshot seen, ClusterHealth health) {
+    history.setHealth(health);
     history.add(seen);
     return history.problems(seen);
   }
@@ -143,12 +148,13 @@ final class Reconciler implements Registration {
     history.setLongTasks(count);
   }
 
-  private synchronized Verdict decide(ClusterSnapshot seen) {
+  private synchronized Verdict decide(ClusterSnapshot seen, ClusterHealth health) {
+    history.setHealth(health);
     Mode mode = settings.get().mode();
     if (mode == Mode.ACT) {
       return new Verdict(RecoveryManager.next(seen, history), true);
     }
-    return RecoveryManager.nextRequested(seen)
+    return RecoveryManager.nextRequested(seen, health)
         .map(plan -> new Verdict(plan, true))
         .orElseGet(() ->
             new Verdict(
@@ -159,15 +165,15 @@ final class Reconciler implements Registration {
   }
 
   /** Returns whether a step has begun. */
-  private boolean takeNextStep(ClusterSnapshot seen) {
-    List<HealthEvent> problems = addToHistory(seen);
+  private boolean takeNextStep(ClusterSnapshot seen, ClusterHealth health) {
+    List<HealthEvent> problems = addToHistory(seen, health);
     if (wantsToShrink()) {
       setLongTasks(agents.countLongTasks(seen, seen.provisioned().nodes().getLast().name()));
     }
     if (settings.get().mode() != Mode.OFF) {
-      events.updateProblems(problems, seen);
+      events.updateProblems(problems, seen, health);
     }
-    Verdict verdict = decide(seen);
+    Verdict verdict = decide(seen, health);
     handover =
         verdict.acts()
                 && !closed
@@ -238,8 +244,11 @@ final class Reconciler implements Registration {
   /** Observes the cluster and returns the decision, without acting on it. Blocks. */
   HealingStatus explain() {
     Verdict verdict;
+    List<String> issues = List.of();
     try {
-      verdict = decide(agents.observe(provisioner.observeNodes()));
+      Observation observed = agents.observe(provisioner.observeNodes());
+      verdict = decide(observed.seen(), observed.health());
+      issues = observed.health().describeIssues();
     } catch (RuntimeException failed) { // from the provisioner
       verdict =
           new Verdict(
@@ -259,7 +268,8 @@ final class Reconciler implements Registration {
         verdict.acts() && !step.isEmpty(),
         verdict.plan().reason()
             + handover.map("; waiting for the handover: "::concat).orElse("")
-            + failure,
+            + failure
+            + issues.stream().map(". "::concat).collect(Collectors.joining()),
         underWay);
   }
 

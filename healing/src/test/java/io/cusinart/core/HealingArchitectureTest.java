@@ -11,7 +11,7 @@ final class HealingArchitectureTest {
   void planningOfRecoveryAndScalingIsPure() {
     classes()
         .that()
-        .resideInAPackage("io.cusinart.healing.plan")
+        .resideInAnyPackage("io.cusinart.healing.plan", "io.cusinart.healing.internal")
         .should(PureCode.bePure())
         .check(Code.MAIN);
   }

@@ -3,14 +3,20 @@ package io.cusinart.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.Fuzz;
+import io.cusinart.core.execution.PoolUsage;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.MessageCodec;
 import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.ProtocolFailure;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.healing.internal.WorkerCondition;
+import io.cusinart.healing.plan.WorkerReport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +50,42 @@ final class HealingRequestTest {
         HealingRequest.PROTOCOL.replies(),
         new HealingRequest.LongTasks(2),
         "08031209bf65636f756e7402ff");
+  }
+
+  /** The request for a report in earlier releases. */
+  record EarlierReport() {}
+
+  private static <M> ProtobufReader encode(MessageCodec<M> codec, M message) {
+    ByteBuf target = Unpooled.buffer();
+    codec.write(message, new ProtobufWriter(target));
+    return new ProtobufReader(ByteBufUtil.getBytes(target));
+  }
+
+  @Test
+  void requestForAReportIsUnderstoodAcrossReleases() {
+    MessageCodec<EarlierReport> earlier = RecordCodec.of(EarlierReport.class);
+    MessageCodec<HealingRequest> current = HealingRequest.PROTOCOL.requests();
+
+    assertThat(earlier.read(encode(current, new HealingRequest.Report(true))))
+        .isEqualTo(new EarlierReport());
+    assertThat(current.read(encode(earlier, new EarlierReport())))
+        .isEqualTo(new HealingRequest.Report(false));
+  }
+
+  @Test
+  void detailedReportKeepsItsBytes() throws InterruptedException {
+    assertGoldenAndFuzz(
+        HealingRequest.PROTOCOL.replies(),
+        new HealingRequest.DetailedReport(
+            new WorkerReport(1, new PoolUsage(2, 3, 4, 5, true, 6), 7, false, 8, ""),
+            new WorkerCondition(
+                List.of(HealthIssue.needsRestart("a", "b")), 9, "c", List.of("d"), 1)),
+        "0804129202bf667265706f7274bf6b696e6361726e6174696f6e01657573616765bf677468726561"
+            + "647302686167654e616e6f730369627573794e616e6f73046c6261636b6c6f674e616e6f73056573"
+            + "7475636bf56d626c6f636b696e675461736b7306ff6b636c757374657253697a65076a7265646972"
+            + "6563746564f4707265706c69636174696f6e526f756e6408727265706c69636174696f6e50656e64"
+            + "696e6760ff69636f6e646974696f6ebf6669737375657381bf65636865636b6f613a6e656564732d"
+            + "7265737461727468626c6f636b696e67f564746578746162ff697369636b4e616e6f7309696f626a"
+            + "656374696f6e6163666c6f73736573816164716c6f6e67426c6f636b696e675461736b7301ffff");
   }
 }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.core.events.EventDetails;
 import io.cusinart.core.execution.PoolUsage;
 import io.cusinart.core.node.NodeControl;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.ClusterToml;
 import io.cusinart.healing.plan.HealingSettings;
@@ -39,7 +42,12 @@ final class SimulatedPlatform implements NodeProvisioner {
   final List<Worker> workers = new ArrayList<>();
   final List<String> applied = new ArrayList<>();
   double busyProcessors;
+  long backlogNanos;
   int requested;
+
+  /** The time for which a restarted node is away; with 0, it is back at once. */
+  int startSeconds;
+
   boolean restartsByExit;
   String missingCopies = "";
 
@@ -55,14 +63,21 @@ final class SimulatedPlatform implements NodeProvisioner {
   private long version;
 
   SimulatedPlatform(int nodes, String toml) {
-    this.cluster = new SimulatedCluster(nodes, 1);
+    this(nodes, toml, 1);
+  }
+
+  SimulatedPlatform(int nodes, String toml, long seed) {
+    this.cluster = new SimulatedCluster(nodes, seed);
     this.settings = ClusterToml.parse("test", toml).of(HealingSettings::from);
     cluster.nodes().forEach(node -> workers.add(new Worker(node, nodes)));
     advance(20);
   }
 
   void advance(int seconds) {
-    cluster.advance(Duration.ofSeconds(seconds));
+    for (int second = 0; second < seconds; second++) {
+      cluster.advance(Duration.ofSeconds(1));
+      workers.forEach(Worker::continueStart);
+    }
   }
 
   Worker worker(int number) {
@@ -112,12 +127,22 @@ final class SimulatedPlatform implements NodeProvisioner {
     boolean stuck;
     int blockingTasks;
     int longTasks;
+    int longBlockingTasks;
+
+    /** The health issues, which a restart ends unless they are incurable. */
+    final List<HealthIssue> issues = new ArrayList<>();
+
+    boolean incurable;
+    Optional<String> objection = Optional.empty();
+    List<String> losses = List.of();
     Optional<String> handover = Optional.empty();
     int size;
     int restarts;
     private int replicatedAtSize;
     private long readNanos = cluster.now().toNanos();
     private long busyNanos;
+    private long startedNanos = readNanos;
+    private int secondsAway;
 
     Worker(SimulatedNode node, int size) {
       this.node = node;
@@ -127,6 +152,23 @@ final class SimulatedPlatform implements NodeProvisioner {
 
     private SelfHealingCluster startHealing() {
       return new SelfHealingCluster(services(), this, SimulatedPlatform.this, () -> settings);
+    }
+
+    /** Makes this process reply as those of earlier releases do, without its condition. */
+    void replyAsEarlierRelease() {
+      healing.close();
+      var agent = new HealingAgent(this, this);
+      var _ =
+          node.services()
+              .peers()
+              .register(
+                  HealingRequest.PROTOCOL,
+                  new PeerHandler<HealingRequest, Record>() {
+                    @Override
+                    public CompletionStage<Record> onRequest(PeerId from, HealingRequest request) {
+                      return CompletableFuture.completedStage(agent.handleRequest(from, request));
+                    }
+                  });
     }
 
     Reconciler startSecondReconciler() {
@@ -173,7 +215,22 @@ final class SimulatedPlatform implements NodeProvisioner {
 
     void restart() {
       kill();
+      secondsAway = startSeconds;
+      phase = Phase.STARTING;
+      version++;
+      continueStart();
+    }
+
+    private void continueStart() {
+      if (phase != Phase.STARTING || secondsAway-- > 0) {
+        return;
+      }
       var _ = node.start();
+      phase = Phase.RUNNING;
+      startedNanos = cluster.now().toNanos();
+      readNanos = startedNanos;
+      busyNanos = 0;
+      issues.removeIf(_ -> !incurable);
       stuck = false;
       restarts++;
       version++;
@@ -194,14 +251,40 @@ final class SimulatedPlatform implements NodeProvisioner {
     @Override
     public Optional<PoolUsage> poolUsage() {
       long now = cluster.now().toNanos();
-      busyNanos += (long) ((now - readNanos) * Math.min(2, busyProcessors / workers.size()));
+      long working = workers.stream().filter(each -> each.issues.isEmpty()).count();
+      double share = issues.isEmpty() ? busyProcessors / (double) working : 0;
+      busyNanos += (long) ((now - readNanos) * Math.min(2, share));
       readNanos = now;
-      return Optional.of(new PoolUsage(2, now, busyNanos, 0, stuck, blockingTasks));
+      return Optional.of(
+          new PoolUsage(2, now - startedNanos, busyNanos, backlogNanos, stuck, blockingTasks));
     }
 
     @Override
     public int countLongTasks() {
       return longTasks;
+    }
+
+    @Override
+    public int countLongBlockingTasks() {
+      return longBlockingTasks;
+    }
+
+    @Override
+    public List<HealthIssue> healthIssuesOf(PeerId peer) {
+      return workers.stream()
+          .filter(each -> each.node.id().equals(peer.id()))
+          .flatMap(each -> each.issues.stream())
+          .toList();
+    }
+
+    @Override
+    public Optional<String> findObjection() {
+      return objection;
+    }
+
+    @Override
+    public List<String> previewLoss() {
+      return losses;
     }
 
     @Override

@@ -3,20 +3,23 @@ package io.cusinart.healing.plan;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.execution.PoolUsage;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.healing.internal.ClusterHealth;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The scaling cycle: derives the load from successive snapshots and has {@link CapacityPlanner}
  * decide once in each interval. Not thread-safe.
  *
  * <p>Like the horizontal pod autoscaler of Kubernetes, it shrinks only below the highest
- * recommendation of a stabilization window. A new or absent node counts as a recommendation of the
- * present size, so nothing shrinks soon after growth, during a rolling restart, or under a new
- * leader.
+ * recommendation of a stabilization window. A new, absent or broken node counts as a recommendation
+ * of the present size, so nothing shrinks soon after growth, during a rolling restart, or under a
+ * new leader.
  */
 final class AutoScaler {
 
@@ -42,11 +45,11 @@ final class AutoScaler {
   }
 
   /** Decides anew if an interval has passed. If a reading is missing, the next snapshot is used. */
-  void runScalingCycle(ClusterSnapshot seen) {
-    if (isChanging(seen)) {
+  void runScalingCycle(ClusterSnapshot seen, ClusterHealth health) {
+    if (isChanging(seen) || health.hasBroken()) {
       recommend(seen.nanos(), seen.provisioned().count());
       if (plan instanceof CapacityPlan.ScaleDown) {
-        plan = new CapacityPlan.Maintain("a node is new or not up");
+        plan = new CapacityPlan.Maintain("a node is new, not up or broken");
       }
     }
     if (!readings.isEmpty() && seen.nanos() - readNanos < policy.interval().toNanos()) {
@@ -59,7 +62,7 @@ final class AutoScaler {
     }
     Map<PeerId, PoolUsage> now = new HashMap<>();
     seen.reports().forEach((name, report) -> now.put(report.peer(name), report.usage()));
-    plan = decide(seen, now);
+    plan = decide(seen, now, findBroken(seen, health));
     readings = now;
     readNanos = seen.nanos();
   }
@@ -74,23 +77,41 @@ final class AutoScaler {
                 .orElse(seen.members().get(name) != NodeState.UP));
   }
 
-  private CapacityPlan decide(ClusterSnapshot seen, Map<PeerId, PoolUsage> now) {
+  /**
+   * Returns the nodes that are no capacity. One that starts soon will be. If all are broken, the
+   * cause is a common one, such as full queues, and the load is measured as usual.
+   */
+  private static Set<PeerId> findBroken(ClusterSnapshot seen, ClusterHealth health) {
+    if (seen.reports().keySet().stream().allMatch(health::isBroken)) {
+      return Set.of();
+    }
+    return seen.reports().entrySet().stream()
+        .filter(each -> health.isBroken(each.getKey()) && !each.getValue().isStarting())
+        .map(each -> each.getValue().peer(each.getKey()))
+        .collect(Collectors.toSet());
+  }
 
-    ClusterLoad load = loadSinceLastCycle(now, seen.nanos() - readNanos);
+  private CapacityPlan decide(
+      ClusterSnapshot seen, Map<PeerId, PoolUsage> now, Set<PeerId> broken) {
+    ClusterLoad load = loadSinceLastCycle(now, broken, seen.nanos() - readNanos);
     if (readings.isEmpty() || !load.isValid()) {
       return new CapacityPlan.Maintain("the load is not measured yet");
     }
     recommend(seen.nanos(), planner.wantedNodes(load));
-    return planner.analyzeCapacity(load, seen.provisioned(), window.getFirst().nodes());
+    return planner.analyzeCapacity(
+        load, seen.provisioned(), broken.size(), window.getFirst().nodes());
   }
 
   /** Measures a node that has joined meanwhile from its start. */
-  private ClusterLoad loadSinceLastCycle(Map<PeerId, PoolUsage> now, long cycleNanos) {
+  private ClusterLoad loadSinceLastCycle(
+      Map<PeerId, PoolUsage> now, Set<PeerId> broken, long cycleNanos) {
     var atStart = new PoolUsage(0, 0, 0, 0, false);
     return now.entrySet().stream()
-        .map(each ->
-            ClusterLoad.between(
-                readings.getOrDefault(each.getKey(), atStart), each.getValue(), cycleNanos))
+        .map(each -> {
+          PoolUsage before = readings.getOrDefault(each.getKey(), atStart);
+          ClusterLoad load = ClusterLoad.between(before, each.getValue(), cycleNanos);
+          return broken.contains(each.getKey()) ? load.onlyBacklog() : load;
+        })
         .reduce(ClusterLoad.NONE, ClusterLoad::plus);
   }
 

@@ -6,6 +6,9 @@ package io.cusinart.healing.plan;
  */
 record CapacityPlanner(ScalingPolicy policy) {
 
+  /** The mean number of busy processors below which a node is idle. */
+  private static final double IDLE_PROCESSORS = 0.1;
+
   /** Returns the number of working nodes that the load needs, within the bounds. */
   int wantedNodes(ClusterLoad load) {
     double processors = load.arrivalRate() + load.backlog() / (policy.catchUp().toMillis() / 1e3);
@@ -16,9 +19,11 @@ record CapacityPlanner(ScalingPolicy policy) {
   /**
    * Decides about the number of nodes.
    *
+   * @param broken the number of nodes that are up, but are no capacity
    * @param recentPeak the most nodes that were wanted within the stabilization window
    */
-  CapacityPlan analyzeCapacity(ClusterLoad load, ProvisionedNodes nodes, int recentPeak) {
+  CapacityPlan analyzeCapacity(
+      ClusterLoad load, ProvisionedNodes nodes, int broken, int recentPeak) {
     if (nodes.count() < policy.min()) {
       return new CapacityPlan.ScaleUp(policy.min(), "scaling.min is " + policy.min());
     }
@@ -26,16 +31,19 @@ record CapacityPlanner(ScalingPolicy policy) {
       return new CapacityPlan.ScaleDown(nodes.count() - 1, "scaling.max is " + policy.max());
     }
     return policy.thresholds().isOverloaded(load)
-        ? planGrowth(load, nodes)
+        ? planGrowth(load, nodes, broken)
         : planReduction(load, nodes.count(), recentPeak);
   }
 
   /** Counts nodes that start as capacity, and at most doubles the cluster. */
-  private CapacityPlan planGrowth(ClusterLoad load, ProvisionedNodes nodes) {
+  private CapacityPlan planGrowth(ClusterLoad load, ProvisionedNodes nodes, int broken) {
+    if (load.busy() < Math.min(IDLE_PROCESSORS, policy.thresholds().up()) * load.nodes()) {
+      return maintain(load, "the nodes are idle, so more of them would not run that work");
+    }
     if (nodes.count() == policy.max()) {
       return maintain(load, "scaling.max is " + policy.max());
     }
-    int ordered = nodes.expected().size();
+    int ordered = nodes.expected().size() - broken;
     int added = Math.min(wantedNodes(load) - ordered, Math.max(1, ordered));
     return added > 0
         ? new CapacityPlan.ScaleUp(Math.min(policy.max(), nodes.count() + added), load.describe())
@@ -50,7 +58,9 @@ record CapacityPlanner(ScalingPolicy policy) {
       return maintain(load, "fewer nodes would be too busy");
     }
     return recentPeak >= nodes
-        ? maintain(load, "a node has joined, or all were needed, within scaling.stabilization")
+        ? maintain(
+            load,
+            "a node has joined or was broken, or all were needed, within scaling.stabilization")
         : new CapacityPlan.ScaleDown(nodes - 1, load.describe());
   }
 

@@ -1,5 +1,6 @@
 package io.cusinart.healing.plan;
 
+import io.cusinart.healing.internal.ClusterHealth;
 import io.cusinart.healing.plan.RecoveryStep.ReplicateState;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ public final class ClusterHistory {
   private final Map<ProvisionedNode, Long> unseenSince = new HashMap<>();
 
   private final Map<String, Long> incarnations = new HashMap<>();
+  private ClusterHealth health = ClusterHealth.UNKNOWN;
   private boolean nodeReturned;
   private int longTasks;
   private Optional<String> growthFailure = Optional.empty();
@@ -33,6 +35,15 @@ public final class ClusterHistory {
     this.scaler = new AutoScaler(settings.scaling());
   }
 
+  /** Sets the health of the workers at the time of the snapshot that is used next. */
+  public void setHealth(ClusterHealth newHealth) {
+    health = newHealth;
+  }
+
+  ClusterHealth health() {
+    return health;
+  }
+
   /** Adds a snapshot, which must be later than the previous one. */
   public void add(ClusterSnapshot seen) {
     List<ProvisionedNode> unseen =
@@ -42,7 +53,7 @@ public final class ClusterHistory {
     unseenSince.keySet().retainAll(unseen);
     unseen.forEach(each -> unseenSince.putIfAbsent(each, seen.nanos()));
     trackIncarnations(seen);
-    scaler.runScalingCycle(seen);
+    scaler.runScalingCycle(seen, health);
     growthFailure =
         growthFailure.filter(_ -> seen.nanos() - growthFailedNanos < GROWTH_BACKOFF.toNanos());
   }
@@ -58,7 +69,7 @@ public final class ClusterHistory {
 
   /** Tests if the load is so low that the last node should be removed. */
   public boolean wantsToShrink() {
-    return capacityPlan() instanceof CapacityPlan.ScaleDown;
+    return planForLoad() instanceof CapacityPlan.ScaleDown;
   }
 
   /** Sets how many tasks on the last node would have to start again if it were removed. */
@@ -90,11 +101,19 @@ public final class ClusterHistory {
                 || node.failures() > 0
                 || node.isOut()
                 || isOverdue(node, seen))
+        .filter(node -> !mayBeRestartingItself(node, seen))
         .flatMap(node ->
-            RecoveryStrategy.select(node, seen)
+            RecoveryStrategy.select(node, seen, health)
                 .map(cause -> new HealthEvent(node.name(), cause))
                 .stream())
         .toList();
+  }
+
+  private boolean mayBeRestartingItself(ProvisionedNode node, ClusterSnapshot seen) {
+    return node.phase() == ProvisionedNode.Phase.RUNNING
+        && seen.reportOf(node.name()).isEmpty()
+        && health.hasPlannedRestart()
+        && !isOverdue(node, seen);
   }
 
   boolean isOverdue(ProvisionedNode node, ClusterSnapshot seen) {
@@ -107,7 +126,18 @@ public final class ClusterHistory {
     return nodeReturned;
   }
 
-  CapacityPlan capacityPlan() {
+  /** Returns the plan for the load, unless it would remove a node that must be kept. */
+  CapacityPlan capacityPlan(ClusterSnapshot seen) {
+    CapacityPlan plan = planForLoad();
+    return plan instanceof CapacityPlan.ScaleDown
+        ? health
+            .findObstacleToRemoving(seen.provisioned().nodes().getLast().name())
+            .<CapacityPlan>map(why -> new CapacityPlan.Maintain(plan.reason() + "; " + why))
+            .orElse(plan)
+        : plan;
+  }
+
+  private CapacityPlan planForLoad() {
     return growthFailure
         .<CapacityPlan>map(
             why -> new CapacityPlan.Maintain("scaling pauses because AddNode has failed: " + why))

@@ -38,6 +38,11 @@ record ClusterLoad(int nodes, int processors, double busy, double backlog, doubl
         backlogGrowth + other.backlogGrowth);
   }
 
+  /** Returns the work that waits, without these nodes and the work that they do. */
+  ClusterLoad onlyBacklog() {
+    return new ClusterLoad(0, 0, 0, backlog, backlogGrowth);
+  }
+
   boolean isValid() {
     return processors > 0 && busy >= 0 && Double.isFinite(busy + backlog + backlogGrowth);
   }

@@ -1,5 +1,6 @@
 package io.cusinart.healing.plan;
 
+import io.cusinart.healing.internal.ClusterHealth;
 import io.cusinart.healing.plan.RecoveryStep.AddNode;
 import io.cusinart.healing.plan.RecoveryStep.RemoveNode;
 import io.cusinart.healing.plan.RecoveryStep.ReplicateState;
@@ -41,7 +42,7 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
   }
 
   /** Returns the next step towards one node less: one without a process, or else the last. */
-  RecoveryPlan removeNode() {
+  RecoveryPlan removeNode(ClusterHealth health) {
     if (!seen.unsettled().isEmpty()) {
       return waitForNodes(seen.unsettled());
     }
@@ -51,8 +52,11 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
             .filter(ProvisionedNode::isOut)
             .findFirst()
             .orElse(nodes.getLast());
+    if (health.hasPlannedRestart() && seen.reportOf(leaving.name()).isPresent()) {
+      return waitFor("waiting for a worker that restarts itself");
+    }
     int blocking =
-        seen.reportOf(leaving.name()).map(each -> each.usage().blockingTasks()).orElse(0);
+        Math.min(blockingTasksOf(leaving.name()), health.of(leaving.name()).longBlockingTasks());
     if (blocking > 0) {
       return waitFor("waiting for " + blocking + " blocking tasks on " + leaving.name());
     }
@@ -62,12 +66,22 @@ record DynamicNodeManager(ClusterSnapshot seen, String reason, boolean advising)
         .orElseGet(() -> RecoveryPlan.of(new RemoveNode(leaving.name()), reason));
   }
 
-  /** Like {@link #removeNode}, but waits for the long tasks of the last node. */
-  RecoveryPlan removeNodeUnlessBusy(int longTasks) {
+  private int blockingTasksOf(String node) {
+    return seen.reportOf(node).map(each -> each.usage().blockingTasks()).orElse(0);
+  }
+
+  /**
+   * Like {@link #removeNode}, but also waits for the long tasks of the last node, and for its short
+   * blocking tasks, which the measured load does not include.
+   */
+  RecoveryPlan removeNodeUnlessBusy(int longTasks, ClusterHealth health) {
     String last = seen.provisioned().nodes().getLast().name();
+    if (blockingTasksOf(last) > 0) {
+      return waitFor("waiting for " + blockingTasksOf(last) + " blocking tasks on " + last);
+    }
     return longTasks > 0
         ? waitFor("waiting for " + longTasks + " long tasks on " + last)
-        : removeNode();
+        : removeNode(health);
   }
 
   /** Returns the next step towards the size of the provisioned nodes; empty if it is reached. */

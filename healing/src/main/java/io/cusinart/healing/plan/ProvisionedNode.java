@@ -19,7 +19,7 @@ public record ProvisionedNode(String name, Phase phase, long process, int failur
     STOPPING,
     /** An operator has drained the node; it is not restarted. */
     DRAINED,
-    /** The node has failed too often; it is not restarted. */
+    /** The node has failed too often; it is restarted rarely, or not at all. */
     FAILED
   }
 
@@ -28,7 +28,7 @@ public record ProvisionedNode(String name, Phase phase, long process, int failur
     return new ProvisionedNode(name, Phase.RUNNING, 0, 0);
   }
 
-  /** Tests if the node has no process and gets none without an operator. */
+  /** Tests if the cluster cannot count on the return of the node. */
   boolean isOut() {
     return phase == Phase.DRAINED || phase == Phase.FAILED;
   }

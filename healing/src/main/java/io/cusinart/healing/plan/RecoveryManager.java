@@ -1,5 +1,6 @@
 package io.cusinart.healing.plan;
 
+import io.cusinart.healing.internal.ClusterHealth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +21,7 @@ public final class RecoveryManager {
     return firstStep(
         seen,
         recent,
-        followRequest(seen)
+        followRequest(seen, recent.health())
             .or(() -> scale(seen, recent, false))
             .or(() -> followNodes(seen))
             .or(() -> restoreCopies(seen, recent)));
@@ -56,8 +57,13 @@ public final class RecoveryManager {
    * such change is under way.
    */
   public static Optional<RecoveryPlan> nextRequested(ClusterSnapshot seen) {
+    return nextRequested(seen, ClusterHealth.UNKNOWN);
+  }
+
+  /** Like {@link #nextRequested(ClusterSnapshot)}, with the health of the workers. */
+  public static Optional<RecoveryPlan> nextRequested(ClusterSnapshot seen, ClusterHealth health) {
     return seen.seesMajority()
-        ? followRequest(seen).or(() -> followNodes(seen))
+        ? followRequest(seen, health).or(() -> followNodes(seen))
         : Optional.of(withoutMajority(seen));
   }
 
@@ -72,19 +78,19 @@ public final class RecoveryManager {
         "%d of %d nodes are up; %s",
         seen.reports().size(),
         seen.provisioned().count(),
-        recent.capacityPlan().reason());
+        recent.capacityPlan(seen).reason());
   }
 
   private static List<RecoveryPlan> recover(ClusterSnapshot seen, ClusterHistory recent) {
     var plans = new ArrayList<RecoveryPlan>();
     for (HealthEvent problem : recent.problems(seen)) {
       ProvisionedNode node = seen.provisioned().find(problem.node()).orElseThrow();
-      plans.add(problem.cause().createPlan(node, seen, recent.isOverdue(node, seen)));
+      plans.add(problem.cause().createPlan(node, seen, recent));
     }
     return plans;
   }
 
-  private static Optional<RecoveryPlan> followRequest(ClusterSnapshot seen) {
+  private static Optional<RecoveryPlan> followRequest(ClusterSnapshot seen, ClusterHealth health) {
     int requested = seen.provisioned().requested();
     if (requested == 0 || requested == seen.provisioned().count()) {
       return Optional.empty();
@@ -92,12 +98,12 @@ public final class RecoveryManager {
     var nodes =
         new DynamicNodeManager(seen, "an operator has set the number of nodes to " + requested);
     return Optional.of(
-        requested > seen.provisioned().count() ? nodes.addNode() : nodes.removeNode());
+        requested > seen.provisioned().count() ? nodes.addNode() : nodes.removeNode(health));
   }
 
   private static Optional<RecoveryPlan> scale(
       ClusterSnapshot seen, ClusterHistory recent, boolean advising) {
-    CapacityPlan capacity = recent.capacityPlan();
+    CapacityPlan capacity = recent.capacityPlan(seen);
     int count = seen.provisioned().count();
     var nodes = new DynamicNodeManager(seen, capacity.reason(), advising);
     return switch (capacity) {
@@ -105,9 +111,9 @@ public final class RecoveryManager {
       case CapacityPlan.ScaleDown down when down.nodes() == count - 1 ->
           Optional.of(
               seen.provisioned().expected().size() == count
-                  ? nodes.removeNodeUnlessBusy(recent.longTasks())
+                  ? nodes.removeNodeUnlessBusy(recent.longTasks(), recent.health())
                   : RecoveryPlan.none(
-                      "the cluster does not shrink while a node is drained or given up"));
+                      "the cluster does not shrink while a node is drained or has failed"));
       default -> Optional.empty();
     };
   }

@@ -1,6 +1,7 @@
 package io.cusinart.healing.plan;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.healing.internal.ClusterHealth;
 import io.cusinart.healing.plan.ProvisionedNode.Phase;
 import io.cusinart.healing.plan.RecoveryStep.RedirectTraffic;
 import io.cusinart.healing.plan.RecoveryStep.RestartNode;
@@ -15,43 +16,46 @@ public enum RecoveryStrategy {
   /** The node fails again and again. Further restarts are left to the provisioner's back-off. */
   FLAPS("flaps: it fails again and again") {
     @Override
-    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health) {
       return node.phase() == Phase.FAILED
           || (node.phase() == Phase.STARTING && node.failures() >= FLAPPING_FAILURES);
     }
 
     @Override
-    RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, boolean overdue) {
+    RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, ClusterHistory recent) {
       return waitFor(
           node,
           node.phase() == Phase.FAILED
-              ? "it was given up: read its log, remove the cause and start it again"
+              ? "it has failed too often: read its log, and remove the cause"
               : "it is restarted with growing delays");
     }
   },
 
-  /** The node replies, but only a restart frees the threads and the memory of its stuck bodies. */
+  /** The node replies, but only a restart ends its stuck bodies, or cures a health issue. */
   SICK("is sick: execution.max-stuck tasks ignore their cancellation") {
     @Override
-    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
-      return seen.reportOf(node.name()).filter(WorkerReport::needsRestart).isPresent();
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health) {
+      return new SickNodes(seen, health).contains(node.name());
     }
 
     @Override
-    RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, boolean overdue) {
-      if (!seen.unsettled().isEmpty()) {
-        return waitFor(node, "waiting for " + String.join(", ", seen.unsettled()));
-      }
-      return seen.reportOf(node.name()).orElseThrow().redirected()
-          ? restart(node)
-          : RecoveryPlan.of(new RedirectTraffic(node.name()), describe(node));
+    RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, ClusterHistory recent) {
+      String problem = new HealthEvent(node.name(), this).describe(recent.health());
+      RecoveryStep step =
+          seen.reportOf(node.name()).orElseThrow().redirected()
+              ? new RestartNode(node.name(), node.process())
+              : new RedirectTraffic(node.name());
+      return new SickNodes(seen, recent.health())
+          .findDelay(node.name())
+          .map(why -> RecoveryPlan.none(problem + "; " + why))
+          .orElseGet(() -> RecoveryPlan.of(step, problem));
     }
   },
 
   /** The node is a member but does not reply. */
   HANGS("hangs: it is a member but does not reply") {
     @Override
-    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health) {
       NodeState state = seen.members().get(node.name());
       return node.phase() == Phase.RUNNING
           && state != null
@@ -63,7 +67,7 @@ public enum RecoveryStrategy {
   /** The node has died, or runs outside the cluster. */
   GONE("is gone: it is not a member") {
     @Override
-    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen) {
+    boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health) {
       return node.phase() == Phase.STARTING
           ? node.failures() > 0 && seen.reportOf(node.name()).isEmpty()
           : node.phase() == Phase.RUNNING && !seen.members().containsKey(node.name());
@@ -78,23 +82,22 @@ public enum RecoveryStrategy {
     this.symptom = symptom;
   }
 
-  static Optional<RecoveryStrategy> select(ProvisionedNode node, ClusterSnapshot seen) {
-    return Stream.of(values()).filter(each -> each.appliesTo(node, seen)).findFirst();
+  static Optional<RecoveryStrategy> select(
+      ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health) {
+    return Stream.of(values()).filter(each -> each.appliesTo(node, seen, health)).findFirst();
   }
 
-  abstract boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen);
+  abstract boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health);
 
   /**
    * Returns the next step for the node. Unless overridden, restarts a silent node that the platform
    * has not restarted by itself.
-   *
-   * @param overdue whether the node's process has been silent for too long
    */
-  RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, boolean overdue) {
+  RecoveryPlan createPlan(ProvisionedNode node, ClusterSnapshot seen, ClusterHistory recent) {
     if (node.phase() == Phase.STARTING || seen.provisioned().restartsByExit()) {
       return waitFor(node, "its supervisor restarts it");
     }
-    if (!overdue) {
+    if (!recent.isOverdue(node, seen)) {
       return waitFor(node, "it is restarted if that lasts beyond healing.silence");
     }
     boolean anotherStops =

@@ -3,6 +3,7 @@ package io.cusinart.healing.plan;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.execution.PoolUsage;
 import io.cusinart.core.services.PeerId;
+import java.time.Duration;
 
 /**
  * A worker's reply to the reconciler. Immutable.
@@ -20,6 +21,9 @@ public record WorkerReport(
     long replicationRound,
     String replicationPending) {
 
+  /** The time after its start in which a worker may still be catching up. */
+  static final long START_NANOS = Duration.ofMinutes(1).toNanos();
+
   /** Returns the incarnation that has sent this report under the given name. */
   public PeerId peer(String name) {
     return new PeerId(new NodeId(name), incarnation);
@@ -27,5 +31,9 @@ public record WorkerReport(
 
   boolean needsRestart() {
     return redirected || usage.stuck();
+  }
+
+  boolean isStarting() {
+    return usage.ageNanos() < START_NANOS;
   }
 }

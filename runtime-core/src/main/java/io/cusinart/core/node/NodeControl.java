@@ -2,6 +2,9 @@ package io.cusinart.core.node;
 
 import io.cusinart.core.events.EventDetails;
 import io.cusinart.core.execution.PoolUsage;
+import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.PeerId;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -14,6 +17,26 @@ public interface NodeControl {
   /** Returns how many running tasks take longer than {@code cusinart.execution.drain-timeout}. */
   default int countLongTasks() {
     return 0;
+  }
+
+  /** Like {@link #countLongTasks}, for the blocking pool. By default, all of its tasks count. */
+  default int countLongBlockingTasks() {
+    return poolUsage().map(PoolUsage::blockingTasks).orElse(0);
+  }
+
+  /** Returns the health issues of this node, or those that another one has last reported to it. */
+  default List<HealthIssue> healthIssuesOf(PeerId node) {
+    return List.of();
+  }
+
+  /** Returns the reason why a service cannot do without this node now. */
+  default Optional<String> findObjection() {
+    return Optional.empty();
+  }
+
+  /** Describes the data that would leave the cluster with this node. */
+  default List<String> previewLoss() {
+    return List.of();
   }
 
   /** Appends an event to those that {@code cusinart events} shows. */

@@ -80,7 +80,8 @@ public final class NodeHandover {
     return askAll(Handover::preview);
   }
 
-  List<String> previewLoss() {
+  /** Describes the data that would leave the cluster with this node. */
+  public List<String> previewLoss() {
     return askAll(Handover::previewLoss);
   }
 

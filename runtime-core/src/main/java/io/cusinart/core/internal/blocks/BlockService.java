@@ -69,6 +69,7 @@ public final class BlockService implements InputLoader {
   private final BlockStore store;
   private final BlockServer server;
   private final ResultFetcher fetcher;
+  private final Registration handover;
   private final RunningInputs inputs = new RunningInputs();
   private final AtomicLong spilledBytes = new AtomicLong();
   private final AtomicLong fetchedBytes = new AtomicLong();
@@ -102,6 +103,7 @@ public final class BlockService implements InputLoader {
             files,
             shared::dropResult,
             onSpill.andThen(_ -> spilledNanos = kernel.scheduler().nanoTime()));
+    this.handover = kernel.beforeRemoval(new HeldResults(store));
     this.server = new BlockServer(kernel, store, this::usage);
     this.fetcher =
         new ResultFetcher(
@@ -350,6 +352,7 @@ public final class BlockService implements InputLoader {
 
   /** Deletes all results, when the node has ended. */
   public void close() {
+    handover.close();
     store.runs().forEach(store::release);
     files.close();
   }

@@ -109,6 +109,13 @@ final class BlockStore {
     return diskBytes;
   }
 
+  /** Tests if this store keeps a result that it has not fetched from another node. */
+  synchronized boolean hasOriginals() {
+    return byRun.values().stream()
+        .flatMap(values -> values.values().stream())
+        .anyMatch(value -> value.kept && value.kind == StoredValue.Kind.ORIGINAL);
+  }
+
   /** Returns the tasks of which this store has results. */
   synchronized List<TaskId> runs() {
     return List.copyOf(byRun.keySet());
