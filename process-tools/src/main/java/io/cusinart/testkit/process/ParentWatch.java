@@ -1,5 +1,6 @@
 package io.cusinart.testkit.process;
 
+import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -36,11 +37,13 @@ public final class ParentWatch {
 
   // ProcessHandle.onExit needs a thread of the common pool, all of which a program may keep busy.
   private static void watch(ProcessHandle parent) {
+    var folder = new File("/proc/" + parent.pid());
     Thread.ofPlatform()
         .daemon()
         .name("cusinart-parent-watch")
         .start(() -> {
-          while (parent.isAlive()) {
+          // On Linux, isAlive opens a file, and is false if this process has no free descriptor.
+          while (parent.isAlive() || folder.exists()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             // A program may interrupt all threads of its group, which would end every wait at once.
             boolean _ = Thread.interrupted();
