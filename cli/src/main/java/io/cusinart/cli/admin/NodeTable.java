@@ -116,7 +116,9 @@ final class NodeTable {
       for (HealthIssue issue : line.reasons()) {
         String kind = (issue.blocking() ? "is not ready" : "warns") + ": " + issue.check();
         List<String> names = nodesByKind.computeIfAbsent(kind, _ -> new ArrayList<>());
-        names.add(line.node().id().value());
+        if (!names.contains(line.node().id().value())) {
+          names.add(line.node().id().value());
+        }
         if (names.size() <= ISSUES_SHOWN) {
           lines.add("%s %s: %s".formatted(line.node().id(), kind, issue.text()));
         }

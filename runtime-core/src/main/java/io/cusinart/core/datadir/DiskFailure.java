@@ -1,12 +1,14 @@
 package io.cusinart.core.datadir;
 
 import io.cusinart.core.datadir.SystemErrorTexts.Errno;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,14 @@ public record DiskFailure(Kind kind, String text) {
     return hasNumber(failed, Set.of(Errno.EMFILE, Errno.ENFILE));
   }
 
+  /**
+   * Returns the messages, in English and in this machine's language, for a process that has too
+   * many open files.
+   */
+  public static List<String> descriptorMessages() {
+    return SystemErrorTexts.ofThisMachine().textsOf(Errno.EMFILE);
+  }
+
   /** Returns whether an exception, or one of its causes, reports a lack of bytes or inodes. */
   public static boolean lacksSpace(Throwable failed) {
     return hasNumber(failed, Set.of(Errno.ENOSPC, Errno.EDQUOT));
@@ -101,7 +111,10 @@ public record DiskFailure(Kind kind, String text) {
   private static String reason(IOException failed) {
     String text =
         failed instanceof FileSystemException named ? named.getReason() : failed.getMessage();
-    return String.valueOf(text);
+    // The streams of java.io put the reason in parentheses after the path.
+    return failed instanceof FileNotFoundException
+        ? String.valueOf(text).replaceFirst("^.* \\((.*)\\)$", "$1")
+        : String.valueOf(text);
   }
 
   private static Optional<DiskFailure> ofNumber(int number, Path directory) {

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -68,7 +69,7 @@ final class SystemErrorTexts {
     return new SystemErrorTexts(numbers);
   }
 
-  @SuppressWarnings("restricted") // Only called after a disk failure; may fail.
+  @SuppressWarnings("restricted") // The caller handles a refusal.
   private static MethodHandle strerror() {
     Linker linker = Linker.nativeLinker();
     return linker.downcallHandle(
@@ -79,6 +80,14 @@ final class SystemErrorTexts {
   @SuppressWarnings("restricted") // The C library's messages are shorter and zero-terminated.
   private static String messageAt(MemorySegment text) {
     return text.reinterpret(MAX_LENGTH).getString(0);
+  }
+
+  /** Returns the messages of an error number. */
+  List<String> textsOf(int number) {
+    return numbers.entrySet().stream()
+        .filter(each -> each.getValue() == number)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Returns the error number with this message. */

@@ -2,6 +2,8 @@ package io.cusinart.core.execution;
 
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Instant;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -68,5 +70,13 @@ final class AttemptClock {
     long cpuNanos = cpuStartedNanos < 0 ? 0 : Math.max(0, cpuClock.getAsLong() - cpuStartedNanos);
     return new Reply.Timing(
         startedNanos - arrivedNanos, nowNanos - startedNanos, cpuNanos, waitedNanos);
+  }
+
+  /** Returns the clock of the calling thread's CPU time, which is negative if it is unknown. */
+  static LongSupplier threadCpuClock() {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
+        ? threads::getCurrentThreadCpuTime
+        : () -> -1;
   }
 }

@@ -88,6 +88,6 @@ final class ExecutionStatistics {
             counts.stuck(),
             counts.maxStuck(),
             "cusinart.execution.max-stuck",
-            "fix the computation and restart the node"));
+            "fix the computation, and run `cusinart restart NODE`"));
   }
 }

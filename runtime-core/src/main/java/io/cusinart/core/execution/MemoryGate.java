@@ -45,6 +45,9 @@ final class MemoryGate implements AutoCloseable {
   private final Pools pools;
   private final ThreadPoolExecutor reviewer;
 
+  /** The stuck attempts whose reservations alone have made a task wait. Guarded by the ledger. */
+  private List<TaskAttempt> blockers = List.of();
+
   MemoryGate(String threadName, Pools pools) {
     this.pools = pools;
     // One pending review serves all requests, so further ones are discarded.
@@ -88,6 +91,9 @@ final class MemoryGate implements AutoCloseable {
     if (attempt.task().memoryBytes() > 0) {
       synchronized (ledger) {
         ledger.release(attempt);
+        if (blockers.contains(attempt)) {
+          blockers = List.of();
+        }
       }
       reviewSoon();
     }
@@ -113,6 +119,7 @@ final class MemoryGate implements AutoCloseable {
     Verdict<TaskAttempt> verdict;
     synchronized (ledger) {
       verdict = ledger.review(now, activity, System.nanoTime());
+      recordBlockers(verdict);
     }
     carryOut(verdict, now.usedBytes());
     if (verdict.collect()) {
@@ -128,8 +135,24 @@ final class MemoryGate implements AutoCloseable {
     Verdict<TaskAttempt> verdict;
     synchronized (ledger) {
       verdict = ledger.reviewAfterCollection(liveBytes, before, startNanos, System.nanoTime());
+      recordBlockers(verdict);
     }
     carryOut(verdict, liveBytes);
+  }
+
+  private void recordBlockers(Verdict<TaskAttempt> verdict) {
+    if (!verdict.collect()
+        && ledger.hasWaiting()
+        && ledger.holders().stream().allMatch(TaskAttempt::isAbandoned)) {
+      blockers = ledger.holders();
+    }
+  }
+
+  /** Tests if a task has had to wait for stuck tasks alone, none of which has ended since. */
+  boolean isBlockedByStuckTasks() {
+    synchronized (ledger) {
+      return !blockers.isEmpty();
+    }
   }
 
   private void carryOut(Verdict<TaskAttempt> verdict, long usedBytes) {

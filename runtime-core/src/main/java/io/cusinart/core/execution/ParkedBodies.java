@@ -1,5 +1,6 @@
 package io.cusinart.core.execution;
 
+import io.cusinart.core.internal.exit.ChildProcesses;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -166,7 +167,7 @@ final class ParkedBodies {
   private Set<Long> findComputingChildren() {
     ProcessHandle self = ProcessHandle.current();
     var computing = new HashSet<Long>();
-    for (ProcessHandle each : self.descendants().toList()) {
+    for (ProcessHandle each : ChildProcesses.descendantsOf(self)) {
       long cpuNanos = KernelThreads.cpuTimeOf(each).toNanos();
       if (processTimes.hasAdvanced(each.pid(), cpuNanos) || KernelThreads.isAwake(each)) {
         ancestorBelow(self, each).ifPresent(child -> computing.add(child.pid()));

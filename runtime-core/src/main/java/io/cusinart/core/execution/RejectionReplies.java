@@ -32,6 +32,16 @@ record RejectionReplies(
         "node %s is shutting down".formatted(node));
   }
 
+  /** Rejects a task because the node needs its last file descriptors for itself. */
+  Reply.Refused noDescriptors(Request.RunTask task) {
+    return reject(
+        task,
+        Outcome.Reason.QUEUE_FULL,
+        TimeUnit.SECONDS.toNanos(2),
+        "tasks have used up the file descriptors of node %s (ulimit -n); close what they open, and run `cusinart restart %s`"
+            .formatted(node, node));
+  }
+
   /** Rejects a task because its submitter has left the cluster. */
   static Reply.Refused submitterGone(Request.RunTask task) {
     return reject(
@@ -88,8 +98,9 @@ record RejectionReplies(
               String.format(
                   Locale.ROOT,
                   "%d tasks ignore their cancellation on node %s, which is its limit"
-                      + " (cusinart.execution.max-stuck)",
+                      + " (cusinart.execution.max-stuck); fix them, and run `cusinart restart %s`",
                   pool.counts().stuck(),
+                  node,
                   node));
       case DEADLINE_UNREACHABLE ->
           reject(

@@ -29,6 +29,11 @@ public final class RunningAttempt {
     return attempt.task();
   }
 
+  /** Returns the incarnation of the program that the task belongs to. */
+  public long program() {
+    return attempt.program();
+  }
+
   /** Returns the class name of the computation. */
   public String computation() {
     return attempt.computationName();

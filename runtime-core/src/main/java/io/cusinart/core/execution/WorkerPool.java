@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
+import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.settings.LaneSettings;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +54,23 @@ final class WorkerPool {
    * @param queueBound number of tasks that may wait
    */
   record Size(int threads, int maxThreads, int queueBound) {
+    /** Factor by which the cpu pool may grow while bodies are parked. */
+    private static final int GROWTH_FACTOR = 8;
+
+    /** Number of threads to which the cpu pool may grow in any case. */
+    private static final int MIN_GROWTH_LIMIT = 64;
+
+    static Size ofCpuPool(ExecutionSettings settings) {
+      int threads = settings.effectiveCpuThreads();
+      int maxThreads = Math.max(MIN_GROWTH_LIMIT, GROWTH_FACTOR * threads);
+      return new Size(threads, maxThreads, settings.queueBound());
+    }
+
+    static Size ofBlockingPool(ExecutionSettings settings) {
+      int threads = settings.blockingThreads();
+      return new Size(threads, threads, settings.queueBound());
+    }
+
     /** Tests if this is the size of a cpu pool, which grows for parked bodies. */
     boolean grows() {
       return maxThreads > threads;
@@ -253,6 +271,11 @@ final class WorkerPool {
   /** Returns the bodies that hold slots and whose computations are decoded. */
   List<RunningBody> bodies() {
     return locked(workers::bodies);
+  }
+
+  /** Returns the attempts that ignore their cancellation, also after the pool was closed. */
+  List<TaskAttempt> stuckAttempts() {
+    return locked(() -> workers.findStuck(System.nanoTime(), limits.stuckAfter().toNanos()));
   }
 
   /** Sets the submitters for whose next tasks a thread may wait; see {@link Anticipation}. */

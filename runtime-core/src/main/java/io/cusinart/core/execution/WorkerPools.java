@@ -16,8 +16,6 @@ import io.cusinart.core.serialization.UserObjectCodec;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.task.AdaptiveSweep;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,6 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,12 +48,6 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerPools.class);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
-
-  /** Factor by which the cpu pool may grow while bodies are parked. */
-  private static final int GROWTH_FACTOR = 8;
-
-  /** Number of threads to which the cpu pool may grow in any case. */
-  private static final int MIN_GROWTH_LIMIT = 64;
 
   /** The services of a node that its worker pools use. */
   public record NodeContext(
@@ -96,6 +89,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   private volatile boolean refusing;
   private volatile BooleanSupplier repliesDelivered = () -> true;
   private final ExecutionStatistics statistics = new ExecutionStatistics();
+  private volatile boolean lacksDescriptors;
 
   /** Creates the worker pools of a node. */
   public WorkerPools(NodeContext nodeContext, ExecutionSettings settings) {
@@ -117,45 +111,28 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
             new TaskServices(nodeContext.engine(), nodeContext.services(), nodeContext.scopes()),
             new LoadSampler(metrics::read, System::nanoTime),
             System::nanoTime,
-            cpuClock(),
+            AttemptClock.threadCpuClock(),
             HeapWatch.ofThisJvm());
     this.rejections = new RejectionReplies(node, () -> this.settings, statistics::serviceNanos);
     this.memory = new MemoryGate("cusinart-memory-" + node, new GatedPools());
     var threads = new PoolThreads(node);
     this.monitor = new BodyMonitor(threads, nodeContext.scopes());
-    this.cpu = createPool(cpuSize(settings), threads::newCpuThread);
-    this.blocking = createPool(blockingSize(settings), threads::newBlockingThread);
+    this.cpu = createPool(WorkerPool.Size.ofCpuPool(settings), threads::newCpuThread);
+    this.blocking =
+        createPool(WorkerPool.Size.ofBlockingPool(settings), threads::newBlockingThread);
     this.backlogs = new SubmitterBacklogs(cpu, blocking);
     this.executorMetrics = new ExecutorMetrics(registry, cpu, blocking);
-  }
-
-  private static WorkerPool.Size cpuSize(ExecutionSettings settings) {
-    int threads = settings.effectiveCpuThreads();
-    int maxThreads = Math.max(MIN_GROWTH_LIMIT, GROWTH_FACTOR * threads);
-    return new WorkerPool.Size(threads, maxThreads, settings.queueBound());
-  }
-
-  private static WorkerPool.Size blockingSize(ExecutionSettings settings) {
-    int threads = settings.blockingThreads();
-    return new WorkerPool.Size(threads, threads, settings.queueBound());
   }
 
   /** Changes sizes and limits. Waiting and running tasks stay. */
   public void adapt(ExecutionSettings next) {
     settings = next;
-    cpu.adapt(cpuSize(next), next.lanes());
-    blocking.adapt(blockingSize(next), next.lanes());
+    cpu.adapt(WorkerPool.Size.ofCpuPool(next), next.lanes());
+    blocking.adapt(WorkerPool.Size.ofBlockingPool(next), next.lanes());
   }
 
   private WorkerPool createPool(WorkerPool.Size size, ThreadFactory factory) {
     return new WorkerPool(size, settings.lanes(), factory, memory, this::removeAttempt);
-  }
-
-  private static LongSupplier cpuClock() {
-    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
-        ? threads::getCurrentThreadCpuTime
-        : () -> -1;
   }
 
   /**
@@ -201,6 +178,9 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     if (departed.contains(submitter)) {
       // The submitter has left the cluster while the task was being sent.
       return Optional.of(RejectionReplies.submitterGone(task));
+    }
+    if (lacksDescriptors) {
+      return Optional.of(rejections.noDescriptors(task));
     }
     var attempt = new TaskAttempt(task, replies, context, this::onEnd);
     attempts.put(task.key(), attempt);
@@ -401,6 +381,18 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     return attempts.values().stream().map(RunningAttempt::new).toList();
   }
 
+  /** Returns the attempts that ignore their cancellation, also after the pools were closed. */
+  public List<RunningAttempt> stuckAttempts() {
+    return Stream.concat(cpu.stuckAttempts().stream(), blocking.stuckAttempts().stream())
+        .map(RunningAttempt::new)
+        .toList();
+  }
+
+  /** Tests if such attempts keep other tasks from starting, by their number or their memory. */
+  public boolean isBlockedByStuckTasks() {
+    return usage().stuck() || memory.isBlockedByStuckTasks();
+  }
+
   /** Returns how close each pool is to its limits, beyond which it rejects tasks. */
   public List<Utilization> utilization() {
     return ExecutionStatistics.utilization(settings, cpu, blocking);
@@ -450,10 +442,22 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
    */
   public void drain(Duration timeout) {
     draining = true;
-    returnUnstarted(cpu.drain());
-    returnUnstarted(blocking.drain());
+    returnQueued();
     Polling.await(
         timeout, POLL_INTERVAL, () -> attempts.isEmpty() && repliesDelivered.getAsBoolean());
+  }
+
+  /** Begins or ends to reject tasks for lack of file descriptors. Queued ones are returned. */
+  public void setLacksDescriptors(boolean lacks) {
+    lacksDescriptors = lacks;
+    if (lacks) {
+      returnQueued();
+    }
+  }
+
+  private void returnQueued() {
+    returnUnstarted(cpu.drain());
+    returnUnstarted(blocking.drain());
   }
 
   private void returnUnstarted(List<TaskAttempt> waiting) {
@@ -470,8 +474,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
     blocking.close();
     // Waiting attempts must be returned first. Otherwise the threads of running ones would start
     // them.
-    returnUnstarted(cpu.drain());
-    returnUnstarted(blocking.drain());
+    returnQueued();
     attempts.values().forEach(TaskAttempt::cancel);
     memory.close();
   }

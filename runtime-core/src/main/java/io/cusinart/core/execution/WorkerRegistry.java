@@ -88,6 +88,17 @@ final class WorkerRegistry {
         .toList();
   }
 
+  /** Returns the attempts that ignore their cancellation, also if no sweep has found them. */
+  List<TaskAttempt> findStuck(long nowNanos, long graceNanos) {
+    return workers.stream()
+        .filter(each -> each.current != null)
+        .map(each -> Objects.requireNonNull(each.current))
+        .filter(each ->
+            each.isAbandoned()
+                || (each.cancelled() && each.ignoresCancellation(nowNanos, graceNanos)))
+        .toList();
+  }
+
   /** Returns how many bodies have given up their slots for good. */
   long endedCount() {
     return ended;

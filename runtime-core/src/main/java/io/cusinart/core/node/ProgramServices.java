@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import io.cusinart.api.Stages;
 import io.cusinart.core.engine.Submitters;
 import io.cusinart.core.execution.TaskScopes;
-import io.cusinart.core.execution.WorkerPools;
 import io.cusinart.core.internal.client.ConnectBackService;
 import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.BuildSelector;
@@ -24,7 +23,6 @@ import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.settings.ProgramClassLoader;
 import io.cusinart.core.settings.ReferenceConf;
 import io.cusinart.core.shared.SharedValues;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -116,7 +114,8 @@ final class ProgramServices {
                 state.data().map(data -> data.path().resolve("code"))),
             classPath,
             state.identity().map(_ -> identities),
-            () -> current.get().components().pools().map(WorkerPools::attempts).orElse(List.of()));
+            () -> current.get().components().pools());
+    support.healthChecks().forEach(state.diagnostics()::addCheck);
     state.services().provideBuiltIn(WorkerSupport.class, support);
     var timeline = new TimelineCommand(support.history(), () -> current.get().components().pools());
     var _ = services.admin().register(TimelineCommand.SERVICE, timeline.verbs());

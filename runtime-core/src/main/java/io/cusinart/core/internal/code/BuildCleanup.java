@@ -19,16 +19,14 @@ final class BuildCleanup {
   /** Time for the threads of stopped executors and closed values to end. */
   private static final Duration THREAD_TIMEOUT = Duration.ofMillis(200);
 
-  private static final int MAX_NAMED_THREADS = 10;
-
   private BuildCleanup() {}
 
   /**
    * Releases the resources of a build that has no running task. Blocks.
    *
-   * @return the names of some threads of the build that are still running
+   * @return the threads of the build that are still running
    */
-  static List<String> run(LoadedBuild build) {
+  static List<Thread> run(LoadedBuild build) {
     ShippedClassLoader loader = build.shippedLoader();
     ProgramResources resources = loader.resources();
     runStep(loader, "Closing its PerWorker values", build.values());
@@ -48,7 +46,7 @@ final class BuildCleanup {
         });
     attempt("Stopping its processes", resources::stopProcesses);
     attempt("Deleting its temporary files", resources::deleteFiles);
-    List<String> threads = detachThreads(loader);
+    List<Thread> threads = detachThreads(loader);
     attempt("Closing its files", loader);
     return threads;
   }
@@ -93,7 +91,7 @@ final class BuildCleanup {
    * Resets the context class loader of the platform threads that were started by a task. Some of
    * them belong to the node or the JDK, and would otherwise keep the build in memory.
    */
-  private static List<String> detachThreads(ShippedClassLoader loader) {
+  private static List<Thread> detachThreads(ShippedClassLoader loader) {
     List<Thread> threads =
         Thread.getAllStackTraces().keySet().stream()
             .filter(thread -> loader.equals(thread.getContextClassLoader()))
@@ -102,9 +100,6 @@ final class BuildCleanup {
     threads.forEach(thread -> thread.setContextClassLoader(loader.node()));
     return threads.stream()
         .filter(thread -> !awaitEnd(thread, Duration.ofNanos(deadlineNanos - System.nanoTime())))
-        .map(Thread::getName)
-        .sorted()
-        .limit(MAX_NAMED_THREADS)
         .toList();
   }
 }

@@ -30,6 +30,7 @@ public final class BuildLoader {
   private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(1);
 
   private static final String EVENT = "code";
+  private static final int MAX_NAMED_THREADS = 10;
 
   /**
    * The parts of a worker that its builds use.
@@ -50,6 +51,7 @@ public final class BuildLoader {
   private final OwnJars ownJars;
   private final CodeStore store;
   private final LoadedBuilds builds = new LoadedBuilds();
+  private final BuildRemains remains = new BuildRemains(builds);
 
   /** Completes for each build when it is unloaded, or some time after its program has ended. */
   private final Map<LoadedBuild, CompletableFuture<Boolean>> unloads = new ConcurrentHashMap<>();
@@ -202,8 +204,11 @@ public final class BuildLoader {
   }
 
   private void unload(LoadedBuild build) {
+    List<Thread> running = List.of();
     try {
-      List<String> threads = BuildCleanup.run(build);
+      running = BuildCleanup.run(build);
+      List<String> threads =
+          running.stream().map(Thread::getName).sorted().limit(MAX_NAMED_THREADS).toList();
       worker
           .kernel()
           .recordEvent(
@@ -217,8 +222,14 @@ public final class BuildLoader {
       store.release(build.files());
       builds.remove(build);
       unloadListener.run();
+      remains.onUnloaded(build, running);
       Optional.ofNullable(unloads.remove(build)).ifPresent(each -> each.complete(true));
     }
+  }
+
+  /** Returns the threads and listings that builds have left behind. */
+  public BuildRemains remains() {
+    return remains;
   }
 
   /** Returns the file with this hash if a loaded build has it, whose hash was therefore checked. */
@@ -245,6 +256,8 @@ public final class BuildLoader {
 
   /** Unloads the builds, and deletes temporary files. Blocks. */
   public void close() {
+    // Only a stuck task still uses the build of an ended program, so waiting is useless.
+    unloads.keySet().removeIf(build -> build.isRetired() && !build.unloaded().getAsBoolean());
     List<LoadedBuild> all = builds.all();
     all.forEach(LoadedBuild::retire);
     all.stream()

@@ -73,7 +73,7 @@ final class CallSiteRewriter {
           new Rule("java/io/File", Set.of("createTempFile"), Change.TRACK_RESULT),
           new Rule(
               "java/nio/file/Files",
-              Set.of("createTempFile", "createTempDirectory"),
+              Set.of("createTempFile", "createTempDirectory", "list"),
               Change.TRACK_RESULT),
           new Rule(
               "java/util/concurrent/Executors",

@@ -5,6 +5,7 @@ import io.cusinart.core.execution.CallingBody;
 import io.cusinart.core.internal.exit.ExitTrap;
 import java.io.File;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The methods that the classes of a shipped build call after {@link CallSiteRewriter} has changed
@@ -21,9 +22,15 @@ public final class ProgramCalls {
     return (ShippedClassLoader) caller.getClassLoader();
   }
 
-  /** Records a new process, list of processes, temporary file or executor. */
+  /** Records a new process, list of processes, temporary file, executor or directory listing. */
   public static void track(Object created) {
-    loaderOf(STACK.getCallerClass()).resources().track(created);
+    ProgramResources resources = loaderOf(STACK.getCallerClass()).resources();
+    if (created instanceof Stream<?> listing) {
+      var caller = STACK.walk(frames -> frames.skip(1).findFirst()).orElseThrow();
+      resources.listings().track(listing, caller.toStackTraceElement());
+      return;
+    }
+    resources.track(created);
     CallingBody body = BodyThreads.caller();
     for (Object each : created instanceof List<?> pipeline ? pipeline : List.of(created)) {
       if (body != null && each instanceof Process child && !isSharedByTasks()) {

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.code;
 
 import io.cusinart.core.datadir.TemporaryDirectory;
+import io.cusinart.core.internal.exit.ChildProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,6 +42,12 @@ final class ProgramResources {
   private final List<Thread> hooks = new ArrayList<>();
   private final Map<Path, Path> copies = new HashMap<>();
   private int pruneAt = MIN_PRUNED_SIZE;
+
+  private final OpenListings listings = new OpenListings();
+
+  OpenListings listings() {
+    return listings;
+  }
 
   /** Records the result of a call that {@link CallSiteRewriter} tracks. */
   synchronized void track(Object created) {
@@ -115,7 +122,10 @@ final class ProgramResources {
       all =
           processes.stream()
               .filter(Process::isAlive)
-              .flatMap(each -> Stream.concat(Stream.of(each.toHandle()), each.descendants()))
+              .flatMap(each ->
+                  Stream.concat(
+                      Stream.of(each.toHandle()),
+                      ChildProcesses.descendantsOf(each.toHandle()).stream()))
               .toList();
     }
     all.forEach(ProcessHandle::destroy);

@@ -41,21 +41,23 @@ public final class AttemptHistory {
     skippedNanos = nowNanos - SAMPLED_NOTICE_NANOS;
   }
 
-  /** Records an attempt that has ended with this reply, unless the sampling leaves it out. */
-  public void record(RunningAttempt attempt, Reply reply, long nowNanos) {
+  /** Records an attempt that has ended with this reply, and returns false if it is left out. */
+  public boolean record(RunningAttempt attempt, Reply reply, long nowNanos) {
     if (reply instanceof Reply.Refused
         || reply instanceof Reply.Foreign
         || reply instanceof Reply.Recalled) {
-      return; // The computation was never called.
+      return false; // The computation was never called.
     }
     State state = stateOf(attempt, reply);
     boolean exceptional =
         state != State.COMPLETED
             || attempt.request().key().number() > 1
             || attempt.request().originOrNone().recomputation();
-    if (admit(exceptional, nowNanos - attempt.startedNanos(), nowNanos)) {
+    boolean admitted = admit(exceptional, nowNanos - attempt.startedNanos(), nowNanos);
+    if (admitted) {
       add(AttemptRecord.of(attempt, state, nowNanos));
     }
+    return admitted;
   }
 
   private static State stateOf(RunningAttempt attempt, Reply reply) {

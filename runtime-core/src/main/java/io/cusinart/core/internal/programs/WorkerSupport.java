@@ -5,6 +5,8 @@ import io.cusinart.core.execution.RunningAttempt;
 import io.cusinart.core.execution.TaskScope;
 import io.cusinart.core.execution.TaskScopes;
 import io.cusinart.core.execution.TaskSnapshot;
+import io.cusinart.core.execution.WorkerPools;
+import io.cusinart.core.health.HealthCheck;
 import io.cusinart.core.internal.code.BuildChoice;
 import io.cusinart.core.internal.code.BuildLoader;
 import io.cusinart.core.internal.code.BuildSelector;
@@ -53,6 +55,7 @@ public final class WorkerSupport implements TaskScopes {
   private final TaskRecorder recorder;
   private final FailureReporter failures;
   private final ProgramLifecycle programs;
+  private final LeftoverMonitor leftovers;
 
   /** The values of the tasks that use the worker's own classes. */
   private final WorkerValues values = new WorkerValues();
@@ -63,13 +66,15 @@ public final class WorkerSupport implements TaskScopes {
    * Starts the services.
    *
    * @param identities returns the identity of a client that has answered; empty without TLS
-   * @param attempts returns the attempts of the current incarnation
+   * @param pools returns the pools of the current incarnation
    */
   public WorkerSupport(
       BuildLoader.Worker worker,
       ClassPath classPath,
       Optional<Function<PeerId, Optional<PeerIdentity>>> identities,
-      Supplier<List<RunningAttempt>> attempts) {
+      Supplier<Optional<WorkerPools>> pools) {
+    Supplier<List<RunningAttempt>> attempts =
+        () -> pools.get().map(WorkerPools::attempts).orElse(List.of());
     KernelServices kernel = worker.kernel();
     CodeSettings settings = CodeSettings.from(kernel.config());
     this.worker = worker;
@@ -99,6 +104,20 @@ public final class WorkerSupport implements TaskScopes {
             .register(
                 ReplayCommands.SERVICE, new ReplayCommands(recorder, attempts, builds).verbs());
     var _ = kernel.admin().register(StackCommands.SERVICE, new StackCommands(attempts).verbs());
+    this.leftovers = LeftoverMonitor.start(kernel, pools, builds.remains());
+  }
+
+  /** Returns the checks that report what tasks have left behind. */
+  public List<HealthCheck> healthChecks() {
+    return leftovers.healthChecks();
+  }
+
+  /**
+   * Declares that no application shares this worker's process. The worker then holds a reserve of
+   * file descriptors, and rejects tasks when they have used up the others.
+   */
+  public void ownProcess() {
+    leftovers.ownProcess();
   }
 
   @Override
@@ -138,6 +157,7 @@ public final class WorkerSupport implements TaskScopes {
 
   @Override
   public void recordFailure(TaskSnapshot task, Reply.Flaw flaw) {
+    leftovers.onFailure(task, flaw);
     recorder.recordFailure(task, flaw);
   }
 
@@ -146,7 +166,9 @@ public final class WorkerSupport implements TaskScopes {
     if (last instanceof Reply.Threw || last instanceof Reply.Unusable) {
       failures.countFailure();
     }
-    history.record(attempt, last, System.nanoTime());
+    if (history.record(attempt, last, System.nanoTime())) {
+      leftovers.onSampledEnd(attempt);
+    }
   }
 
   @Override
@@ -177,6 +199,7 @@ public final class WorkerSupport implements TaskScopes {
 
   /** Closes the values and the builds of all programs. Blocks for some seconds at most. */
   public void close() {
+    leftovers.close();
     CompletableFuture<Boolean> closed =
         CompletableFuture.runAsync(values::close, Thread::startVirtualThread)
             .handle((_, _) -> true)
