@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.cusinart.core.datadir.DiskFailure.Kind;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DiskFailureTest {
 
   @TempDir private Path directory;
+
+  @Test
+  void lackOfDescriptorsIsRecognizedInTheMessageOfAStream() {
+    var failed = new FileNotFoundException("/a (copy) (Too many open files)");
+    assertThat(DiskFailure.lacksDescriptors(failed)).isTrue();
+  }
 
   @ParameterizedTest
   @CsvSource(

@@ -256,6 +256,38 @@ final class WorkerPoolLimitsTest {
     awaitCompletion(9);
   }
 
+  @Test
+  void stuckBodyWhoseMemoryAnotherTaskNeedsBlocksTheWorkerUntilItEnds() throws Exception {
+    long heap = Runtime.getRuntime().maxMemory();
+    offer(Orders.declaring(1 << 20, order(1).computing(new Uninterruptible())));
+    started.acquire();
+    pools.cancel(Orders.key(1));
+    sweepAfterStuckTimeout();
+    assertThat(pools.stuckAttempts()).hasSize(1);
+    assertThat(pools.isBlockedByStuckTasks()).isFalse();
+
+    offer(Orders.declaring(heap, order(2).computing(new Size())));
+    await().until(pools::isBlockedByStuckTasks);
+    pools.cancel(Orders.key(2));
+    assertThat(pools.isBlockedByStuckTasks()).isTrue();
+
+    gate.release();
+    await().until(() -> !pools.isBlockedByStuckTasks());
+  }
+
+  @Test
+  void lackOfDescriptorsReturnsQueuedTasksAndRejectsNewOnes() throws Exception {
+    run(new Gated(), 1);
+    offer(order(2).computing(new Size()));
+
+    pools.setLacksDescriptors(true);
+    assertThat(awaitReply(GivenUp.class)).isEqualTo(new GivenUp(Orders.key(2), false));
+    assertThat(reject(order(3).computing(new Size())).detail()).endsWith("`cusinart restart a`");
+
+    pools.setLacksDescriptors(false);
+    offer(order(3).computing(new Size()));
+  }
+
   private void useDefaultStuckLimit(int cpuThreads) {
     pools.adapt(
         SmallWorkerPools.settings(1_000, new LaneSettings(Duration.ofSeconds(60), STUCK_AFTER, 16))

@@ -62,6 +62,10 @@ final class DescriptorPolicy {
   private boolean ownsProcess;
   private boolean usedUp;
   private boolean rejects;
+
+  /** True if no descriptor was free at some time in this shortage. */
+  private boolean ranOut;
+
   private long releasedNanos;
   private long pauseNanos;
 
@@ -76,7 +80,8 @@ final class DescriptorPolicy {
 
   Decision decide(Counts counts, Tasks tasks, long nowNanos) {
     boolean critical = counts.isLeak() && counts.isAbove(USED_UP_PERCENT);
-    rejects = ownsProcess && critical && (rejects || tasks.failed() || counts.isExhausted());
+    ranOut = (ranOut && usedUp) || (critical && (tasks.failed() || counts.isExhausted()));
+    rejects = ownsProcess && critical && ranOut;
     usedUp =
         usedUp
             ? counts.isLeak() && counts.isAbove(RECOVERED_PERCENT)

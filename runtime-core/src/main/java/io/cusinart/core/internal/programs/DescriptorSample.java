@@ -86,16 +86,17 @@ record DescriptorSample(long accepted, String target, boolean complete) {
     return accepted;
   }
 
-  /** Returns the most specific path, folder or kind that about half of the commonest kind have. */
+  /** Returns the commonest kind; for files, the longest path or folder that most of them have. */
   static String commonestOf(List<String> targets) {
     Map<String, Long> counts =
         targets.stream()
             .flatMap(DescriptorSample::groupsOf)
             .collect(Collectors.groupingBy(each -> each, TreeMap::new, Collectors.counting()));
     long most = counts.values().stream().max(Long::compare).orElse(0L);
+    boolean files = counts.getOrDefault("/*", 0L) == most;
     return counts.entrySet().stream()
-        .filter(each ->
-            each.getKey().startsWith("/") ? 2 * each.getValue() > most : each.getValue() == most)
+        .filter(each -> each.getKey().startsWith("/") == files)
+        .filter(each -> files ? 2 * each.getValue() > most : each.getValue() == most)
         .map(Map.Entry::getKey)
         .max(Comparator.comparingInt(each -> each.replace("*", "").length()))
         .orElse("");

@@ -23,7 +23,7 @@ final class ThreadWatch {
   static final long GRACE_NANOS = 3_000_000_000L;
 
   /** A thread counts as computing for this many inspections, in case it gets no processor. */
-  static final int COMPUTING_ROUNDS = 15;
+  private static final int COMPUTING_ROUNDS = 15;
 
   /** The CPU time between two inspections from which a thread computes in any state. */
   private static final long MIN_CPU_NANOS = 10_000_000;
