@@ -23,7 +23,8 @@ public sealed interface Delivery {
    *
    * <p>A task that was running on two nodes when they died is not sent to a third, even if attempts
    * are left: it ends as {@link Outcome.Failed} with {@link RuntimeFailure.NodesDied}. Nodes that
-   * leave the cluster in an orderly way do not count.
+   * leave the cluster in an orderly way do not count. If a supervisor restarts the nodes and other
+   * tasks may have caused both deaths, the task first runs once more on its own.
    *
    * @param attempts maximum number of starts, 1 to 100, including hedges and retries after
    *     failures; if it is above 1, a start on a worker that lacks a {@linkplain

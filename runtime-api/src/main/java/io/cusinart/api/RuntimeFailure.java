@@ -133,13 +133,16 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
    */
   public static final class NodesDied extends Invalid {
     private static final long serialVersionUID = 1L;
+    private static final String INPUT = "; the input";
 
     /** Creates a failure that names the nodes, in the order in which they died. */
     public NodesDied(List<NodeId> nodes) {
       super(
-          "%d nodes died while they had it (%s); a third is not risked; if a JVM has crashed, its report is hs_err_pid*.log in the working directory of the node"
+          "%d nodes died while they had it (%s); %s is not risked; if a JVM has crashed, its report is hs_err_pid*.log in the working directory of the node"
               .formatted(
-                  nodes.size(), String.join(", ", nodes.stream().map(NodeId::value).toList())));
+                  nodes.size(),
+                  String.join(", ", nodes.stream().map(NodeId::value).toList()),
+                  nodes.size() > 2 ? "another" : "a third"));
     }
 
     /** Creates the failure of a task that was filling the heap when these nodes died. */
@@ -147,6 +150,20 @@ public abstract sealed class RuntimeFailure extends RuntimeException {
       return new NodesDied(
           "the task filled the heap, and %s ran out of memory; use less memory in the task or raise the heap of the workers with `up --heap` or -Xmx"
               .formatted(String.join(" and ", nodes.stream().map(NodeId::value).toList())));
+    }
+
+    /**
+     * Returns a failure that also names the task's input. A failure that names one already, such as
+     * that of a shared result which the task needs, stays as it is.
+     *
+     * @param index the position of the input in its job; negative if it belongs to none
+     * @param text a short description of the input
+     */
+    public NodesDied withInput(long index, String text) {
+      String position = index < 0 ? "" : " at index " + index;
+      return getMessage().contains(INPUT)
+          ? this
+          : new NodesDied(getMessage() + INPUT + position + " is [" + text + "]");
     }
 
     private NodesDied(String message) {

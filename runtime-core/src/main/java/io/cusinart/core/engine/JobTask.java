@@ -9,6 +9,7 @@ import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.PendingTask;
 import io.cusinart.core.submission.PendingTask.Terms;
+import io.cusinart.core.submission.PendingTasks;
 import io.cusinart.core.task.ResubmissionPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,6 +177,7 @@ final class JobTask<O> {
             (_, outcomes) -> deliver(outcomes.stream().map(last -> merge(first, last)).toList()),
             terms,
             resubmissions + (first instanceof Outcome.Rejected ? 0 : 1));
+    PendingTasks.inheritDeaths(next.entry, entry, first.receipt().task());
     var _ = cancelled.thenRun(next.submit());
   }
 

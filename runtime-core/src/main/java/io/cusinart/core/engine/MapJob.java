@@ -128,9 +128,12 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
           var shaped = new ArrayList<R>(outcomes.size());
           for (Outcome<O> outcome : outcomes) {
             int offset = (int) (outcome.receipt().task().sequence() - firstSequence);
-            shaped.add(
-                shape.of(
-                    firstIndex + offset, inputs.isEmpty() ? null : inputs.get(offset), outcome));
+            long index = firstIndex + offset;
+            Outcome<O> named =
+                outcome instanceof Outcome.Failed
+                    ? CrashedInputs.name(outcome, submitter.codec(), task, offset, index)
+                    : outcome;
+            shaped.add(shape.of(index, inputs.isEmpty() ? null : inputs.get(offset), named));
           }
           sink.accept(shaped);
         };

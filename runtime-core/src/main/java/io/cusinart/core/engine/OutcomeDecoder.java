@@ -12,6 +12,7 @@ import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
+import io.cusinart.core.submission.EncodedTask;
 import io.cusinart.core.submission.TaskBatch;
 import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskOutcome;
@@ -45,6 +46,11 @@ final class OutcomeDecoder {
     return outcome instanceof TaskOutcome.Completed
         ? completed(() -> codec.decode(result), receipt)
         : withoutResult(outcome, receipt);
+  }
+
+  /** Names the input of a single task if nodes have died with it. */
+  <O> Outcome<O> nameInput(Outcome<O> outcome, EncodedTask task, long index) {
+    return CrashedInputs.name(outcome, codec, task, 0, index);
   }
 
   /**

@@ -63,7 +63,11 @@ final class ResultSubmitter {
     requireSupported(options);
     EncodedTask task = engine.encoder.encode(SharingComputation.of(computation), input, options);
     Origin origin = engine.encoder.captureOrigin();
-    return submit(task.withOrigin(origin), LocatedInputs.holdersOf(input), common.group);
+    return submit(
+        task.withOrigin(origin),
+        LocatedInputs.holdersOf(input),
+        common.group,
+        CrashedInputs.NO_INDEX);
   }
 
   <I, O> List<SharedResult<O>> submitAll(
@@ -79,7 +83,8 @@ final class ResultSubmitter {
       for (I input : inputs) {
         EncodedTask task = engine.encoder.encode(sharing, encoded, input, options.tasks());
         Origin latest = engine.submitters.withLatestBuild(origin);
-        results.add(submit(task.withOrigin(latest), LocatedInputs.holdersOf(input), group));
+        results.add(
+            submit(task.withOrigin(latest), LocatedInputs.holdersOf(input), group, results.size()));
         var _ = results.getLast().task().outcome().thenAccept(job::count);
       }
     } catch (RuntimeException failed) {
@@ -100,13 +105,18 @@ final class ResultSubmitter {
     engine.rejectUnsupported(options);
   }
 
-  private <O> SharedResult<O> submit(EncodedTask task, Set<NodeId> holders, TaskGroup group) {
+  private <O> SharedResult<O> submit(
+      EncodedTask task, Set<NodeId> holders, TaskGroup group, long index) {
     CallingBody parent = BodyThreads.caller();
     awaitRoom(parent);
     OwnedResults results = engine.services().results();
     var producer =
         new TaskProducer(
-            task.withoutCaptures(), holders, NestedTasks.depthBelow(parent), task.isDependent());
+            task.withoutCaptures(),
+            holders,
+            NestedTasks.depthBelow(parent),
+            task.isDependent(),
+            index);
     var firstRun = new ClusterTaskHandle<Long>(engine.pendingTasks);
     Consumer<Outcome<Long>> sink =
         ClusterExecutionEngine.removingFromParent(parent, firstRun, firstRun::complete);
@@ -179,15 +189,20 @@ final class ResultSubmitter {
     private final Set<NodeId> holders;
     private final int depth;
     private final boolean dependent;
+    private final long index;
+
+    /** The latest run unless it has completed; the next one inherits the deaths of its workers. */
+    private volatile @Nullable PendingTask incompleteRun;
 
     /** The number of runs in a row that a pause or the removal of this node has ended. */
     private final AtomicInteger interruptions = new AtomicInteger();
 
-    TaskProducer(EncodedTask task, Set<NodeId> holders, int depth, boolean dependent) {
+    TaskProducer(EncodedTask task, Set<NodeId> holders, int depth, boolean dependent, long index) {
       this.task = task;
       this.holders = holders;
       this.depth = depth;
       this.dependent = dependent;
+      this.index = index;
     }
 
     @Override
@@ -243,7 +258,11 @@ final class ResultSubmitter {
               tasks
                   .completions()
                   .execute(() -> {
-                    Outcome<ResultSummary> outcome = decoder.of(ended, result, receipt);
+                    Outcome<ResultSummary> outcome =
+                        decoder.nameInput(decoder.of(ended, result, receipt), run, index);
+                    if (outcome instanceof Outcome.Completed) {
+                      incompleteRun = null;
+                    }
                     reporterOf(outcome, tasks)
                         .execute(() ->
                             target
@@ -286,6 +305,11 @@ final class ResultSubmitter {
     }
 
     void recordRun(ClusterExecutionEngine target, TaskId result, PendingTask entry) {
+      PendingTask previous = incompleteRun;
+      if (previous != null) {
+        PendingTasks.inheritDeaths(entry, previous, previous.id());
+      }
+      incompleteRun = entry;
       PendingTasks tasks = target.pendingTasks;
       target
           .services()

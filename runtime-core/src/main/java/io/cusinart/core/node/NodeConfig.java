@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValueFactory;
 import io.cusinart.core.artery.ArteryTls;
 import io.cusinart.core.internal.monitoring.MemberProfile;
 import io.cusinart.core.internal.monitoring.NodeVersion;
+import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.security.TlsIdentity;
 import io.cusinart.core.settings.KernelSettings;
@@ -113,6 +114,7 @@ final class NodeConfig {
       if (settings.worker()) {
         roles.add(MemberRoles.LEASES);
         roles.add(MemberRoles.RESUMPTION);
+        SupervisorRole.ofThisProcess().map(SupervisorRole::toRole).ifPresent(roles::add);
       }
     }
     return roles;

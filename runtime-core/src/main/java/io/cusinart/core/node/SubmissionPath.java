@@ -214,8 +214,12 @@ final class SubmissionPath {
     long sentNanos = System.nanoTime();
     CompletionStage<LoadReport> reply = diagnostics.healthProtocol().check(worker, timeout);
     var _ =
-        reply.thenRun(
-            () -> views.recordRoundTrip(worker.incarnation(), System.nanoTime() - sentNanos));
+        reply.thenAccept(load -> {
+          views.recordRoundTrip(worker.incarnation(), System.nanoTime() - sentNanos);
+          if (load.self() != null && load.self().ready()) {
+            views.recordReady(worker.incarnation());
+          }
+        });
     return reply;
   }
 

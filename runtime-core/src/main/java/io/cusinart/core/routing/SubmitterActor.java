@@ -142,6 +142,7 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
   private final RoutingTable routes;
   private final DirectExecutors directExecutors;
   private final Registration watching;
+  private final SupervisedWorkers supervised;
   private final SuspicionDeadline cutOff = new SuspicionDeadline();
   private Collection<Fact> facts = List.of();
   private long sweptNanos = System.nanoTime();
@@ -177,6 +178,7 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
     this.submissions = submissions;
     this.views = dependencies.views();
     this.nodes = dependencies.nodes();
+    this.supervised = new SupervisedWorkers(nodes);
     this.replyHandler = new ReplyHandler(submissions, views, dependencies.facts());
     submissions.sweeping().startFrequentSweeps(() -> self.tell(SweepFrequently.INSTANCE));
     self.startPeriodicTimer(Sweep.INSTANCE, SWEEP_INTERVAL);
@@ -308,6 +310,7 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
 
   private void onNodesChanged(List<NodeInfo> list) {
     views.setInterrupted(nodes.interrupted());
+    supervised.update(list).forEach(submissions::workerDied);
     ClusterViewBuilder.Changes changes = views.updateNodes(list);
     changes.trusted().forEach(submissions::nodeTrusted);
     changes.suspected().forEach(submissions::nodeSuspected);

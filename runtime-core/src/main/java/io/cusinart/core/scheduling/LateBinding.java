@@ -5,6 +5,7 @@ import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.scheduling.WorkerWindows.Lane;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -180,6 +181,12 @@ public final class LateBinding {
         ? decision
         : placeOrProbe(
             Candidates.draw(view, request, true, random), false, scheduler, view, demand, random);
+  }
+
+  /** Returns all workers that are eligible for a resolved task. */
+  public static List<NodeView> eligible(
+      ClusterView view, TaskRequest request, RandomGenerator random) {
+    return Candidates.draw(view, request, true, random).nodes();
   }
 
   /** Places a resolved task regardless of the workers' capacity. */

@@ -45,6 +45,7 @@ final class AttemptPlacer {
   final ResultSizes resultSizes = new ResultSizes();
   final FailureStreaks failures = new FailureStreaks(System::nanoTime);
   final LateBinding binding;
+  final CrashRestrictions crashes;
   private volatile Routes routes = Routes.NONE;
 
   /** Creates a placer without routes. */
@@ -52,6 +53,7 @@ final class AttemptPlacer {
     this.session = session;
     this.dependencies = dependencies;
     this.windows = new WorkerWindows(dependencies.settings().blockingThreads());
+    this.crashes = new CrashRestrictions(dependencies.views(), windows);
     this.binding =
         new LateBinding(windows, dependencies.outstanding(), dependencies.costs(), failures);
   }
@@ -127,10 +129,7 @@ final class AttemptPlacer {
         decision = place(view, entry, excluded);
       } else {
         TaskRequest request = requestFor(entry, excluded);
-        LateBinding.Demand demand = demandOf(entry, request, position);
-        Optional<Decision> bound =
-            binding.place(
-                dependencies.scheduler().get(), view, demand, ThreadLocalRandom.current());
+        Optional<Decision> bound = bind(entry, view, demandOf(entry, request, position), avoid);
         if (bound.isEmpty()) {
           return new Result.Held(opening ? requestFor(entry, avoid) : request);
         }
@@ -157,6 +156,33 @@ final class AttemptPlacer {
         }
       }
     }
+  }
+
+  /** Places a task among the workers that recent crashes leave to it; empty if it must be held. */
+  private Optional<Decision> bind(
+      PendingTask entry, ClusterView view, LateBinding.Demand demand, Set<Long> avoid) {
+    ClusterView allowed = view;
+    if (crashes.mayApplyTo(entry)) {
+      List<NodeView> eligible = eligibleFor(entry, view, avoid);
+      if (!eligible.isEmpty()) {
+        allowed = crashes.narrow(entry, view, eligible);
+        if (allowed.upCount() == 0) {
+          return Optional.empty();
+        }
+      }
+    }
+    return binding.place(
+        dependencies.scheduler().get(), allowed, demand, ThreadLocalRandom.current());
+  }
+
+  /** Leaves out the workers on which the computation fails, unless there are no others. */
+  private List<NodeView> eligibleFor(PendingTask entry, ClusterView view, Set<Long> avoid) {
+    List<NodeView> all =
+        LateBinding.eligible(view, requestFor(entry, avoid), ThreadLocalRandom.current());
+    Set<Long> failing = suspectsOf(entry);
+    List<NodeView> healthy =
+        all.stream().filter(node -> !failing.contains(node.info().incarnation())).toList();
+    return healthy.isEmpty() ? all : healthy;
   }
 
   private static LateBinding.Demand demandOf(

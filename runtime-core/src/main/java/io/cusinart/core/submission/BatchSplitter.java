@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 
-/** Divides the recalled elements of a batch into smaller batches. Stateless. */
+/** Divides the recalled or lost elements of a batch into smaller batches. Stateless. */
 final class BatchSplitter {
   /** A part that is still too long is recalled and divided in turn. */
   private static final int PARTS = 32;
@@ -35,18 +35,40 @@ final class BatchSplitter {
     for (int to = 1; to <= indexes.length; to++) {
       // The ids of a batch are consecutive, so a part cannot span a gap.
       if (to == indexes.length || to - from == limit || indexes[to] != indexes[to - 1] + 1) {
-        parts.add(
-            PendingTask.of(
-                Request.Elements.idOf(entry.id, indexes[from]),
-                entry.task.select(Arrays.copyOfRange(indexes, from, to)),
-                entry.termsOfParts(),
-                stateMachines.apply(entry.task.options()),
-                new TaskBatch(new PendingElements(to - from), batch.sink()),
-                System.nanoTime()));
+        parts.add(partOf(entry, Arrays.copyOfRange(indexes, from, to), stateMachines));
         from = to;
       }
     }
     entry.addParts(parts);
     return parts;
+  }
+
+  /**
+   * Leaves only the first pending element in a batch, and returns a batch of one for each of the
+   * others, with the attempts so far. Needs the lock of the batch.
+   */
+  static List<PendingTask> separate(
+      PendingTask entry, Function<Options, TaskStateMachine> stateMachines) {
+    PendingElements pending = requireNonNull(entry.batch).pending();
+    int[] others = Arrays.stream(pending.pendingIndexes()).skip(1).toArray();
+    pending.complete(others);
+    List<PendingTask> parts =
+        Arrays.stream(others)
+            .mapToObj(index -> partOf(entry, new int[] {index}, stateMachines))
+            .toList();
+    parts.forEach(part -> part.machine.inheritAttempts(entry.machine));
+    entry.addParts(parts);
+    return parts;
+  }
+
+  private static PendingTask partOf(
+      PendingTask entry, int[] indexes, Function<Options, TaskStateMachine> stateMachines) {
+    return PendingTask.of(
+        Request.Elements.idOf(entry.id, indexes[0]),
+        entry.task.select(indexes),
+        entry.termsOfParts(),
+        stateMachines.apply(entry.task.options()),
+        new TaskBatch(new PendingElements(indexes.length), requireNonNull(entry.batch).sink()),
+        System.nanoTime());
   }
 }

@@ -48,6 +48,7 @@ public final class ClusterViewBuilder {
   private final Map<Long, Reported> reports = new HashMap<>();
   private final Map<Long, NodeInfo> known = new HashMap<>();
   private final Map<Long, Long> roundTrips = new ConcurrentHashMap<>();
+  private final Set<Long> ready = ConcurrentHashMap.newKeySet();
   private volatile ClusterView view = ClusterView.EMPTY;
   private volatile Set<Long> interrupted = Set.of();
 
@@ -75,6 +76,7 @@ public final class ClusterViewBuilder {
     known.putAll(fresh);
     reports.keySet().retainAll(fresh.keySet());
     roundTrips.keySet().retainAll(fresh.keySet());
+    ready.retainAll(fresh.keySet());
     rebuild();
     return changes;
   }
@@ -117,6 +119,16 @@ public final class ClusterViewBuilder {
   /** Records the round trip of a worker's latest health check. Thread-safe. */
   public void recordRoundTrip(long incarnation, long nanos) {
     roundTrips.put(incarnation, nanos);
+  }
+
+  /** Records that a worker has reported no blocking health issue. Thread-safe. */
+  public void recordReady(long incarnation) {
+    ready.add(incarnation);
+  }
+
+  /** Returns whether a worker has been ready since its start. Thread-safe. */
+  boolean isReady(long incarnation) {
+    return ready.contains(incarnation);
   }
 
   /** Passes on the round trips that were recorded since the last call, by incarnation. */

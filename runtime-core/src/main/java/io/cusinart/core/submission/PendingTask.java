@@ -291,9 +291,9 @@ public final class PendingTask {
         : Objects.requireNonNullElse(task.origin(), Origin.NONE).withInputs(inputs.locate(node));
   }
 
-  /** Creates the request for an attempt. */
+  /** Creates the request for an attempt that declares {@code memory} bytes. */
   synchronized Request.RunTask createRequest(
-      int attempt, Decision.Chosen chosen, @Nullable Origin origin, long nowNanos) {
+      int attempt, Decision.Chosen chosen, @Nullable Origin origin, long memory, long nowNanos) {
     Request.@Nullable Elements elements = batch == null ? null : batch.assignTo(attempt);
     return new Request.RunTask(
         new AttemptKey(id, attempt, chosen.node().incarnation()),
@@ -306,7 +306,7 @@ public final class PendingTask {
         elements,
         depth,
         origin,
-        task.cost().memoryBytes());
+        memory);
   }
 
   synchronized void chargeAttempt(

@@ -7,6 +7,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -73,10 +73,10 @@ public final class PendingTasks {
   private final TaskDriver driver;
   private final TaskSweeper sweeper;
   private final AttemptResultHandler results;
-  private final TaskMetrics metrics;
+  private final TaskFactory factory;
+  private final CrashHandler crashes;
   private final WaitTimes waits = new WaitTimes();
   private final PauseDetector pauses = new PauseDetector(System.currentTimeMillis());
-  private final AtomicLong sequence = new AtomicLong();
   private volatile @Nullable String leftReason;
 
   /** Creates an engine's set of tasks, without tasks and routes. */
@@ -109,7 +109,9 @@ public final class PendingTasks {
         new TaskDriver(dependencies, placer, queue, failures, inspector, this::forgetEnded);
     this.sweeper = new TaskSweeper(entries.values(), driver, placer);
     this.results = new AttemptResultHandler(dependencies, entries, driver, failures, waits, placer);
-    this.metrics = new TaskMetrics(registry, this::tasksOut, placer.failures);
+    var metrics = new TaskMetrics(registry, this::tasksOut, placer.failures);
+    this.factory = new TaskFactory(dependencies, metrics);
+    this.crashes = new CrashHandler(dependencies, entries.values(), driver, placer.crashes);
   }
 
   private void forgetEnded(PendingTask entry) {
@@ -290,29 +292,17 @@ public final class PendingTasks {
   /** Creates a task with an id from {@link #nextId}, without submitting it. */
   public PendingTask createTask(
       TaskId id, EncodedTask task, PendingTask.Terms terms, PendingTask.Sink sink) {
-    return new PendingTask(
-        id,
-        task,
-        terms,
-        dependencies.stateMachines().apply(task.options()),
-        metrics.observe(sink),
-        System.nanoTime());
+    return factory.createTask(id, task, terms, sink);
   }
 
   /** Creates a batch, without submitting it. */
   public PendingTask createBatch(EncodedTask task, PendingTask.Terms terms, TaskBatch batch) {
-    return PendingTask.of(
-        nextId(task),
-        task,
-        terms,
-        dependencies.stateMachines().apply(task.options()),
-        metrics.observe(batch),
-        System.nanoTime());
+    return factory.createBatch(task, terms, batch);
   }
 
   /** Returns the next id. The elements of a batch have consecutive ids. */
   public TaskId nextId(EncodedTask task) {
-    return new TaskId(dependencies.incarnation(), sequence.getAndAdd(task.outcomes()) + 1);
+    return factory.nextId(task);
   }
 
   /** Rejects a task that was created but not submitted. */
@@ -350,9 +340,15 @@ public final class PendingTasks {
     return pauses.pausedSince(millis, System.currentTimeMillis());
   }
 
-  /** Makes the sequence numbers of new tasks higher than those of the previous incarnation. */
+  /** Continues the sequence numbers and the history of crashes of the previous incarnation. */
   public void continueAfter(PendingTasks previous) {
-    sequence.addAndGet(previous.sequence.get());
+    factory.continueAfter(previous.factory);
+    placer.crashes.continueAfter(previous.placer.crashes);
+  }
+
+  /** Passes the deaths that one input of an ended task has seen to the task that repeats it. */
+  public static void inheritDeaths(PendingTask next, PendingTask ended, TaskId input) {
+    CrashHandler.inheritDeaths(next, ended, input);
   }
 
   /** Returns whether a node is known to lack a class of this task. */
@@ -451,10 +447,12 @@ public final class PendingTasks {
     entries.values().forEach(entry -> driver.nodeSuspected(entry, incarnation));
   }
 
-  /**
-   * Handles a node that has started to leave. Its end will not be attributed to the tasks that run
-   * on it.
-   */
+  /** Handles the death of a supervised worker, before that node is suspected or gone. */
+  public void workerDied(WorkerDeath death) {
+    crashes.workerDied(death);
+  }
+
+  /** Handles a node that has started to leave. Its end will not be attributed to its tasks. */
   public void nodeDraining(long incarnation) {
     applyToAll(machine -> machine.nodeDraining(incarnation));
   }
@@ -480,6 +478,7 @@ public final class PendingTasks {
   public void sweep(long nowNanos) {
     pauses.tick(System.currentTimeMillis());
     failures.sweep(entries.values(), nowNanos);
+    crashes.sweep(nowNanos).forEach(this::submit);
     sweeper.sweep(nowNanos);
     dispatchHeld();
     rebalancer.sweep(entries.values(), nowNanos);

@@ -189,6 +189,7 @@ final class TaskDriver {
     synchronized (entry) {
       if (entry.timers.isLate(nowNanos)
           && entry.machine.mayHedge()
+          && placer.crashes.allowsHedge(entry)
           && withdrawHedge(entry, nowNanos)) {
         int before = entry.machine.outstanding().size();
         applyEvent(entry, TaskStateMachine::startHedge);
@@ -349,7 +350,8 @@ final class TaskDriver {
       redispatched.incrementAndGet();
     }
     entry.timers.attemptSent(hedges.lateAfterNanos(entry.task, chosen), now);
-    route.send(entry.createRequest(attempt, chosen, origin, now));
+    long memoryBytes = placer.crashes.memoryBytesOn(chosen.node().id(), entry);
+    route.send(entry.createRequest(attempt, chosen, origin, memoryBytes, now));
     recheckNode(entry, incarnation);
   }
 

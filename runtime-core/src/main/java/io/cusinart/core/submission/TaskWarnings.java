@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.internal.placement.WorkerDeath;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
@@ -60,6 +61,24 @@ final class TaskWarnings {
           views.nameOf(incarnation),
           entry.id,
           hedgeAdvice(entry.task));
+    }
+  }
+
+  void crashed(EncodedTask task, WorkerDeath death) {
+    if (isFirst("crash " + death.incarnation() + " " + task.name())) {
+      LOG.warn(
+          "Node [{}] has crashed while it had tasks of [{}]; they wait for its restart, and then run there one at a time",
+          death.node(),
+          nameOf(task));
+    }
+  }
+
+  void causedCrash(PendingTask entry, WorkerDeath death) {
+    if (isFirst("cause " + death.incarnation())) {
+      LOG.warn(
+          "An input of [{}] has probably crashed node [{}], and is not retried; its failure (NodesDied) names the input",
+          nameOf(entry.task),
+          death.node());
     }
   }
 

@@ -3,22 +3,28 @@ package io.cusinart.core.task;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Receipt.End;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.placement.WorkerDeath;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The nodes that died while running a task and may have been killed by it. Not thread-safe.
  *
  * <p>Nodes that were leaving the cluster do not count, nor do nodes on which the task was only
  * queued. To distinguish these cases, nodes report the start of every attempt except the first.
+ *
+ * <p>A supervised worker returns, so its tasks can be run there one at a time. Its death therefore
+ * fails only the task that is singled out in this way.
  */
 public final class PoisonTaskGuard {
 
   private final List<NodeId> nodes = new ArrayList<>(0);
   private Set<Long> leaving = Set.of();
   private Set<Integer> begun = Set.of();
+  private List<WorkerDeath> deaths = List.of();
   private long heapFilledOn;
   private boolean heapProven;
   private boolean diedOfHeap;
@@ -47,6 +53,43 @@ public final class PoisonTaskGuard {
         convicted = heapProven;
       }
     }
+  }
+
+  /** Returns the deaths of the supervised workers that had the task. */
+  public List<WorkerDeath> deaths() {
+    return deaths.isEmpty()
+        ? deaths
+        : deaths.stream().filter(each -> each.cause() != WorkerDeath.Cause.REFUTED).toList();
+  }
+
+  void inheritDeaths(PoisonTaskGuard earlier) {
+    deaths = earlier.deaths();
+  }
+
+  /**
+   * Returns whether a node's end is explained: it was leaving, or has said what filled its heap.
+   */
+  boolean isExplained(long incarnation) {
+    return leaving.contains(incarnation) || (isHeapSuspectOn(incarnation) && heapProven);
+  }
+
+  /**
+   * Records the death of the supervised worker of an attempt. Returns whether it may have started.
+   *
+   * @param conclusive whether it was the worker's only input, or cannot be repeated
+   */
+  boolean workerDied(WorkerDeath death, Attempt attempt, boolean conclusive) {
+    boolean started = mayHaveKilled(attempt);
+    deaths = Stream.concat(deaths().stream(), Stream.of(death)).toList();
+    diedOfHeap |= isHeapSuspectOn(death.incarnation());
+    // The death must not count a second time when the node is suspected or removed.
+    nodeLeaving(death.incarnation());
+    if (started && deaths.size() >= TaskStateMachine.MAX_NODE_DEATHS) {
+      death.recordCause(WorkerDeath.Cause.CRASHED);
+      // After two deaths, the task has had the worker to itself as far as that is possible.
+      convicted |= conclusive || deaths.size() > TaskStateMachine.MAX_NODE_DEATHS;
+    }
+    return started;
   }
 
   /** Records that a node's heap is filling up, and whether this task may be, or is, the cause. */
@@ -80,9 +123,11 @@ public final class PoisonTaskGuard {
 
   /** Returns the failure of a task that is not started again. */
   RuntimeFailure failure() {
+    List<NodeId> all =
+        Stream.concat(deaths().stream().map(WorkerDeath::node), nodes.stream()).toList();
     return diedOfHeap
-        ? RuntimeFailure.NodesDied.outOfMemory(nodes)
-        : new RuntimeFailure.NodesDied(nodes);
+        ? RuntimeFailure.NodesDied.outOfMemory(all)
+        : new RuntimeFailure.NodesDied(all);
   }
 
   /** Returns the nodes that the task may have killed. */

@@ -4,9 +4,11 @@ import static io.cusinart.core.submission.TestNodes.worker;
 
 import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.facts.Fact;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
@@ -62,6 +64,19 @@ abstract class SubmitterFixture {
             routes.keySet().stream().map(each -> worker("w" + each, each, NodeState.UP)).toList())
         .gone()
         .forEach(tasks::nodeGone);
+    tasks.clusterChanged();
+    tasks.dispatchHeld();
+  }
+
+  /** Replaces the workers by some that have this many threads and a heap of 1 GiB. */
+  void workers(List<NodeInfo> nodes, int threads) {
+    var routes = new HashMap<Long, ExecutorRoute>();
+    nodes.forEach(each -> routes.put(each.incarnation(), requests::add));
+    tasks.updateRoutes(new Routes(routes));
+    views.updateNodes(nodes).gone().forEach(tasks::nodeGone);
+    routes
+        .keySet()
+        .forEach(each -> views.updateCapacity(new Fact.OfNode(each, false, threads, 1L << 30)));
     tasks.clusterChanged();
     tasks.dispatchHeld();
   }

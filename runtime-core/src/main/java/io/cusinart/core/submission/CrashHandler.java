@@ -1,0 +1,146 @@
+package io.cusinart.core.submission;
+
+import io.cusinart.api.NodeInfo;
+import io.cusinart.api.NodeState;
+import io.cusinart.api.Receipt;
+import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.placement.CrashPolicy;
+import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
+import io.cusinart.core.internal.placement.WorkerDeath;
+import io.cusinart.core.scheduling.NodeView;
+import io.cusinart.core.task.Attempt;
+import io.cusinart.core.task.TaskStateMachine;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+
+/**
+ * Applies the deaths of supervised workers to the pending tasks, and keeps the {@link CrashPolicy}
+ * up to date. Used by the submitter actor only.
+ */
+final class CrashHandler {
+
+  /** A longer gap between sweeps is a pause of this process, in which it cannot see a restart. */
+  private static final long MAX_STEP_NANOS = 2_000_000_000;
+
+  private final PendingTasks.Dependencies dependencies;
+  private final Collection<PendingTask> entries;
+  private final TaskDriver driver;
+  private final CrashRestrictions restrictions;
+  private final TaskWarnings warnings;
+  private long sweptNanos = System.nanoTime();
+
+  CrashHandler(
+      PendingTasks.Dependencies dependencies,
+      Collection<PendingTask> entries,
+      TaskDriver driver,
+      CrashRestrictions restrictions) {
+    this.dependencies = dependencies;
+    this.entries = entries;
+    this.driver = driver;
+    this.restrictions = restrictions;
+    this.warnings = new TaskWarnings(dependencies.views());
+  }
+
+  /** Passes the deaths that one input of an ended task has seen to the task that repeats it. */
+  static void inheritDeaths(PendingTask next, PendingTask ended, TaskId input) {
+    for (PendingTask part : ended.parts()) {
+      long offset = input.sequence() - part.id.sequence();
+      if (offset >= 0 && offset < part.task.outcomes()) {
+        inheritDeaths(next, part, input);
+        return;
+      }
+    }
+    synchronized (ended) {
+      next.machine.inheritDeaths(ended.machine);
+    }
+  }
+
+  /** Records a death in the tasks of the worker, and fails the one that has caused it. */
+  void workerDied(WorkerDeath death) {
+    var lost = new ArrayList<PendingTask>();
+    var computations = new HashSet<String>();
+    int inputs = 0;
+    long ranNanos = 0;
+    for (PendingTask entry : entries) {
+      synchronized (entry) {
+        if (entry.machine.mayHaveCaused(death)) {
+          lost.add(entry);
+          computations.add(entry.task.name());
+          inputs += CrashRestrictions.inputsOf(entry);
+          PendingTask.Charge sent = entry.onlyCharge();
+          ranNanos = Math.max(ranNanos, sent == null ? 0 : System.nanoTime() - sent.sentNanos());
+        }
+      }
+    }
+    if (!lost.isEmpty()) {
+      restrictions.policy().workerDied(death, computations, ranNanos);
+    }
+    for (PendingTask entry : lost) {
+      synchronized (entry) {
+        if (entry.machine.workerDied(death, inputs == 1)) {
+          warnings.causedCrash(entry, death);
+          // The rest of the cluster may be too small to confirm these deaths.
+          entry
+              .machine
+              .blame()
+              .deaths()
+              .forEach(each -> driver.nodeGone(entry, each.incarnation()));
+        }
+      }
+    }
+  }
+
+  /** Lets time pass. Returns the tasks that were split off batches, which must be submitted. */
+  List<PendingTask> sweep(long nowNanos) {
+    long elapsedNanos = Math.clamp(nowNanos - sweptNanos, 0, MAX_STEP_NANOS);
+    sweptNanos = nowNanos;
+    CrashPolicy policy = restrictions.policy();
+    if (!policy.needsUpdate()) {
+      return List.of();
+    }
+    ClusterViewBuilder views = dependencies.views();
+    List<NodeInfo> up =
+        views.view().nodes().stream()
+            .map(NodeView::info)
+            .filter(node -> node.worker() && node.state() == NodeState.UP)
+            .toList();
+    policy.update(elapsedNanos, up, views::isReady);
+    var parts = new ArrayList<PendingTask>();
+    for (PendingTask entry : policy.isActive() ? entries : List.<PendingTask>of()) {
+      synchronized (entry) {
+        parts.addAll(review(entry, policy));
+      }
+    }
+    return parts;
+  }
+
+  private List<PendingTask> review(PendingTask entry, CrashPolicy policy) {
+    Restriction restriction = restrictions.of(entry);
+    for (WorkerDeath death : entry.machine.blame().deaths()) {
+      if (death.cause() == WorkerDeath.Cause.CRASHED) {
+        warnings.crashed(entry.task, death);
+      }
+    }
+    entry
+        .machine
+        .takeRiskyAttempts()
+        .forEach(each -> driver.revoke(entry, each.number(), each.incarnation()));
+    for (Attempt attempt : entry.machine.outstanding()) {
+      if (restriction == Restriction.ALONE && attempt.end() == Receipt.End.OPEN) {
+        policy.reserve(attempt.node(), entry.lane().depth());
+      }
+    }
+    if (entry.ticket == null || entry.machine.isCancelled()) {
+      return List.of();
+    }
+    if (DispatchQueue.restrictionOf(entry.ticket) != restriction) {
+      // The task must not wait behind those to which its earlier restriction still applies.
+      driver.applyEvent(entry, TaskStateMachine::retryPlacement);
+    } else if (CrashRestrictions.needsSplit(entry, restriction) && !policy.awaitsRestart()) {
+      return BatchSplitter.separate(entry, dependencies.stateMachines());
+    }
+    return List.of();
+  }
+}
