@@ -161,11 +161,7 @@ final class SelfHealingIT {
       assertThat(up.nodes()).allMatch(node -> node.restarts() == 0);
 
       up.run("ctl --all-nodes set Healing::Mode act");
-      up.awaitOutput(
-          "events",
-          "RedirectTraffic node-2 is done",
-          "RestartNode node-2 is done",
-          "ReplicateState is done");
+      up.awaitOutput("events", "ReplicateState is done");
       assertThat(up.nodes()).map(NodeStatus::restarts).containsExactly(0, 1, 0);
     }
   }

@@ -20,7 +20,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("node"),
           Set.of("console", "joining", "internal.client"),
           Set.of("operator", "internal.programs"),
-          Set.of("internal.history", "internal.memory"),
+          Set.of("internal.history", "internal.memory", "internal.restarts"),
           Set.of("internal.debug"),
           Set.of("engine", "routing", "internal.code"),
           Set.of("internal.lineage", "internal.fallback"),

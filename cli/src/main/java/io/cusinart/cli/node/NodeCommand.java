@@ -97,9 +97,6 @@ public final class NodeCommand implements Callable<Integer> {
                     settings.name(),
                     endpoint.getAddress().getHostAddress(),
                     endpoint.getPort()));
-    if (supervisor != null) {
-      process.markSupervised();
-    }
     if (invited.isPresent()) {
       printNextSteps(settings, process.node().services().membership().now());
     }

@@ -11,6 +11,8 @@ import io.cusinart.cli.options.DriverMemory;
 import io.cusinart.cli.options.StopDeadline;
 import io.cusinart.cli.terminal.NodeUpLine;
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.internal.monitoring.SupervisorRole;
+import io.cusinart.core.internal.programs.WorkerSupport;
 import io.cusinart.core.internal.restarts.RestartService;
 import io.cusinart.core.node.Extensions;
 import io.cusinart.core.node.IncarnationListener;
@@ -50,7 +52,6 @@ final class NodeProcess {
   private final CommandLine commandLine;
   private final Optional<String> ownService;
   private final ExitGuard guard;
-  private boolean supervised;
 
   private NodeProcess(
       Cusinart node,
@@ -71,6 +72,7 @@ final class NodeProcess {
       PluginOptions enabled,
       Optional<OwnPlugin> own,
       CommandLine commandLine) {
+    ProcessRestart.detectSupervisor();
     Duration closeTimeout = StopDeadline.of(settings.kernel().execution().drainTimeout());
     var guard = ExitGuard.install(settings.name().value(), closeTimeout, commandLine.getErr());
     try {
@@ -143,6 +145,7 @@ final class NodeProcess {
         return node.drained() ? 0 : ExitGuard.RESTART;
       });
       if (node.self().worker()) {
+        services.service(WorkerSupport.class).ownProcess();
         StatePlugin.serveOnWorker(services);
         var _ = StateCommands.register(services);
         var _ = services.admin().register(NodeLogService.SERVICE, NodeLogService.ofProcess());
@@ -152,11 +155,6 @@ final class NodeProcess {
 
   Cusinart node() {
     return node;
-  }
-
-  /** Records that {@code up} starts this process again when it ends. */
-  void markSupervised() {
-    supervised = true;
   }
 
   /** Supervisors parse the line, and then do not count the exit as a failure. */
@@ -196,7 +194,7 @@ final class NodeProcess {
    * the exit status.
    */
   int awaitEnd() {
-    if (supervised || ProcessRestart.hasPlatformSupervisor()) {
+    if (SupervisorRole.ofThisProcess().isPresent()) {
       node.services()
           .findService(RestartService.class)
           .ifPresent(each -> each.enable(new ProcessRestart(node, this::restart)));

@@ -3,6 +3,7 @@ package io.cusinart.cli.node;
 import com.typesafe.config.Config;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.execution.PoolUsage;
+import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.core.internal.restarts.SupervisedProcess;
 import io.cusinart.core.membership.DebuggedMembers;
 import io.cusinart.core.node.NodeControl;
@@ -28,8 +29,15 @@ final class ProcessRestart implements SupervisedProcess {
     this.exit = exit;
   }
 
+  /** Marks this process as supervised if its environment shows that. Precedes the node's start. */
+  static void detectSupervisor() {
+    if (SupervisorRole.ofThisProcess().isEmpty() && hasPlatformSupervisor()) {
+      System.setProperty(SupervisorRole.PROPERTY, "");
+    }
+  }
+
   /** Tests if a host's supervisor, the systemd unit or a kubelet has started this process. */
-  static boolean hasPlatformSupervisor() {
+  private static boolean hasPlatformSupervisor() {
     return System.getenv(ExitGuard.RUN_FILE) != null
         || (System.getenv("KUBERNETES_SERVICE_HOST") != null && isContainerCommand());
   }

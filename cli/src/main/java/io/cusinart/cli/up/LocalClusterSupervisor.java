@@ -2,6 +2,7 @@ package io.cusinart.cli.up;
 
 import io.cusinart.cli.logging.RotatedLog;
 import io.cusinart.cli.up.NodeCommandFactory.NodeSpec;
+import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.healing.plan.ProvisionedNode;
 import io.cusinart.testkit.process.JavaProcess;
 import io.cusinart.testkit.process.ProcessFailure;
@@ -132,7 +133,9 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void startNode(SupervisedNode node) {
     JavaProcess process;
     try {
-      process = group.start(settings.commands().command(node.spec()).withName(node.name()));
+      String supervised = "-D" + SupervisorRole.PROPERTY + "=" + exitFileOf(node);
+      var command = settings.commands().command(node.spec()).plusJvmArgs(supervised);
+      process = group.start(command.withName(node.name()));
     } catch (RuntimeException e) { // from the caller's factory, or from the start itself
       node.log().add("cannot be started: " + e);
       onFailure(node, NOT_STARTED);
@@ -144,6 +147,10 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     publish();
     process.onLine(line -> onLine(node, process, line));
     var _ = process.onExit().thenAccept(status -> loop.run(() -> onExit(node, process, status)));
+  }
+
+  private static String exitFileOf(SupervisedNode node) {
+    return node.log().file().toAbsolutePath().resolveSibling(node.name() + ".exit").toString();
   }
 
   private void onLine(SupervisedNode node, JavaProcess process, String line) {
@@ -201,6 +208,7 @@ public final class LocalClusterSupervisor implements AutoCloseable {
   private void onExit(SupervisedNode node, JavaProcess process, int status) {
     if (node.runs(process)) {
       running.remove(node.name(), process);
+      new SupervisorRole(process.pid(), exitFileOf(node)).writeExitStatus(status);
       loop.runGuarded(() -> settings.commands().onExit(node.spec()));
       Optional<String> planned = node.findPlannedRestart(status);
       if (node.isRetired()) {

@@ -34,9 +34,9 @@ public record ClusterHealth(Map<String, WorkerCondition> workers) {
     return workers.keySet().stream().anyMatch(this::isBroken);
   }
 
-  /** Tests if a worker is going to restart itself, or has not yet returned from that. */
+  /** Tests if a worker has begun to restart itself, or has not yet returned from that. */
   public boolean hasPlannedRestart() {
-    return workers.values().stream().anyMatch(each -> each.findPlannedRestart().isPresent());
+    return workers.values().stream().anyMatch(WorkerCondition::reportsBegunRestart);
   }
 
   /** Returns a sentence for each of the first issues that affect the reconciler's decisions. */

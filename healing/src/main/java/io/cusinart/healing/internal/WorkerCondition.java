@@ -27,6 +27,7 @@ public record WorkerCondition(
 
   private static final String AVOIDED_CHECK = "avoided";
   private static final String RESTART_CHECK = "restart";
+  private static final String PENDING_CHECK = "restart-pending";
 
   /** Copies the lists. */
   public WorkerCondition {
@@ -54,7 +55,12 @@ public record WorkerCondition(
 
   /** Returns the warning of a worker that is going to restart itself, or awaits one that does. */
   public Optional<String> findPlannedRestart() {
-    return findWarning(RESTART_CHECK);
+    return findWarning(RESTART_CHECK).or(() -> findWarning(PENDING_CHECK));
+  }
+
+  /** Tests if a restart has begun. One that is only pending may wait for any time. */
+  boolean reportsBegunRestart() {
+    return findWarning(RESTART_CHECK).isPresent();
   }
 
   /**

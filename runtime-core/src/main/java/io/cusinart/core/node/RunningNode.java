@@ -15,6 +15,7 @@ import io.cusinart.core.internal.blocks.BlockService;
 import io.cusinart.core.internal.client.ClientSettings;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.memory.NodeMemory;
+import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.internal.retries.Polling;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
@@ -180,6 +181,7 @@ public final class RunningNode implements AutoCloseable {
             new BlockService.Budget(memory::limitBytes, memory::usedBytes));
     rejoinState.services().provideBuiltIn(BlockService.class, blocks);
     rejoinState.services().provideBuiltIn(InputLoader.class, blocks);
+    var _ = RestartGuard.ofLoss(blocks::previewLoss).addTo(node.services);
     TaskMemory taskMemory =
         blocks.taskMemory(() -> rejoinState.live().kernel().execution().effectiveCpuThreads());
     rejoinState.services().provideBuiltIn(TaskMemory.class, taskMemory);

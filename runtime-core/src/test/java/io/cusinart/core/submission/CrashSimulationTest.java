@@ -52,7 +52,9 @@ final class CrashSimulationTest {
   }
 
   private static long[] seeds(int workers) {
-    return new Random(TestSeed.get() + workers).longs(workers < 100 ? RUNS : Math.ceilDiv(RUNS, 50)).toArray();
+    return new Random(TestSeed.get() + workers)
+        .longs(workers < 100 ? RUNS : Math.ceilDiv(RUNS, 50))
+        .toArray();
   }
 
   @ParameterizedTest

@@ -177,7 +177,8 @@ final class ShardNode {
         new ShardCommands(inspector, recovery).register(node.admin(), context.name()));
     registrations.add(node.membership().onChange(this::onMembership));
     registrations.add(
-        new ShardRestartGuard(node.membership().now().self().id(), inspector::describeAll, catchUp::findDelay)
+        new ShardRestartGuard(
+                node.membership().now().self().id(), inspector::describeAll, catchUp::findDelay)
             .addTo(node));
     registrations.add(node.membership().beforeResize(inspector::consentToResize));
     registrations.add(

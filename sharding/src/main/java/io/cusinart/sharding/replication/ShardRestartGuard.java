@@ -13,7 +13,9 @@ import java.util.stream.Stream;
  *
  * @param catchUp returns the reason why this node has not caught up since its start
  */
-record ShardRestartGuard(NodeId self, Supplier<List<ShardStatus>> shards, Supplier<Optional<String>> catchUp) implements RestartGuard {
+record ShardRestartGuard(
+    NodeId self, Supplier<List<ShardStatus>> shards, Supplier<Optional<String>> catchUp)
+    implements RestartGuard {
 
   private static final int MIN_REDUNDANT_REPLICAS = 3;
 

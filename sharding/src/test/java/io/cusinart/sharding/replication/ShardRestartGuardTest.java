@@ -2,10 +2,10 @@ package io.cusinart.sharding.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import io.cusinart.api.NodeId;
 import io.cusinart.sharding.raft.LogPosition;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ShardRestartGuardTest {

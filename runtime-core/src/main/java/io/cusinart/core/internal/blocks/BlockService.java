@@ -15,7 +15,6 @@ import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.ResultRef;
 import io.cusinart.core.internal.handles.UnstorableResult;
-import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.serialization.IncompatibleClassException;
 import io.cusinart.core.serialization.Payload;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -115,7 +114,6 @@ public final class BlockService implements InputLoader {
                 "Shared results fetched from other nodes",
                 fetchedBytes));
     registerUsage();
-    var _ = RestartGuard.ofLoss(this::describeRestartLoss).addTo(kernel);
     shared.readResultsWith((ref, valueCodec) -> decode(inputs.find(ref), valueCodec));
     var _ = kernel.scheduler().after(IDLE_TICK, this::giveWay);
   }
@@ -165,10 +163,9 @@ public final class BlockService implements InputLoader {
             .formatted(problem, BlockSettings.MAX_DISK));
   }
 
-  private Optional<String> describeRestartLoss() {
-    return Optional.of(
-            "its shared results and cached datasets would have to be computed again, and those of at-most-once tasks would be lost")
-        .filter(_ -> store.memoryBytes() + store.diskBytes() > 0);
+  /** Describes the results that would be lost with this node's process. */
+  public Optional<String> previewLoss() {
+    return new HeldResults(store).previewLoss();
   }
 
   private void giveWay() {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class RestartPlanner {
 
   /** The check that warns while tasks of an ended program compute. */
-  static final String RUNAWAY_CHECK = "runaway-tasks";
+  private static final String RUNAWAY_CHECK = "runaway-tasks";
 
   /** The time in which a fault may end by itself. */
   private static final Duration GRACE = Duration.ofMinutes(1);

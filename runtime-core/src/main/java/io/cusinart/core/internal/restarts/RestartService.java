@@ -11,6 +11,7 @@ import io.cusinart.core.internal.restarts.RestartPlanner.TakeTurn;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Registration;
 import java.time.Duration;
 import java.util.List;
@@ -110,7 +111,8 @@ public final class RestartService {
   private synchronized Optional<HealthIssue> findIssue() {
     Optional<PeerId> awaited = turns.findAwaited();
     String check = hasTurn || exiting || awaited.isPresent() ? CHECK : PENDING_CHECK;
-    return Optional.of("the node " + progress).filter(_ -> pending)
+    return Optional.of("the node " + progress)
+        .filter(_ -> pending)
         .or(() -> awaited.map("%s is restarting; if it does not return, see its log"::formatted))
         .map(text -> HealthIssue.warns(check, text));
   }
