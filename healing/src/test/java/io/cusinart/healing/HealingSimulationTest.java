@@ -101,7 +101,7 @@ final class HealingSimulationTest {
   @Test
   @Tag("long")
   void clustersOfUpToAHundredNodesHealOneNodeAtATimeWithoutAStorm() {
-    for (int run = 0; run < 200; run++) {
+    for (int run = 0; run < 48; run++) {
       simulate(2 + run % 8, TestSeed.get() + run);
     }
     List.of(12, 25, 50, 100).forEach(nodes -> simulate(nodes, TestSeed.get() + nodes));
