@@ -51,6 +51,7 @@ final class DescriptorShortageIT {
     try {
       assertThat(worker.waitFor(PATIENCE.multipliedBy(4))).isTrue();
       assertThat(worker.exitValue()).as("%s", Files.readString(log)).isZero();
+      assertThat(log).content().doesNotContain("Unable to open /proc");
     } finally {
       worker.destroyForcibly();
     }

@@ -323,6 +323,30 @@ final class WorkerPoolLimitsTest {
   }
 
   @Test
+  void cancelledDeadlockOnAllThreadsLeavesTheFullCapacity() throws Exception {
+    useDefaultStuckLimit(2);
+    for (int i = 0; i < 64; i++) {
+      offer(order(i).computing(new Uninterruptible()));
+    }
+    await("the growth of the pool")
+        .forever()
+        .until(() -> {
+          pools.sweep(System.nanoTime());
+          return started.tryAcquire(64);
+        });
+    for (int i = 0; i < 64; i++) {
+      pools.cancel(Orders.key(i));
+    }
+    sweepAfterStuckTimeout();
+
+    assertThat(pools.isBlockedByStuckTasks()).isFalse();
+    run(new Gated(), 98);
+    run(new Gated(), 99);
+    pools.close();
+    assertThat(pools.stuckAttempts()).hasSizeGreaterThanOrEqualTo(64);
+  }
+
+  @Test
   void youngTaskIsLongOnceItIsFarBeyondItsPrediction() {
     long second = 1_000_000_000;
     assertThat(WorkerRegistry.mayOutlast(10 * second, 3 * second, second)).isTrue();
