@@ -57,7 +57,7 @@ final class CrashRestrictions {
 
   /** A hedge cannot wait, so it could not keep to a restriction or avoid a reserved worker. */
   boolean allowsHedge(PendingTask entry) {
-    return !policy.isActive() && !of(entry).awaitsRestart();
+    return !mayApplyTo(entry) || !(policy.hasReservations() || of(entry).awaitsRestart());
   }
 
   /** Returns whether this is a batch whose elements must be retried as separate tasks. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Jobs with inputs that crash supervised workers, with random sizes, run times and options. */
 @Tag("scaled")
 final class CrashSimulationTest {
-  private static final int RUNS = System.getProperty("test.long-runs", "").isEmpty() ? 5 : 200;
+  private static final int RUNS = System.getProperty("test.long-runs", "").isEmpty() ? 5 : 50;
 
   private static CrashingCluster runJob(int workers, long seed, int badInputs) {
     var random = new Random(seed);

@@ -237,6 +237,11 @@ public final class CrashPolicy {
         .toList();
   }
 
+  /** Returns whether any worker is reserved for a task that runs alone. */
+  public synchronized boolean hasReservations() {
+    return !reserved.isEmpty();
+  }
+
   /** Keeps other tasks of this depth off a worker until the second next {@link #update}. */
   public synchronized void reserve(NodeId node, int depth) {
     var reservation = new Reservation(node, depth);
