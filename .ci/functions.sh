@@ -108,6 +108,17 @@ maven() { # ARGUMENT...
     -Dsurefire.printSummary -Dfailsafe.printSummary "-Dcusinart.test.seed=${TEST_SEED:-1}" "$@"
 }
 
+# Creates a Maven repository that links to the libraries that Maven has already downloaded, but
+# not to an installed Cusinart.
+create_repository() { # FOLDER
+  local cache=$HOME/.m2/repository group
+  mkdir -p "$1/io"
+  for group in "$cache"/* "$cache"/io/*; do
+    [[ ! -e $group || $group == "$cache/io" || $group == "$cache/io/cusinart" ]] ||
+      ln -s "$group" "$1/${group#"$cache"/}"
+  done
+}
+
 # Compiles in Maven's own JVM, so that the compiler warms up once and not twice per module.
 build() { # ARGUMENT...
   local options=(-Xms512m -XX:ReservedCodeCacheSize=240m) name

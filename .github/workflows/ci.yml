@@ -14,13 +14,13 @@ permissions:
 jobs:
   check:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 90 || 60 }}
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
         part: >-
           ${{ fromJSON(github.event_name == 'schedule'
-          && '["core", "runtime", "faults", "shards", "stores", "commands", "archive", "benchmarks", "recipes"]' || '[""]') }}
+          && '["core", "runtime", "faults", "shards", "stores", "commands", "archive", "deployment", "benchmarks", "recipes"]' || '[""]') }}
     steps:
       - uses: actions/checkout@v4
         with:
