@@ -24,6 +24,9 @@ final class Sandbox implements AutoCloseable {
   /** Longer than the deadline of an AOT training. */
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(35);
 
+  /** Longer than the startup probes of the manifests allow. */
+  private static final Duration POLL_TIMEOUT = Duration.ofMinutes(5);
+
   private final Installation installation;
   private @Nullable Started holder;
 
@@ -34,7 +37,7 @@ final class Sandbox implements AutoCloseable {
   /** Returns a wait for a condition that starts a process for each evaluation. */
   static ConditionFactory poll() {
     return await()
-        .atMost(Installation.TIMEOUT)
+        .atMost(POLL_TIMEOUT)
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(500));
