@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cusinart.dist.Installation.Started;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +80,7 @@ final class ImagesIT {
     }
     returnsWithItsVolume(pods.getLast());
     awaitThreeWorkers(pods.getFirst());
+    restartsOnCommand(pods);
   }
 
   private void runsWithoutArguments() throws IOException {
@@ -127,6 +129,20 @@ final class ImagesIT {
     assertThat(pod.exec("ls /var/lib/cusinart/data").awaitExit(0)).isNotEmpty();
     assertThat(pod.stop()).doesNotContain("Read-only file system", "Permission denied");
     startAll(List.of(pod));
+  }
+
+  private static void restartsOnCommand(List<Pod> pods) throws IOException {
+    Pod restarted = pods.get(1);
+    Started command = pods.getFirst().exec("cusinart restart cusinart-1" + CONNECTION);
+    Sandbox.poll()
+        .failFast(() -> assertThat(command.process().isAlive()).as(command.output()).isTrue())
+        .until(() -> !restarted.container().process().isAlive());
+    assertThat(restarted.container().awaitExit(70)).contains("node cusinart-1 restarts: ");
+
+    startAll(List.of(restarted));
+
+    command.awaitExit(0);
+    awaitThreeWorkers(pods.getFirst());
   }
 
   @Test

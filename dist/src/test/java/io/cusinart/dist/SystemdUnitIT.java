@@ -104,6 +104,17 @@ final class SystemdUnitIT {
   }
 
   @Test
+  void restartCommandReturnsWhenSystemdHasStartedTheNodeAgain() throws IOException {
+    startUnit();
+
+    run("cusinart restart " + HOST + " --force --at 127.0.0.1:7000");
+
+    assertThat(run("systemctl show cusinart -P NRestarts")).isEqualTo("1");
+    awaitReady();
+    assertThat(journal()).contains("node " + HOST + " restarts: ", "status=70");
+  }
+
+  @Test
   void invalidSettingsLeaveTheUnitFailed() throws IOException {
     run("echo 'nonsense = 1' >>/etc/cusinart/cluster.toml; systemctl enable --now cusinart");
 
