@@ -19,6 +19,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of(""),
           Set.of("node"),
           Set.of("console", "joining", "internal.client"),
+          Set.of("internal.introductions"),
           Set.of("operator", "internal.programs"),
           Set.of("internal.history", "internal.memory", "internal.restarts"),
           Set.of("internal.debug"),

@@ -96,7 +96,7 @@ public final class ClusterDiscovery implements AutoCloseable {
       return;
     }
     LOG.info(
-        "Node [{}] is alone in its cluster and joins the one of the node at [{}]",
+        "Node [{}] leaves its cluster and joins the one of the node at [{}]",
         settings.name(),
         member);
     invitation = Optional.of(member);
@@ -120,7 +120,7 @@ public final class ClusterDiscovery implements AutoCloseable {
             settings.kernel().cluster().formAfter(),
             rejoining);
     new ClusterJoiner(candidate, client, cluster, onWait, seen -> intent = seen)
-        .startJoining(timeout);
+        .startJoining(timeout, invitation);
   }
 
   /** Returns whether the node has accepted an invitation and has not joined that cluster yet. */

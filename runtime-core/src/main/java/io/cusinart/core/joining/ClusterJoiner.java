@@ -1,30 +1,26 @@
 package io.cusinart.core.joining;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.introductions.IntroductionClient;
+import io.cusinart.core.internal.introductions.IntroductionReply;
+import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
 import io.cusinart.core.joining.JoinDecision.Claim;
 import io.cusinart.core.joining.JoinDecision.Form;
 import io.cusinart.core.joining.JoinDecision.GiveUp;
-import io.cusinart.core.joining.JoinDecision.Introduced;
-import io.cusinart.core.joining.JoinDecision.IntroductionReply;
 import io.cusinart.core.joining.JoinDecision.Join;
 import io.cusinart.core.joining.JoinDecision.JoinInput;
 import io.cusinart.core.joining.JoinDecision.JoinIntent;
-import io.cusinart.core.joining.JoinDecision.NoReply;
-import io.cusinart.core.joining.JoinDecision.NotRunning;
 import io.cusinart.core.joining.JoinDecision.Wait;
 import io.cusinart.core.operator.NodeClient;
-import io.cusinart.core.operator.OperatorReply;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.settings.HostPort;
-import io.cusinart.core.transport.NegotiationFailure;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -38,7 +34,6 @@ import org.apache.pekko.cluster.typed.JoinSeedNodes;
  */
 final class ClusterJoiner {
 
-  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   /** Pekko sends its request to join, with its configuration, to every member that it is given. */
@@ -66,7 +61,7 @@ final class ClusterJoiner {
 
   private final Candidate candidate;
   private final Introduction self;
-  private final NodeClient client;
+  private final IntroductionClient probe;
   private final Cluster cluster;
   private final Consumer<String> onWait;
   private final Consumer<JoinIntent> onIntent;
@@ -88,7 +83,7 @@ final class ClusterJoiner {
       Consumer<JoinIntent> onIntent) {
     this.candidate = candidate;
     this.self = candidate.self();
-    this.client = client;
+    this.probe = new IntroductionClient(client);
     this.cluster = cluster;
     this.onWait = onWait;
     this.onIntent = onIntent;
@@ -98,12 +93,14 @@ final class ClusterJoiner {
    * Starts to join a cluster, or forms one. Blocks until the decision has been made.
    *
    * @param timeout time limit for the decision
+   * @param inviter the member whose invitation the node has accepted. It is asked first, because
+   *     the seeds may lead back to the cluster that the node has left
    * @throws RuntimeFailure.Unavailable if the timeout expires before a decision
    * @throws RuntimeFailure.Invalid if the seeds belong to another cluster
    */
-  void startJoining(Duration timeout) {
+  void startJoining(Duration timeout, Optional<HostPort> inviter) {
     long startNanos = System.nanoTime();
-    if (joinThroughFirstSeeds()) {
+    if (joinThroughMemberAmong(inviter.stream()) || joinThroughFirstSeeds()) {
       return;
     }
     boolean claimed = false;
@@ -147,11 +144,12 @@ final class ClusterJoiner {
                 candidate.seeds().resolve().addresses().stream(), candidate.remembered().stream())
             .distinct()
             .toList();
-    if (known.size() <= 2 * MAX_CONTACTS) {
-      return false;
-    }
-    List<IntroductionReply> replies =
-        awaitReplies(known.stream().limit(MAX_CONTACTS).map(this::ask).toList());
+    return known.size() > 2 * MAX_CONTACTS
+        && joinThroughMemberAmong(known.stream().limit(MAX_CONTACTS));
+  }
+
+  private boolean joinThroughMemberAmong(Stream<HostPort> addresses) {
+    List<IntroductionReply> replies = awaitReplies(addresses.map(probe::ask).toList());
     var input =
         new JoinInput(self, replies, List.of(), Duration.ZERO, candidate.formAfter(), false);
     if (JoinDecision.of(input) instanceof Join(List<String> actors)) {
@@ -189,10 +187,10 @@ final class ClusterJoiner {
     List<CompletableFuture<IntroductionReply>> seeds =
         Stream.concat(resolved.addresses().stream(), candidate.announced().addresses().stream())
             .distinct()
-            .map(this::ask)
+            .map(probe::ask)
             .toList();
     List<CompletableFuture<IntroductionReply>> remembered =
-        candidate.remembered().stream().map(this::ask).toList();
+        candidate.remembered().stream().map(probe::ask).toList();
     return new JoinInput(
         self,
         awaitReplies(seeds),
@@ -209,7 +207,7 @@ final class ClusterJoiner {
     List<CompletableFuture<IntroductionReply>> requests =
         replicas.stream()
             .filter(each -> !informed.contains(each.introduction().incarnation()))
-            .map(each -> ask(each.seed(), announcement))
+            .map(each -> probe.ask(each.seed(), announcement))
             .toList();
     for (IntroductionReply reply : awaitReplies(requests)) {
       if (reply instanceof Introduced(_, Introduction receiver)) {
@@ -221,38 +219,5 @@ final class ClusterJoiner {
   private static List<IntroductionReply> awaitReplies(
       List<CompletableFuture<IntroductionReply>> requests) {
     return requests.stream().map(CompletableFuture::join).toList();
-  }
-
-  private CompletableFuture<IntroductionReply> ask(HostPort seed) {
-    return ask(seed, new OperatorRequest.Introduce());
-  }
-
-  private CompletableFuture<IntroductionReply> ask(HostPort seed, OperatorRequest request) {
-    try {
-      return client
-          .ask(NodeClient.resolve(seed), Optional.empty(), request, REPLY_TIMEOUT)
-          .handle((reply, failed) -> toReply(seed, reply, failed))
-          .toCompletableFuture()
-          .completeOnTimeout(
-              new NoReply(seed, "no reply"), REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (RuntimeFailure.Invalid unknownHost) {
-      return CompletableFuture.completedFuture(
-          new NoReply(seed, String.valueOf(unknownHost.getMessage())));
-    }
-  }
-
-  private static IntroductionReply toReply(HostPort seed, OperatorReply reply, Throwable failed) {
-    if (failed == null) {
-      return switch (reply) {
-        case Introduction introduction -> new Introduced(seed, introduction);
-        case OperatorReply.Refused(String why) -> new NoReply(seed, why);
-        case OperatorReply other -> new NoReply(seed, "unexpected reply " + other);
-      };
-    }
-    Throwable cause = NegotiationFailure.causeOf(failed);
-    return cause instanceof NegotiationFailure none
-            && none.kind() == NegotiationFailure.Kind.CONNECTION_REFUSED
-        ? new NotRunning(seed)
-        : new NoReply(seed, String.valueOf(cause.getMessage()));
   }
 }

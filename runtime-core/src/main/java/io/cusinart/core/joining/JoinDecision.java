@@ -1,5 +1,9 @@
 package io.cusinart.core.joining;
 
+import io.cusinart.core.internal.introductions.IntroductionReply;
+import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
+import io.cusinart.core.internal.introductions.IntroductionReply.NoReply;
+import io.cusinart.core.internal.introductions.IntroductionReply.NotRunning;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.settings.HostPort;
 import java.time.Duration;
@@ -15,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The next step of a node that wants to join a cluster. Pure.
  *
  * <p>The first seed forms the cluster, but never while another node is known to be a member. If a
- * connection to that seed is refused, which proves that it is not running, the next seed in the
- * list replaces it after {@code formAfter}. Without seeds any node may form a cluster; among nodes
- * that remember each other, the one with the lowest address does.
+ * connection to that seed is refused, the next seed in the list replaces it after {@code
+ * formAfter}; if a firewall has sent the refusal, {@link ClusterReunion} later merges the two
+ * clusters. Without seeds any node may form a cluster; among nodes that remember each other, the
+ * one with the lowest address does.
  *
  * <p>A seed that is a name stands for all its addresses. The nodes at these addresses, its
  * replicas, share that seed's place in the list, and the running one with the lowest address goes
@@ -60,20 +65,6 @@ sealed interface JoinDecision {
 
   /** Give up, because asking again cannot succeed. */
   record GiveUp(String why) implements JoinDecision {}
-
-  /** The result of asking one node for its introduction. */
-  sealed interface IntroductionReply {
-    HostPort seed();
-  }
-
-  /** The node introduced itself. It may be the asking node itself. */
-  record Introduced(HostPort seed, Introduction introduction) implements IntroductionReply {}
-
-  /** The connection was refused, so no process listens at the address. */
-  record NotRunning(HostPort seed) implements IntroductionReply {}
-
-  /** No usable reply, so the node may or may not be running. */
-  record NoReply(HostPort seed, String why) implements IntroductionReply {}
 
   /**
    * A node's intent while it searches for a cluster, as announced to other nodes.

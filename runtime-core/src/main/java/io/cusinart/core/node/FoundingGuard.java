@@ -1,10 +1,11 @@
 package io.cusinart.core.node;
 
 import io.cusinart.api.NodeState;
+import io.cusinart.core.internal.introductions.IntroductionClient;
+import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
 import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.operator.NodeClient;
 import io.cusinart.core.operator.OperatorReply.Introduction;
-import io.cusinart.core.operator.OperatorRequest;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.Scheduler;
@@ -27,9 +28,9 @@ import org.slf4j.LoggerFactory;
  * the rest of its cluster still runs. Thread-safe.
  *
  * <p>Without a configured cluster size, all seeds must be members, so that the service can ask
- * them. Of a name with several addresses, one must be a member, because replicas come and go. A
- * node that is alone at a fixed port waits until former peers, which probe the addresses of missing
- * members, could have invited it.
+ * them. Of a name with several addresses, one must be a member, because replicas come and go;
+ * {@code OutsiderWatch} covers the others. A node that is alone at a fixed port waits until former
+ * peers, which probe the addresses of missing members, could have invited it.
  */
 final class FoundingGuard {
 
@@ -37,10 +38,9 @@ final class FoundingGuard {
   static final Duration PROBE_WINDOW = Duration.ofSeconds(2);
 
   private static final Logger LOG = LoggerFactory.getLogger(FoundingGuard.class);
-  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private final NodeSettings settings;
-  private final NodeClient client;
+  private final IntroductionClient probe;
   private final Scheduler scheduler;
 
   /** The incarnation that answered at each seed, whose address may be an alias of a member's. */
@@ -55,7 +55,7 @@ final class FoundingGuard {
   FoundingGuard(NodeSettings settings, PeerId self, NodeClient client, Scheduler scheduler) {
     this.self = self;
     this.settings = settings;
-    this.client = client;
+    this.probe = new IntroductionClient(client);
     this.scheduler = scheduler;
     this.joinedNanos = scheduler.nanoTime();
   }
@@ -116,13 +116,11 @@ final class FoundingGuard {
   }
 
   private CompletableFuture<?> identify(String seed, HostPort address, LongPredicate counts) {
-    return CompletableFuture.completedFuture(address)
-        .thenApply(NodeClient::resolve)
-        .thenCompose(
-            at -> client.ask(at, Optional.empty(), new OperatorRequest.Introduce(), REPLY_TIMEOUT))
-        .whenComplete((reply, failed) -> {
-          if (!(reply instanceof Introduction introduction)) {
-            LOG.debug("No introduction from seed [{}]: [{}]", seed, String.valueOf(failed));
+    return probe
+        .ask(address)
+        .thenAccept(reply -> {
+          if (!(reply instanceof Introduced(_, Introduction introduction))) {
+            LOG.debug("No introduction from seed [{}]: [{}]", seed, reply);
           } else if (counts.test(introduction.incarnation())) {
             incarnations.put(seed, introduction.incarnation());
           }

@@ -89,6 +89,7 @@ public final class RunningNode implements AutoCloseable {
     this.rejoinLoop = new RejoinLoop(rejoinState, starter);
     this.shutdown = new NodeShutdown(rejoinLoop::stop, () -> current, this::closeResources);
     this.services = new NodeServices(rejoinState, () -> current, shutdown, listeners, ended);
+    NetworkProbe.watchOutsiders(rejoinState, services);
   }
 
   /**

@@ -2,14 +2,14 @@ package io.cusinart.core.joining;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.core.internal.introductions.IntroductionReply;
+import io.cusinart.core.internal.introductions.IntroductionReply.Introduced;
+import io.cusinart.core.internal.introductions.IntroductionReply.NoReply;
+import io.cusinart.core.internal.introductions.IntroductionReply.NotRunning;
 import io.cusinart.core.joining.JoinDecision.Form;
 import io.cusinart.core.joining.JoinDecision.GiveUp;
-import io.cusinart.core.joining.JoinDecision.Introduced;
-import io.cusinart.core.joining.JoinDecision.IntroductionReply;
 import io.cusinart.core.joining.JoinDecision.Join;
 import io.cusinart.core.joining.JoinDecision.JoinInput;
-import io.cusinart.core.joining.JoinDecision.NoReply;
-import io.cusinart.core.joining.JoinDecision.NotRunning;
 import io.cusinart.core.joining.JoinDecision.Wait;
 import io.cusinart.core.operator.OperatorReply.Introduction;
 import io.cusinart.core.settings.HostPort;

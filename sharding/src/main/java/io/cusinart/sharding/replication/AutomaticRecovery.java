@@ -1,16 +1,14 @@
 package io.cusinart.sharding.replication;
 
+import io.cusinart.core.internal.seeds.SharedOutage;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.Registration;
-import io.cusinart.sharding.internal.directory.Epochs;
-import io.cusinart.sharding.internal.directory.MemberCondition.Content;
 import io.cusinart.sharding.internal.directory.MemberDirectory;
 import io.cusinart.sharding.internal.directory.MemberRegistry;
 import io.cusinart.sharding.internal.directory.PartitionTable;
 import io.cusinart.sharding.internal.directory.ShardTable;
-import io.cusinart.sharding.internal.directory.StoreCensus;
 import io.cusinart.sharding.internal.directory.TableAgreement;
 import io.cusinart.sharding.internal.replica.LocalReplicas;
 import io.cusinart.sharding.internal.replica.ReplicaMessage;
@@ -18,7 +16,6 @@ import io.cusinart.sharding.internal.replica.ShardReplica;
 import io.cusinart.sharding.raft.GroupConfiguration;
 import io.cusinart.sharding.raft.RaftMember;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,22 +40,21 @@ final class AutomaticRecovery {
   /** Time since the last change of the workers, so that they can start one after another. */
   private static final Duration FOUNDING_TIMEOUT = Duration.ofMinutes(1);
 
-  private static final Duration WARNING_PERIOD = Duration.ofMinutes(10);
-
   /** The row with which a shard has been ready for a recovery since some time. */
   private record Loss(PartitionTable.Row row, long sinceNanos) {}
 
-  private final KernelServices node;
   private final TableAgreement agreement;
   private final MemberDirectory directory;
   private final ShardInspector inspector;
   private final LocalReplicas replicas;
   private final MissingMembers members;
+  private final SmallerStore smaller;
+  private final LossWarning warning;
   private final Map<Integer, Loss> losses = new HashMap<>();
   private int workers = -1;
   private long workersChangedNanos;
   private long workingNanos;
-  private volatile Optional<String> outage = Optional.empty();
+  private volatile Optional<HealthIssue> outage = Optional.empty();
 
   AutomaticRecovery(
       KernelServices node,
@@ -67,17 +63,18 @@ final class AutomaticRecovery {
       MemberDirectory directory,
       ShardInspector inspector,
       LocalReplicas replicas) {
-    this.node = node;
     this.agreement = agreement;
     this.directory = directory;
     this.inspector = inspector;
     this.replicas = replicas;
     this.members = new MissingMembers(node, registry, directory);
+    this.smaller = new SmallerStore(directory, members);
+    this.warning = new LossWarning(node, directory);
     this.workingNanos = node.scheduler().nanoTime();
   }
 
   /**
-   * Takes a step. Returns the store that new nodes have created in place of this lost one, if any.
+   * Takes a step. Returns the larger store to which this one must give way, if any.
    *
    * @param regular true once a second
    */
@@ -89,7 +86,7 @@ final class AutomaticRecovery {
     Optional<ShardTable> own = agreement.agreed();
     List<Integer> lost = shardsWithoutDisks().filter(this::isLost).boxed().toList();
     if (regular || workers < 0) {
-      members.refresh(view, own.isEmpty() || !lost.isEmpty());
+      members.refresh(view, own.isEmpty() || !lost.isEmpty() || directory.seesOtherStore());
     }
     members.noteAddresses(view);
     if (workers != view.others().size()) {
@@ -102,28 +99,30 @@ final class AutomaticRecovery {
       return Optional.empty();
     }
     outage = describeOutage(view, now);
-    boolean ended =
-        !lost.isEmpty() && directory.hasMetWorkers() && members.findUnaccounted(view).isEmpty();
-    List<Integer> due = findDue(ended ? lost : List.of(), now);
-    if (due.isEmpty()) {
-      return Optional.empty();
-    }
-    StoreCensus census = directory.census();
-    Optional<ShardTable> other = census.findComplete(own.get());
-    if (other.isEmpty()) {
-      due.stream().filter(this::isResponsibleFor).forEach(this::recover);
-    }
-    // A store without data gives way to this one.
-    return other.filter(each -> census.contentOf(each) == Content.DATA);
+    warning.update(own.get());
+    Optional<ShardTable> larger = smaller.update(own.get(), view, now);
+    boolean recoverable =
+        !lost.isEmpty()
+            && !smaller.isGivingWay()
+            && directory.hasMetWorkers()
+            && members.findUnaccounted(view).isEmpty();
+    findDue(recoverable ? lost : List.of(), now).stream()
+        .filter(this::isResponsibleFor)
+        .forEach(this::recover);
+    return larger;
   }
 
   private void awaitFounding(MembershipView view, long now) {
     members.pollEndedReplicas(view).forEach(agreement::forgetWitness);
     workingNanos = now;
+    String check = inspector.checkName();
+    // A rollout must not stop the outsider, which may have the only copy, while this node waits.
     outage =
         now - workersChangedNanos > FOUNDING_TIMEOUT.toNanos()
-            ? Optional.of(directory.describeFounding())
-            : Optional.empty();
+            ? Optional.of(SharedOutage.issueOf(check, directory.describeFounding()))
+            : agreement
+                .findOutsiderObstacle()
+                .map(_ -> HealthIssue.blocks(check, directory.describeFounding()));
   }
 
   private IntStream shardsWithoutDisks() {
@@ -179,7 +178,7 @@ final class AutomaticRecovery {
     }
   }
 
-  private Optional<String> describeOutage(MembershipView view, long now) {
+  private Optional<HealthIssue> describeOutage(MembershipView view, long now) {
     long stopped = shardsWithoutDisks().filter(inspector::lacksQuorum).count();
     if (stopped == 0 && !directory.isOutnumbered()) {
       workingNanos = now;
@@ -187,7 +186,10 @@ final class AutomaticRecovery {
     if (now - workingNanos < STABLE_AFTER.toNanos()) {
       return Optional.empty();
     } else if (stopped == 0) {
-      return directory.census().describeConflict();
+      return directory
+          .census()
+          .describeConflict()
+          .map(text -> HealthIssue.blocks(inspector.checkName(), text));
     }
     String cause =
         members
@@ -197,37 +199,19 @@ final class AutomaticRecovery {
                     ::formatted)
             .orElse("are being recovered");
     return Optional.of(
-        "%s of %s shards have no majority, and %s"
-            .formatted(stopped, directory.table().rows().size(), cause));
+        SharedOutage.issueOf(
+            inspector.checkName(),
+            "%s of %s shards have no majority, and %s"
+                .formatted(stopped, directory.table().rows().size(), cause)));
   }
 
   /** Returns the reason why the store cannot work, if there is one. */
   Optional<HealthIssue> findOutage() {
-    return outage.map(text -> HealthIssue.blocks(inspector.checkName(), text));
+    return outage;
   }
 
-  /** Adds a health check for recent recoveries, whose times all nodes read from the terms. */
-  Registration reportLosses(String service) {
-    String check = "lost-" + service;
-    return node.addHealthCheck(check, () -> findLoss(check));
-  }
-
-  private Optional<HealthIssue> findLoss(String check) {
-    Instant since =
-        Instant.ofEpochMilli(node.scheduler().currentTimeMillis()).minus(WARNING_PERIOD);
-    List<PartitionTable.Row> rows = directory.table().rows();
-    List<Instant> times =
-        rows.stream()
-            .flatMap(row -> Epochs.recoveryTimeOf(row.term()).stream())
-            .filter(since::isBefore)
-            .sorted()
-            .toList();
-    return times.isEmpty() || !directory.isWorker()
-        ? Optional.empty()
-        : Optional.of(
-            HealthIssue.warns(
-                check,
-                "%s of %s shards lost their majority and were recovered at %s; acknowledged writes may be lost"
-                    .formatted(times.size(), rows.size(), times.getLast())));
+  /** Adds the health check for losses, see {@link LossWarning#register}. */
+  Registration reportLosses(String service, boolean dropped) {
+    return warning.register(service, dropped);
   }
 }

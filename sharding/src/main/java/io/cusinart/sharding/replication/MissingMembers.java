@@ -1,9 +1,11 @@
 package io.cusinart.sharding.replication;
 
+import static io.cusinart.core.internal.seeds.AddressSurvey.addressesOf;
+
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.seeds.AddressProbe;
-import io.cusinart.core.internal.seeds.AddressProbe.Answer;
+import io.cusinart.core.internal.seeds.AddressSurvey;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
@@ -20,9 +22,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 
 /**
  * Keeps the addresses of a store's members, and an {@link AddressSurvey} of those that are missing.
@@ -53,7 +52,7 @@ final class MissingMembers {
     for (NodeInfo each : view.nodes()) {
       directory
           .memberOf(PeerId.of(each))
-          .ifPresent(member -> registry.addAddress(member, survey.locate(each.address())));
+          .ifPresent(member -> registry.addAddress(member, locate(survey, each.address())));
     }
   }
 
@@ -68,27 +67,24 @@ final class MissingMembers {
     }
     var addresses = new TreeSet<String>();
     if (connecting) {
-      addresses.addAll(survey.listedOutside(addressesOf(view)));
       missing()
           .forEach(each -> registry.addressOf(each).ifPresent(at -> addresses.add(at.address())));
       witnesses.values().forEach(each -> addresses.add(each.address()));
-      addresses.removeAll(addressesOf(view));
     }
     surveying =
-        CompletableFuture.completedFuture(probe.get())
-            .thenComposeAsync(network -> takeSurvey(network, addresses), node.scheduler()::execute);
+        CompletableFuture.supplyAsync(
+                () -> survey.resolveAgain(probe.get()), node.scheduler()::execute)
+            .thenComposeAsync(
+                next ->
+                    connecting
+                        ? next.askOutside(probe.get(), view, addresses)
+                        : CompletableFuture.completedStage(next),
+                node.scheduler()::execute)
+            .thenAccept(next -> survey = next);
   }
 
-  private CompletionStage<Void> takeSurvey(AddressProbe network, Set<String> addresses) {
-    // A failed lookup must not hide the replicas outside the cluster.
-    var listing = network.findOwnListing().or(survey::listing);
-    var answers = new ConcurrentHashMap<String, Answer>();
-    return CompletableFuture.allOf(
-            addresses.stream()
-                .map(each -> network.connectTo(each).thenAccept(found -> answers.put(each, found)))
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture<?>[]::new))
-        .thenRun(() -> survey = new AddressSurvey(listing, Map.copyOf(answers)));
+  private static MemberLocation locate(AddressSurvey survey, String address) {
+    return new MemberLocation(address, survey.seedOf(address).orElse(null));
   }
 
   /** Tests if a member is this node or in its cluster. */
@@ -112,7 +108,7 @@ final class MissingMembers {
   List<String> pollEndedReplicas(MembershipView view) {
     AddressSurvey latest = survey;
     for (NodeInfo each : view.nodes()) {
-      MemberLocation at = latest.locate(each.address());
+      MemberLocation at = locate(latest, each.address());
       if (at.seed() != null) {
         witnesses.put(each.id().value(), at);
       }
@@ -121,8 +117,8 @@ final class MissingMembers {
     List<String> present = view.others().stream().map(each -> each.id().value()).toList();
     var ended = new TreeMap<>(witnesses);
     present.forEach(ended::remove);
-    ended.values().removeIf(at -> !latest.hasEnded(at, cluster));
-    if (latest.findOutsider(cluster).isPresent()) {
+    ended.values().removeIf(at -> !latest.hasEnded(at.address(), at.seed(), cluster));
+    if (!latest.outsiders(cluster).isEmpty()) {
       return List.of();
     }
     witnesses.keySet().removeAll(ended.keySet());
@@ -131,6 +127,20 @@ final class MissingMembers {
 
   /** Returns the name or address of a node that is out of reach and may still run the store. */
   Optional<String> findUnaccounted(MembershipView view) {
+    AddressSurvey latest = survey;
+    return findAbsentMember(view, latest)
+        .or(() ->
+            latest.outsiders(addressesOf(view)).stream()
+                .findFirst()
+                .filter(_ -> !missing().isEmpty()));
+  }
+
+  /** Tests if no worker is suspected, and each member of the store is present or has ended. */
+  boolean areAllPresentOrEnded(MembershipView view) {
+    return findAbsentMember(view, survey).isEmpty();
+  }
+
+  private Optional<String> findAbsentMember(MembershipView view, AddressSurvey latest) {
     List<Long> missing = missing();
     Map<PeerId, TableState> states = directory.census().states();
     var taken = new HashSet<String>();
@@ -142,18 +152,13 @@ final class MissingMembers {
         taken.add(each.address());
       }
     }
-    AddressSurvey latest = survey;
     return missing.stream()
-        .filter(each -> registry.addressOf(each).filter(at -> latest.hasEnded(at, taken)).isEmpty())
+        .filter(each ->
+            registry
+                .addressOf(each)
+                .filter(at -> latest.hasEnded(at.address(), at.seed(), taken))
+                .isEmpty())
         .findFirst()
-        .map(directory::nodeOf)
-        .or(() -> latest.findOutsider(addressesOf(view)).filter(_ -> !missing.isEmpty()));
-  }
-
-  private static Set<String> addressesOf(MembershipView view) {
-    return view.nodes().stream()
-        .filter(each -> each.state() != NodeState.DOWN)
-        .map(NodeInfo::address)
-        .collect(Collectors.toSet());
+        .map(directory::nodeOf);
   }
 }

@@ -96,13 +96,13 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
         new RaftShards(
             settings.space(),
             store -> new ShardNode(node, name, settings, checked, version, store));
-    shards.start();
+    shards.start(false);
     shards.keyOwners.add(node.addKeyOwners(name, shards));
     return shards;
   }
 
-  private void start() {
-    node.start();
+  private void start(boolean droppedData) {
+    node.start(droppedData);
     var _ =
         node.whenReplaced()
             .thenAccept(this::reopen)
@@ -112,10 +112,10 @@ public final class RaftShards implements ReplicatedShards, KeyOwners {
             });
   }
 
-  private synchronized void reopen(Optional<ShardTable> store) {
+  private synchronized void reopen(Optional<Succession> next) {
     if (!closed) {
-      node = nodes.apply(store);
-      start();
+      node = nodes.apply(next.map(Succession::store));
+      start(next.filter(Succession::dropsData).isPresent());
     }
   }
 

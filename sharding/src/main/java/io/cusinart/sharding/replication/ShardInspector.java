@@ -226,6 +226,7 @@ final class ShardInspector {
                 .failure()
                 .map(
                     "a replica has stopped; remove the cause and restart this node: %s"::formatted))
+        .or(this::findBlockingConflict)
         .or(() -> delay.map(text -> findNodeWarning().orElse(text)))
         .map(text -> HealthIssue.blocks(checkName(), text))
         .or(() ->
@@ -243,6 +244,12 @@ final class ShardInspector {
         : CompletableFuture.failedStage(
             new RuntimeFailure.Unavailable(
                 "%s: %s".formatted(context.name(), objection.get()), Duration.ofSeconds(1)));
+  }
+
+  private Optional<String> findBlockingConflict() {
+    return directory.fence().isContested()
+        ? directory.census().describeConflict().map("writes are refused: "::concat)
+        : Optional.empty();
   }
 
   private Optional<String> findNodeWarning() {

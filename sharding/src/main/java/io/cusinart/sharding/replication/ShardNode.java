@@ -88,7 +88,7 @@ final class ShardNode {
   private final EmptyStore emptyStore;
   private final DiskShortages shortages;
   private final List<ShardClient> clients;
-  private final CompletableFuture<Optional<ShardTable>> replaced = new CompletableFuture<>();
+  private final CompletableFuture<Optional<Succession>> replaced = new CompletableFuture<>();
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
   private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -158,7 +158,7 @@ final class ShardNode {
   }
 
   /** Opens the replicas that are on the disk, and takes part in their groups. Blocks. */
-  void start() {
+  void start(boolean droppedData) {
     Optional<RuntimeFailure> wrong = router.findWrongSetting();
     if (wrong.isPresent()) {
       var _ = stop();
@@ -166,7 +166,7 @@ final class ShardNode {
     }
     registrations.add(node.addHealthCheck(inspector.checkName(), this::findIssue));
     registrations.add(node.beforeRemoval(handover));
-    automatic.ifPresent(each -> registrations.add(each.reportLosses(context.name())));
+    automatic.ifPresent(each -> registrations.add(each.reportLosses(context.name(), droppedData)));
     if (context.disk().isVolatile() && node instanceof ActorAccess access) {
       registrations.add(access.delayLeaving(this::continueLeaving));
     }
@@ -195,7 +195,7 @@ final class ShardNode {
    * Returns a stage that completes when this object has stopped to give way to another store, and
    * must be replaced. Its value is that store, or empty if this node keeps its own after all.
    */
-  CompletionStage<Optional<ShardTable>> whenReplaced() {
+  CompletionStage<Optional<Succession>> whenReplaced() {
     return replaced;
   }
 
@@ -373,12 +373,12 @@ final class ShardNode {
         .log(
             "The store of [{}] on this node {}, and gives way to store [{}] of the other nodes",
             context.name(),
-            lost ? "has lost its majority, drops its data" : "is empty",
+            lost ? "is the smaller one, drops its data" : "is empty",
             StoreCensus.nameOf(store));
     var _ =
         stop()
             .thenApplyAsync(
-                _ -> lost || deleteIfEmpty() ? Optional.of(store) : Optional.<ShardTable>empty(),
+                _ -> Optional.of(new Succession(store, lost)).filter(_ -> lost || deleteIfEmpty()),
                 node.scheduler()::execute)
             .whenComplete((next, failed) -> {
               if (failed == null) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.core.internal.seeds.AddressProbe;
+import io.cusinart.core.internal.seeds.OutsiderWatch;
 import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
@@ -39,7 +40,17 @@ final class SimulatedDeployment {
 
   static final int SHARDS = 4;
 
+  /** What the network does with a connection to a process that is out of reach or has ended. */
+  enum Fault {
+    DROPS,
+    REJECTS,
+    /** As a sidecar does. */
+    ACCEPTS_SILENTLY
+  }
+
   final SimulatedCluster cluster;
+
+  Fault fault = Fault.DROPS;
 
   /** The running replicas, oldest first. */
   final List<SimulatedNode> replicas = new ArrayList<>();
@@ -50,6 +61,9 @@ final class SimulatedDeployment {
 
   /** One side of a partition after which each side has removed the other. */
   private final Set<NodeId> separated = new HashSet<>();
+
+  private final Set<SimulatedNode> cutOff = new HashSet<>();
+  private final Set<SimulatedNode> paused = new HashSet<>();
 
   private String written = "";
 
@@ -69,7 +83,10 @@ final class SimulatedDeployment {
   void open(SimulatedNode node) {
     replicas.add(node);
     listed.add(addressOf(node));
-    var _ = node.services().provide(AddressProbe.class, new Network());
+    var _ = node.services().provide(AddressProbe.class, new Network(node));
+    var _ =
+        node.services()
+            .provide(OutsiderWatch.class, OutsiderWatch.start(servicesOf(node), 7000, 7001));
     var settings = ShardSettings.DEFAULT.withSpace(new HashSpace(SHARDS, 3));
     shards.put(node, RaftShards.open(servicesOf(node), "results", settings, Registers::new));
   }
@@ -80,14 +97,32 @@ final class SimulatedDeployment {
 
   /** The worst network: a process that has ended looks like one that is partitioned. */
   private final class Network implements AddressProbe {
+    private final SimulatedNode from;
+
+    Network(SimulatedNode from) {
+      this.from = from;
+    }
+
     @Override
     public Optional<Listing> findOwnListing() {
       return Optional.of(new Listing("replicas:7000", Set.copyOf(listed)));
     }
 
     @Override
-    public CompletionStage<Answer> connectTo(String address) {
-      return CompletableFuture.completedStage(Answer.UNREACHABLE);
+    public CompletionStage<Answer> ask(String address, MembershipView view) {
+      Optional<SimulatedNode> reached =
+          replicas.stream()
+              .filter(each -> addressOf(each).equals(address) && each.isRunning())
+              .filter(each -> cutOff.contains(each) == cutOff.contains(from))
+              .findFirst();
+      if (reached.filter(each -> !paused.contains(each)).isPresent()) {
+        return CompletableFuture.completedStage(Answer.RUNNING);
+      }
+      // NetworkProbeTest shows that a real probe has this answer for an accepted connection too.
+      var answer = new CompletableFuture<Answer>();
+      var delay = Duration.ofSeconds(reached.isEmpty() && fault == Fault.REJECTS ? 0 : 2);
+      var _ = from.services().scheduler().after(delay, () -> answer.complete(Answer.UNREACHABLE));
+      return answer;
     }
   }
 
@@ -156,7 +191,34 @@ final class SimulatedDeployment {
     nodes.forEach(each -> listed.remove(addressOf(each)));
   }
 
+  void pause(SimulatedNode node) {
+    paused.add(node);
+    node.pause();
+  }
+
+  void resume(SimulatedNode node) {
+    paused.remove(node);
+    node.resume();
+  }
+
+  /** Starts replicas that do not reach the running ones, and form a cluster of their own. */
+  void addApart(int count) {
+    List<SimulatedNode> running = List.copyOf(replicas);
+    separate(running);
+    add(count);
+    partition(running);
+  }
+
+  /** Ends a split: these replicas leave their cluster, and join the other. */
+  void merge(List<SimulatedNode> movers) {
+    movers.forEach(SimulatedNode::remove);
+    cluster.advance(Duration.ofMillis(500));
+    heal();
+    movers.forEach(SimulatedNode::rejoin);
+  }
+
   void partition(List<SimulatedNode> side) {
+    cutOff.addAll(side);
     replicas.stream()
         .filter(each -> !side.contains(each))
         .forEach(other -> side.forEach(each -> cluster.cut(each, other)));
@@ -169,6 +231,7 @@ final class SimulatedDeployment {
 
   void heal() {
     separated.clear();
+    cutOff.clear();
     cluster.joinAll();
   }
 
@@ -211,6 +274,11 @@ final class SimulatedDeployment {
         .mapToObj(shard -> cluster.await(execute(replicas.getLast(), shard, "append a x")))
         .filter(written::equals)
         .count();
+  }
+
+  /** Makes the store of a replica larger than one that has only the writes of other methods. */
+  void enlargeStoreOf(SimulatedNode node) {
+    cluster.await(execute(node, 0, "write large " + "x".repeat(2_000)));
   }
 
   /** Returns the shards that accept a write from a replica. */

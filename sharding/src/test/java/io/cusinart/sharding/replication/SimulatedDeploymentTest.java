@@ -4,7 +4,9 @@ import static io.cusinart.sharding.replication.SimulatedDeployment.SHARDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.TestSeed;
+import io.cusinart.core.internal.seeds.SharedOutage;
 import io.cusinart.core.services.HealthIssue;
+import io.cusinart.sharding.replication.SimulatedDeployment.Fault;
 import io.cusinart.testkit.services.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a store without disks through all changes between one and four replicas. */
 @Tag("cluster")
@@ -174,7 +179,7 @@ final class SimulatedDeploymentTest {
     app.kill(killed);
     app.add(1);
     app.advanceSeconds(70);
-    assertThat(app.issues("")).singleElement().matches(HealthIssue::blocking);
+    assertThat(app.issues("shards-")).singleElement().matches(HealthIssue::blocking);
 
     app.delist(killed);
     app.settle();
@@ -182,20 +187,178 @@ final class SimulatedDeploymentTest {
     assertThat(app.write()).isZero();
   }
 
-  @Test
-  void lostStoreGivesWayToTheOneThatNewReplicasUse() {
-    SimulatedDeployment app = start(3);
-    List<SimulatedNode> killed = app.oldest(2);
-    app.separate(app.oldest(3));
+  @ParameterizedTest
+  @EnumSource
+  void storeRecoversOnceTheNameHasDroppedADeadMachine(Fault fault) {
+    SimulatedDeployment app = start(2);
+    app.fault = fault;
+    List<SimulatedNode> killed = app.oldest(1);
     app.kill(killed);
     app.add(1);
-    app.delist(killed);
-    assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
+    app.advanceSeconds(20);
+    assertThat(app.issues("shards-")).hasSize(2).allMatch(SharedOutage::isMarked);
 
-    app.heal();
+    app.delist(killed);
     app.settle();
 
-    assertThat(app.writableFrom(app.replicas.getFirst())).hasSize(SHARDS);
+    assertThat(app.write()).isEqualTo(SHARDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void successorsCreateNoStoreWhileTheLastOldReplicaIsPaused(int dead) {
+    SimulatedDeployment app = start(dead + 1);
+    SimulatedNode survivor = app.replicas.getLast();
+    List<SimulatedNode> killed = app.oldest(dead);
+    app.advanceSeconds(1);
+    app.separate(app.replicas);
+    app.kill(killed);
+    app.delist(killed);
+    app.pause(survivor);
+    app.add(Math.max(1, dead));
+    app.advanceSeconds(20);
+    assertThat(app.writableFrom(app.replicas.getLast())).isEmpty();
+    assertThat(app.replicas.getLast().healthIssues()).anyMatch(HealthIssue::blocking);
+
+    app.resume(survivor);
+    app.merge(List.of(survivor));
+    app.settle();
+
+    assertThat(app.write()).isEqualTo(SHARDS);
+    assertThat(app.issues("lost-").isEmpty()).isEqualTo(dead == 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20, 100, 300, 1_000})
+  void pauseAtAnyMomentOfADeploymentLosesNothing(int millis) {
+    SimulatedDeployment app = start(1);
+    app.add(1);
+    app.cluster.advance(Duration.ofMillis(millis + app.cluster.random().nextInt(millis + 1)));
+    SimulatedNode sleeper = app.replicas.get(app.cluster.random().nextInt(2));
+    app.pause(sleeper);
+    sleeper.suspect();
+    app.advanceSeconds(20);
+    sleeper.remove();
+    app.advanceSeconds(app.cluster.random().nextInt(70));
+
+    app.resume(sleeper);
+    sleeper.rejoin();
+    app.settle();
+    app.terminate(app.oldest(1));
+
+    assertThat(app.write()).isEqualTo(SHARDS);
+    assertThat(app.issues("lost-")).isEmpty();
+  }
+
+  @Test
+  void noStoreIsCreatedWhileAReplicaOutsideTheClusterAnswers() {
+    SimulatedDeployment app = start(1);
+    app.separate(app.replicas);
+    app.add(1);
+    app.advanceSeconds(90);
+
+    assertThat(app.writableFrom(app.replicas.getLast())).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void successorOfADeadMachineStartsAndWarns(boolean deleted) {
+    SimulatedDeployment app = start(1);
+    List<SimulatedNode> killed = app.oldest(1);
+    app.kill(killed);
+    app.advanceSeconds(5);
+    app.add(1);
+    app.advanceSeconds(deleted ? 10 : 60);
+    app.delist(deleted ? killed : List.of());
+
+    assertThat(app.write()).isZero();
+    assertThat(app.issues("lost-")).singleElement().asString().contains("node-1:7000");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DROPS, 1, 1", "REJECTS, 2, 2", "ACCEPTS_SILENTLY, 1, 3", "REJECTS, 4, 1"})
+  void splitIsReportedAndEndsWithTheStoreThatHasMoreData(Fault fault, int old, int added) {
+    SimulatedDeployment app = start(old);
+    app.fault = fault;
+    app.enlargeStoreOf(app.replicas.getFirst());
+    app.addApart(added);
+    app.advanceSeconds(65);
+    assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
+    assertThat(app.issues("seeds"))
+        .hasSize(old + added)
+        .allMatch(each -> !each.blocking() && each.text().contains("7000 and 7001"));
+
+    app.merge(app.oldest(old));
+    app.settle();
+
+    assertThat(app.write()).isEqualTo(SHARDS);
+    assertThat(app.issues(""))
+        .hasSize(old + added)
+        .allMatch(each -> each.check().equals("lost-results") && each.text().contains("second"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100, 1_000, 2_900, 3_100, 4_000})
+  @Tag("long")
+  void pauseWhileTwoStoresMeetNeverDropsTheLarger(int millis) {
+    SimulatedDeployment app = start(2);
+    app.enlargeStoreOf(app.replicas.getFirst());
+    app.addApart(3);
+    app.advanceSeconds(65);
+    assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
+    app.merge(app.oldest(2));
+    app.cluster.advance(Duration.ofMillis(millis + app.cluster.random().nextInt(200)));
+
+    SimulatedNode sleeper = app.replicas.get(app.cluster.random().nextInt(5));
+    app.pause(sleeper);
+    app.advanceSeconds(3);
+    sleeper.suspect();
+    app.advanceSeconds(10);
+    app.resume(sleeper);
+    sleeper.trust();
+    app.settle();
+
+    assertThat(app.write()).isEqualTo(SHARDS);
+    assertThat(app.issues("lost-results")).hasSize(5);
+  }
+
+  @Test
+  void twoStoresOnDisksAcceptNoWritesInATieFromTheMomentTheyMeet() {
+    var app = new SimulatedDeployment(1, TestSeed.get(), true);
+    app.addApart(1);
+    app.advanceSeconds(65);
+    assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
+
+    app.merge(app.oldest(1));
+    SimulatedNode mover = app.replicas.getFirst();
+    while (mover.services().membership().now().member(mover.peer().incarnation()).isEmpty()) {
+      app.cluster.advance(Duration.ofMillis(1));
+    }
+
+    assertThat(app.replicas).allMatch(each -> app.writableFrom(each).isEmpty());
+    assertThat(app.issues("")).hasSize(2).allMatch(HealthIssue::blocking);
+    app.kill(List.of(app.replicas.getLast()));
+    assertThat(app.write()).isEqualTo(SHARDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void storeWithoutAMajorityGivesWayOnlyToALargerOne(boolean larger) {
+    SimulatedDeployment app = start(3);
+    List<SimulatedNode> killed = app.oldest(2);
+    app.addApart(2);
+    app.advanceSeconds(65);
+    assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
+    app.enlargeStoreOf(larger ? app.replicas.getLast() : app.replicas.getFirst());
+    app.advanceSeconds(1);
+    app.kill(killed);
+    app.delist(killed);
+
+    app.merge(app.oldest(1));
+    app.settle();
+
+    assertThat(app.write()).isEqualTo(larger ? 0 : SHARDS);
+    assertThat(app.issues("lost-results")).hasSize(3);
   }
 
   static Stream<Arguments> partitions() {

@@ -1,5 +1,6 @@
 package io.cusinart.core.internal.seeds;
 
+import io.cusinart.core.services.MembershipView;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -15,18 +16,24 @@ public interface AddressProbe {
    */
   record Listing(String seed, Set<String> addresses) {}
 
-  /** The result of an attempt to connect. */
+  /** The result of a request for an introduction. */
   enum Answer {
-    ACCEPTED,
+    /** A node of this cluster has replied, which is known by another address. */
+    MEMBER,
+    /** A node that has this cluster's name has replied from outside it. */
+    RUNNING,
     /** This machine has refused the connection, so no process listens there. */
     CLOSED,
-    /** No answer, or a refusal over the network, which a firewall may have sent. */
+    /**
+     * No introduction, even if the connection was accepted; or a refusal over the network, which a
+     * firewall may have sent.
+     */
     UNREACHABLE
   }
 
   /** Resolves the seeds, and returns the first name that has this node's address. Blocks. */
   Optional<Listing> findOwnListing();
 
-  /** Tries once to connect to {@code HOST:PORT}. Blocks during the name lookup. */
-  CompletionStage<Answer> connectTo(String address);
+  /** Asks {@code HOST:PORT} for an introduction. Blocks during the name lookup. */
+  CompletionStage<Answer> ask(String address, MembershipView view);
 }

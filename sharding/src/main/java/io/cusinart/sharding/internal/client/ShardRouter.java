@@ -213,7 +213,12 @@ public final class ShardRouter implements PeerHandler<ShardRequest, ShardReply> 
       return redirect(request.shard());
     }
     return switch (request) {
-      case ShardRequest.Execute execute -> replica.execute(execute.command());
+      case ShardRequest.Execute execute ->
+          directory
+              .fence()
+              .findRefusal()
+              .map(ShardRouter::unavailable)
+              .orElseGet(() -> replica.execute(execute.command()));
       case ShardRequest.Query query -> replica.query(query.query());
       case ShardRequest.Raft _, ShardRequest.Heartbeats _ -> redirect(request.shard());
     };

@@ -56,6 +56,7 @@ public final class MemberDirectory {
 
   private final Set<PeerId> calling = ConcurrentHashMap.newKeySet();
   private final ExchangePolicy policy;
+  private final WriteFence fence;
   private final PeerClient<TableRequest, TableState> peers;
   private volatile Availability availability = Availability.SERVING;
   private volatile MemberCondition condition;
@@ -80,6 +81,7 @@ public final class MemberDirectory {
     this.registry = registry;
     this.onChange = onChange;
     this.policy = new ExchangePolicy(openedNanos);
+    this.fence = new WriteFence(node);
     this.condition = MemberCondition.starting(node.maxHeapBytes());
     long sequence = node.scheduler().currentTimeMillis() * REPORTS_PER_MILLI;
     this.published =
@@ -246,6 +248,21 @@ public final class MemberDirectory {
     return outnumbered;
   }
 
+  public WriteFence fence() {
+    return fence;
+  }
+
+  /** Tests if a worker has another store than this node. */
+  public boolean seesOtherStore() {
+    return others.values().stream().anyMatch(agreement.state()::conflictsWith);
+  }
+
+  private synchronized void updateFence() {
+    fence.update(
+        others.keySet(),
+        seesOtherStore() && agreement.agreed().filter(census()::isContested).isPresent());
+  }
+
   /** Returns the nodes that share a shard with this one and have not yet checked its disk. */
   public Set<String> missingWitnesses() {
     var missing = new TreeSet<String>();
@@ -267,6 +284,7 @@ public final class MemberDirectory {
   public void exchange(MembershipView view) {
     List<PeerId> workers = view.others();
     retain(workers);
+    updateFence();
     TableState own = publish();
     boolean worker = isWorker();
     var canWait = new ArrayList<PeerId>();
@@ -360,6 +378,7 @@ public final class MemberDirectory {
     others.put(peer, state);
     adoptTableOf(state);
     admit(peer, state);
+    updateFence();
     if (before == null
         || before.member() != state.member()
         || before.reportOrNone().availability() != report.availability()

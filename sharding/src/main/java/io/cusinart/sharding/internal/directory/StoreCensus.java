@@ -89,13 +89,58 @@ public record StoreCensus(Map<PeerId, TableState> states) {
         .filter(_ -> contentOf(own) != Content.DATA);
   }
 
-  /** Returns another store of the same layout that has all its voters, if there is one. */
-  public Optional<ShardTable> findComplete(ShardTable own) {
+  /** Returns the other stores that are known to have data. */
+  public List<ShardTable> othersWithData(ShardTable own) {
     return stores().stream()
-        .filter(each -> !each.equals(own) && each.shards() == own.shards())
-        .filter(
-            store -> holdersOf(store).allMatch(each -> isComplete(each.getValue().reportOrNone())))
-        .findFirst();
+        .filter(each -> !each.equals(own) && contentOf(each) == Content.DATA)
+        .toList();
+  }
+
+  /**
+   * Tests if another store has at least as many nodes. A store of the same layout counts only with
+   * data, because it otherwise {@linkplain #findSuperior fences itself}.
+   */
+  boolean isContested(ShardTable own) {
+    return stores().stream()
+        .filter(each -> !each.equals(own))
+        .filter(each -> each.shards() != own.shards() || contentOf(each) == Content.DATA)
+        .anyMatch(each -> holdersOf(each).count() >= holdersOf(own).count());
+  }
+
+  /**
+   * Returns the largest store of the same layout, if that is another one and has all its members.
+   * The names decide between stores of one size.
+   */
+  public Optional<ShardTable> findLarger(ShardTable own) {
+    return Stream.concat(Stream.of(own), othersWithData(own).stream())
+        .filter(each -> each.shards() == own.shards())
+        .max(Comparator.comparingLong(this::bytesOf).thenComparing(StoreCensus::nameOf))
+        .filter(each -> !each.equals(own) && hasAllMembers(each));
+  }
+
+  /**
+   * A store that is about to end must not prevail. Its members may be leaving, or run an earlier
+   * release that drops a store without a majority.
+   */
+  private boolean hasAllMembers(ShardTable store) {
+    List<Long> present =
+        holdersOf(store)
+            .map(Map.Entry::getValue)
+            .filter(each -> each.reportOrNone().availability() != MemberReport.Availability.LEAVING)
+            .map(TableState::member)
+            .toList();
+    return membersOf(store).allMatch(present::contains);
+  }
+
+  /** Tests if no shard of a store has a member with a disk. */
+  public boolean isVolatile(ShardTable store) {
+    return membersOf(store).allMatch(TableAgreement::isVolatile);
+  }
+
+  private Stream<Long> membersOf(ShardTable store) {
+    return holdersOf(store)
+        .flatMap(each -> each.getValue().reportOrNone().table().rows().stream())
+        .flatMap(row -> row.members().members().stream());
   }
 
   /** Describes the largest and the smallest store for operators; empty unless there are several. */

@@ -1,5 +1,6 @@
 package io.cusinart.sharding.internal.directory;
 
+import io.cusinart.core.internal.seeds.OutsiderWatch;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
@@ -169,7 +170,18 @@ public final class TableAgreement {
                 .findFirst()
                 .map(
                     "%s has left and may have data; start it, or restart this node if it has none"
-                        ::formatted));
+                        ::formatted))
+        .or(this::findOutsiderObstacle);
+  }
+
+  /**
+   * Returns the reason to wait for a replica outside the cluster. With disks, all configured
+   * workers have a say instead.
+   */
+  public Optional<String> findOutsiderObstacle() {
+    return isVolatile(member()) || node.membership().now().expectedWorkers() == 0
+        ? node.findService(OutsiderWatch.class).flatMap(OutsiderWatch::findFoundingObstacle)
+        : Optional.empty();
   }
 
   private static boolean isProposer(MembershipView view) {
