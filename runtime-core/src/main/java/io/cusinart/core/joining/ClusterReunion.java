@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A member periodically asks the seeds and lost nodes outside its cluster for their
  * introduction. If one of them is a member of another cluster of the same name, it gets an
- * invitation. It accepts if it is alone: it leaves its cluster and joins that of the inviting node.
+ * invitation. If its cluster is the smaller one, it leaves and joins that of the inviting node.
+ * {@link ClusterSide} decides for a node that is alone, and {@link MergePolicy} for the others.
  *
  * <p>The names of seeds are resolved again and again. A node at one of their addresses that still
  * searches for a cluster gets an {@linkplain AnnouncedNodes announcement}, so that it forms none.
@@ -59,8 +61,14 @@ final class ClusterReunion implements AutoCloseable {
 
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(2);
 
-  /** A node also declines for a moment while it follows an earlier invitation. */
-  private static final int REFUSALS_BEFORE_WARNING = 12;
+  /** A node also declines while the clusters settle, and while the other one joins its own. */
+  private static final Duration WARN_AFTER = Duration.ofSeconds(30);
+
+  /** Time in which a node that was paused comes to suspect the members that it has lost. */
+  private static final Duration SETTLE_PERIOD = Duration.ofSeconds(5);
+
+  /** Limits the requests for the members of another cluster, whose workers all report for each. */
+  private static final Duration COMPARISON_INTERVAL = Duration.ofSeconds(1);
 
   /** More than one, because a search may overlap with a change of the members. */
   private static final int EMPTY_SEARCHES_BEFORE_PAUSE = 4;
@@ -103,8 +111,8 @@ final class ClusterReunion implements AutoCloseable {
   record ClusterSide(int workers, Duration age) {
 
     /**
-     * Returns whether this node leaves its cluster for the other one. Only a node that is alone
-     * does, because no other node depends on its state. If both are alone, the younger one leaves.
+     * Returns whether this node is alone and leaves its cluster for the other one. If both are
+     * alone, the younger one leaves.
      */
     boolean yieldsTo(ClusterSide other) {
       return workers <= 1
@@ -132,13 +140,16 @@ final class ClusterReunion implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Incarnations that the last search saw in another cluster. Only a second sighting counts,
-   * because a node that has just joined may not be visible yet.
+   * Incarnations that the last search saw in another cluster, with the time of the first sighting.
+   * Only a second sighting counts, because a node that has just joined may not be visible yet.
    */
-  private final Set<Long> seenOutside = ConcurrentHashMap.newKeySet();
+  private final Map<Long, Long> seenOutside = new ConcurrentHashMap<>();
 
-  /** The number of invitations that each incarnation has declined. */
-  private final Map<Long, Long> declined = new ConcurrentHashMap<>();
+  /** The incarnations whose refusal has been logged. */
+  private final Set<Long> reported = ConcurrentHashMap.newKeySet();
+
+  private final AtomicBoolean comparing = new AtomicBoolean();
+  private volatile String lastObjection = "its cluster has other workers";
 
   private volatile long memberSinceNanos = System.nanoTime();
 
@@ -157,6 +168,7 @@ final class ClusterReunion implements AutoCloseable {
   /** Resets the age of the membership, when the node has become a member. */
   void resetAge() {
     memberSinceNanos = System.nanoTime();
+    seenOutside.clear();
     emptySearches.set(0);
   }
 
@@ -285,18 +297,21 @@ final class ClusterReunion implements AutoCloseable {
     // An unrelated node may have taken over the address of a worker that left.
     boolean expected =
         localNode.known().get().contains(address) || knownWorkers.contains(address, other.node());
-    // The reply may arrive after the incarnation that asked has ended.
-    boolean current =
-        localNode
-            .self()
-            .get()
-            .filter(now -> now.member() && now.incarnation() == self.incarnation())
-            .isPresent();
+    boolean current = isCurrent(self);
     if (expected && current && isInOtherCluster(self, other)) {
       invite(self, address, other);
     } else if (current && isSearchingReplica(self, address, other)) {
       var _ = ask(address, AnnouncedNodes.announcementOf(localNode.address()));
     }
+  }
+
+  /** A reply may arrive after the incarnation that asked has ended. */
+  private boolean isCurrent(Introduction self) {
+    return localNode
+        .self()
+        .get()
+        .filter(now -> now.member() && now.incarnation() == self.incarnation())
+        .isPresent();
   }
 
   private boolean isSearchingReplica(Introduction self, HostPort address, Introduction other) {
@@ -325,7 +340,16 @@ final class ClusterReunion implements AutoCloseable {
     } else {
       seenOutside.remove(other.incarnation());
     }
-    return outside && !seenOutside.add(other.incarnation());
+    return outside && seenOutside.putIfAbsent(other.incarnation(), System.nanoTime()) != null;
+  }
+
+  /** Returns the incarnations that were first seen in another cluster at least this long ago. */
+  private Set<Long> outsideFor(Duration time) {
+    long now = System.nanoTime();
+    return seenOutside.entrySet().stream()
+        .filter(each -> now - each.getValue() >= time.toNanos())
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   private void invite(Introduction self, HostPort address, Introduction other) {
@@ -340,8 +364,8 @@ final class ClusterReunion implements AutoCloseable {
         ask(address, invite)
             .thenAccept(reply -> {
               if (reply instanceof OperatorReply.Refused(String why)
-                  && declined.merge(other.incarnation(), 1L, Long::sum)
-                      == REFUSALS_BEFORE_WARNING) {
+                  && outsideFor(WARN_AFTER).contains(other.incarnation())
+                  && reported.add(other.incarnation())) {
                 LOG.warn(
                     "Node [{}] at [{}] is in a different cluster named [{}] than node [{}] and does not leave it: [{}]; restart the nodes of the smaller cluster",
                     other.node(),
@@ -372,12 +396,43 @@ final class ClusterReunion implements AutoCloseable {
           "it is not a member, or the address of the invitation is invalid");
     }
     ClusterSide side = ownSide();
+    if (side.workers() > 1 && invite.workers() >= side.workers() && isWorker(self.get())) {
+      return compareClusters(self.get(), address.get());
+    }
     if (!side.yieldsTo(new ClusterSide(invite.workers(), Duration.ofMillis(invite.ageMillis())))) {
       return OperatorService.refused(
           side.workers() > 1 ? "its cluster has other workers" : "it has been a member for longer");
     }
     localNode.joinOther().accept(address.get());
     return CompletableFuture.completedStage(self.get());
+  }
+
+  /** Asks the inviting node for its members, which also shows that this node can reach it. */
+  private CompletionStage<OperatorReply> compareClusters(Introduction self, HostPort inviter) {
+    Set<Long> expected = outsideFor(SETTLE_PERIOD);
+    if (expected.isEmpty() || comparing.getAndSet(true)) {
+      return OperatorService.refused(lastObjection);
+    }
+    Executor later =
+        CompletableFuture.delayedExecutor(
+            COMPARISON_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
+    return ask(inviter, new OperatorRequest.GetStatus())
+        .handle((reply, _) -> {
+          later.execute(() -> comparing.set(false));
+          Optional<String> objection =
+              reply instanceof OperatorReply.Status other && isCurrent(self)
+                  ? MergePolicy.findObjection(
+                      localNode.nodes().get(),
+                      other.nodes().stream().map(OperatorReply.NodeLine::node).toList(),
+                      expected)
+                  : Optional.of("it gets no reply from the inviting node");
+          if (objection.isPresent()) {
+            lastObjection = objection.get();
+            return new OperatorReply.Refused(objection.get());
+          }
+          localNode.joinOther().accept(inviter);
+          return self;
+        });
   }
 
   /** Stops the search. */

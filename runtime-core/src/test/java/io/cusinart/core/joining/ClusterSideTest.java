@@ -12,7 +12,7 @@ final class ClusterSideTest {
   }
 
   @Test
-  void onlyANodeWithoutOtherWorkersLeavesItsCluster() {
+  void onlyANodeWithoutOtherWorkersLeavesWithoutComparingTheMembers() {
     assertThat(side(1, 100).yieldsTo(side(2, 1))).isTrue();
     assertThat(side(2, 1).yieldsTo(side(50, 100))).isFalse();
     assertThat(side(1, 1).yieldsTo(side(0, 100))).isFalse();
