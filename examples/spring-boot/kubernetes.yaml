@@ -51,6 +51,14 @@ spec:
       # 5 s of preStop, 30 s for open requests, execution.drain-timeout, 20 s to hand over stored
       # results, and 25 s to leave
       terminationGracePeriodSeconds: 90
+      # The store keeps working if a lost machine had only one replica.
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {app.kubernetes.io/name: shop}
+          matchLabelKeys: [pod-template-hash]
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -80,8 +88,6 @@ spec:
             httpGet: {path: /actuator/health/readiness, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
-            # Outlasts the first start of the result store, during which no replica is ready.
-            failureThreshold: 8
           lifecycle:
             # Lets the Service stop sending requests before the web server stops accepting them.
             # Needs Kubernetes 1.30; with an earlier one, write {exec: {command: [sleep, "5"]}}.

@@ -5,7 +5,7 @@ management:
   endpoint.health:
     probes.enabled: true
     # A rollout then waits until a new replica has copied the stored results.
-    group.readiness.include: readinessState, cusinart
+    group.readiness.include: readinessState, cusinartStartup
     show-components: always
 
 ---

@@ -6,6 +6,7 @@ import io.cusinart.api.state.StateManager;
 import io.cusinart.spring.CusinartCustomizer;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -36,6 +37,10 @@ final class CusinartAutoConfiguration {
   private static final String STATE_MANAGER = "io.cusinart.spring.stateManager";
 
   private static final String HEALTH_INDICATOR = "cusinartHealthIndicator";
+
+  /** Defined before the other indicator, and only if the application has not replaced that one. */
+  private static final String STARTUP_INDICATOR = "cusinartStartupHealthIndicator";
+
   private static final String BOOT_4_HEALTH =
       "org.springframework.boot.health.contributor.HealthIndicator";
   private static final String HEALTH_ENABLED =
@@ -88,32 +93,56 @@ final class CusinartAutoConfiguration {
         StateManager.class, () -> lifecycle.node().services().service(StateManager.class));
   }
 
-  /** The health indicator for Spring Boot 4. */
+  /** The health indicators for Spring Boot 4. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = BOOT_4_HEALTH)
   @ConditionalOnExpression(HEALTH_ENABLED)
   static final class Boot4Health {
+    @Bean(STARTUP_INDICATOR)
+    @Fallback
+    @ConditionalOnMissingBean(name = {HEALTH_INDICATOR, STARTUP_INDICATOR})
+    HealthIndicator startupIndicator(NodeLifecycle lifecycle) {
+      return indicatorOf(lifecycle::startupHealth);
+    }
+
     @Bean(HEALTH_INDICATOR)
     @ConditionalOnMissingBean(name = HEALTH_INDICATOR)
     HealthIndicator indicator(NodeLifecycle lifecycle) {
+      return indicatorOf(lifecycle::health);
+    }
+
+    private static HealthIndicator indicatorOf(Supplier<NodeHealthReport> reports) {
       return () -> {
-        NodeHealthReport report = lifecycle.health();
+        NodeHealthReport report = reports.get();
         return Health.status(report.status()).withDetails(report.details()).build();
       };
     }
   }
 
-  /** The health indicator for Spring Boot 3. */
+  /** The health indicators for Spring Boot 3. */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
   @ConditionalOnMissingClass(BOOT_4_HEALTH)
   @ConditionalOnExpression(HEALTH_ENABLED)
   static final class Boot3Health {
+    @Bean(STARTUP_INDICATOR)
+    @Fallback
+    @ConditionalOnMissingBean(name = {HEALTH_INDICATOR, STARTUP_INDICATOR})
+    org.springframework.boot.actuate.health.HealthIndicator startupIndicator(
+        NodeLifecycle lifecycle) {
+      return indicatorOf(lifecycle::startupHealth);
+    }
+
     @Bean(HEALTH_INDICATOR)
     @ConditionalOnMissingBean(name = HEALTH_INDICATOR)
     org.springframework.boot.actuate.health.HealthIndicator indicator(NodeLifecycle lifecycle) {
+      return indicatorOf(lifecycle::health);
+    }
+
+    private static org.springframework.boot.actuate.health.HealthIndicator indicatorOf(
+        Supplier<NodeHealthReport> reports) {
       return () -> {
-        NodeHealthReport report = lifecycle.health();
+        NodeHealthReport report = reports.get();
         return org.springframework.boot.actuate.health.Health.status(report.status())
             .withDetails(report.details())
             .build();

@@ -39,6 +39,7 @@ final class NodeLifecycle implements SmartLifecycle {
 
   private volatile @Nullable Cusinart node;
   private volatile boolean running;
+  private volatile StartupLatch startup = new StartupLatch();
   private volatile List<String> listedExceptions = List.of();
 
   NodeLifecycle(Supplier<NodeLauncher> launchers, ApplicationEventPublisher events) {
@@ -73,6 +74,7 @@ final class NodeLifecycle implements SmartLifecycle {
     NodeLauncher.Plan plan = launcher.plan();
     listedExceptions = plan.listedExceptions();
     Cusinart started = launcher.launch(plan);
+    startup = new StartupLatch();
     node = started;
     running = true;
     var _ = started.whenEnded().thenRun(() -> onEnded(started));
@@ -141,6 +143,14 @@ final class NodeLifecycle implements SmartLifecycle {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Returns whether the node runs, and has joined and caught up once. Does not block. */
+  NodeHealthReport startupHealth() {
+    Cusinart current = node;
+    return current == null || current.whenEnded().toCompletableFuture().isDone()
+        ? NodeHealthReport.NOT_RUNNING
+        : NodeHealthReport.of(current.self(), startup.selectDelays(current.healthIssues()));
   }
 
   /** Returns the health of the node. Does not block. */

@@ -228,5 +228,7 @@ final class ApplicationNodeTest {
     assertThat(engine.nodes().getFirst().id()).isNotEqualTo(first).asString().startsWith("shop-");
     assertThat(registry.find("cusinart_workers").gauges()).isNotEmpty();
     await().atMost(TIMEOUT).until(status::get, Status.UP::equals);
+    var startup = context.getBean("cusinartStartupHealthIndicator", HealthIndicator.class);
+    assertThat(requireNonNull(startup.health()).getStatus()).isEqualTo(Status.UP);
   }
 }

@@ -144,6 +144,8 @@ final class NodeLifecycleTest {
           var availability = context.getBean(ApplicationAvailabilityBean.class);
           var indicator = context.getBean("cusinartHealthIndicator", HealthIndicator.class);
           await().atMost(TIMEOUT).until(() -> indicator.health().getStatus(), Status.UP::equals);
+          var startup = context.getBean("cusinartStartupHealthIndicator", HealthIndicator.class);
+          assertThat(startup.health().getStatus()).isEqualTo(Status.UP);
 
           node.join().close();
 
@@ -153,6 +155,7 @@ final class NodeLifecycleTest {
           assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
           assertThat(indicator.health().getStatus()).isEqualTo(Status.DOWN);
           assertThat(indicator.health().getDetails().get("issues")).asString().contains("ended");
+          assertThat(startup.health().getStatus()).isEqualTo(Status.DOWN);
         });
   }
 
