@@ -80,9 +80,7 @@ public final class DriverPlugin implements NodePlugin {
     });
     var commands = new DriverCommands(node, programs, registry, () -> forwarder(node));
     var _ = node.admin().register(DriverProtocol.SERVICE, commands);
-    var handover = new ProgramHandover(host, restartable);
-    var _ = node.beforeRemoval(handover);
-    var _ = new ProgramRestartGuard(handover, data.isKept()).addTo(node);
+    protectPrograms(node, new ProgramHandover(host, restartable));
     var _ =
         node.beforeLeaving(() -> {
           host.close();
@@ -99,6 +97,11 @@ public final class DriverPlugin implements NodePlugin {
     // failed.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(host), "cusinart-stop-drivers"));
     tickLater(node, programs, reporter);
+  }
+
+  private void protectPrograms(KernelServices node, ProgramHandover handover) {
+    var _ = node.beforeRemoval(handover);
+    var _ = new ProgramRestartGuard(handover, worker.kernel().data().isKept()).addTo(node);
   }
 
   private static void stop(DriverHost host) {

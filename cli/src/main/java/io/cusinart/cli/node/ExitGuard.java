@@ -82,7 +82,11 @@ final class ExitGuard {
   void closeForRestart() {
     restarting = true;
     haltAfter(closeTimeout.plus(HANDOVER_MARGIN));
-    Thread.ofPlatform().name("cusinart-restart").start(closeNode::getAsInt);
+    Thread.ofPlatform()
+        .name("cusinart-restart")
+        .start(() -> {
+          int _ = closeNode.getAsInt();
+        });
   }
 
   boolean isRestarting() {
