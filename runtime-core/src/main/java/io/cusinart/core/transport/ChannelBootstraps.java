@@ -150,10 +150,11 @@ record ChannelBootstraps(@Nullable TlsIdentity identity) {
 
   /**
    * Tests if the peer has given up the handshake, for example after its timeout. The JDK names a
-   * received alert only in the message.
+   * received alert only in the message. The supervisor of a host probes its node with this alert.
    */
   static boolean isAbandoned(SSLException failed) {
-    return reason(failed).endsWith(": user_canceled");
+    String reason = reason(failed);
+    return reason.startsWith("(user_canceled)") || reason.endsWith(": user_canceled");
   }
 
   /**
