@@ -1,5 +1,6 @@
 package io.cusinart.cli.driver;
 
+import io.cusinart.core.internal.exit.ChildProcesses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class DriverProcess {
     while (true) {
       try {
         while (!process.waitFor(DESCENDANTS_INTERVAL)) {
-          List<ProcessHandle> found = process.descendants().toList();
+          List<ProcessHandle> found = ChildProcesses.descendantsOf(process.toHandle());
           if (process.isAlive()) {
             descendants = found;
           }
@@ -91,7 +92,8 @@ final class DriverProcess {
   List<ProcessHandle> orphans() {
     return descendants.stream()
         .filter(ProcessHandle::isAlive)
-        .flatMap(each -> Stream.concat(Stream.of(each), each.descendants()))
+        .flatMap(
+            each -> Stream.concat(Stream.of(each), ChildProcesses.descendantsOf(each).stream()))
         .toList();
   }
 
@@ -108,7 +110,9 @@ final class DriverProcess {
   /** Handles are used because {@link Process#destroy} would close the pipes. */
   private Stream<ProcessHandle> family() {
     return process.isAlive()
-        ? Stream.concat(Stream.of(process.toHandle()), process.descendants())
+        ? Stream.concat(
+            Stream.of(process.toHandle()),
+            ChildProcesses.descendantsOf(process.toHandle()).stream())
         : Stream.empty();
   }
 }

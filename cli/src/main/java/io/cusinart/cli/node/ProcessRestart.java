@@ -73,6 +73,10 @@ final class ProcessRestart implements SupervisedProcess {
     if (Boolean.getBoolean(DebuggedMembers.PROPERTY) || mode.orElse(Mode.ACT) != Mode.ACT) {
       return Automation.NEVER;
     }
+    if (mode.isPresent() && node.services().membership().now().others().isEmpty()) {
+      // The reconciler restarts the only worker, unless that announces a restart of its own.
+      return Automation.NEVER;
+    }
     boolean stuck =
         node.services().service(NodeControl.class).poolUsage().filter(PoolUsage::stuck).isPresent();
     return mode.isPresent() && stuck ? Automation.AT_ONCE : Automation.AFTER_A_MINUTE;
