@@ -48,7 +48,8 @@ final class SupervisedWorkers {
       NodeState state = next.getOrDefault(incarnation, NodeState.DOWN);
       boolean ended = hasEnded(incarnation, state);
       if (ended) {
-        deaths.add(new WorkerDeath(worker.info().id(), incarnation));
+        deaths.add(
+            new WorkerDeath(worker.info().id(), incarnation, !worker.role().exitFile().isEmpty()));
         findCause(deaths.getLast(), worker.role(), 0);
       }
       if (ended || state == NodeState.DOWN || state == NodeState.DRAINING) {

@@ -3,6 +3,7 @@ package io.cusinart.core.submission;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.internal.placement.CrashPolicy;
 import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
+import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.scheduling.WorkerWindows;
@@ -42,10 +43,7 @@ final class CrashRestrictions {
       return Restriction.NONE;
     }
     // The timeout of a task in a group does not run while it is held.
-    boolean urgent =
-        entry.group == null
-            && entry.deadline.leftNanos(System.nanoTime())
-                < entry.task.options().timeout().toNanos() / 2;
+    boolean urgent = entry.group == null && mustNotWaitOnSuspicion(entry);
     return policy.restrictionOf(
         new CrashPolicy.Task(
             entry.task.name(),
@@ -53,6 +51,13 @@ final class CrashRestrictions {
             entry.group != null && entry.group.isMap(),
             entry.machine.isAtLastAttempt(),
             urgent));
+  }
+
+  /** A task whose timeout runs waits only for an exit status, and for half of that timeout. */
+  private static boolean mustNotWaitOnSuspicion(PendingTask entry) {
+    return !entry.machine.blame().deaths().stream().allMatch(WorkerDeath::isStatusRecorded)
+        || entry.deadline.leftNanos(System.nanoTime())
+            < entry.task.options().timeout().toNanos() / 2;
   }
 
   /** A hedge cannot wait, so it could not keep to a restriction or avoid a reserved worker. */

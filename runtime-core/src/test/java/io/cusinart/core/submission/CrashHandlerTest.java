@@ -43,7 +43,7 @@ final class CrashHandlerTest extends SubmitterFixture {
 
   private WorkerDeath die(long incarnation, Cause cause) {
     requests.clear();
-    var death = new WorkerDeath(VICTIM, incarnation);
+    var death = new WorkerDeath(VICTIM, incarnation, true);
     tasks.workerDied(death);
     workers(List.of(OTHER), 4);
     death.recordCause(cause);
@@ -101,6 +101,15 @@ final class CrashHandlerTest extends SubmitterFixture {
 
     pass(12);
     assertThat(targets()).containsExactly(AGAIN, AGAIN, AGAIN);
+  }
+
+  @Test
+  void singleTaskMovesAtOnceIfNoExitStatusCanBeExpected() {
+    startOnVictim(Options.DEFAULT);
+    requests.clear();
+    tasks.workerDied(new WorkerDeath(VICTIM, A, false));
+    workers(List.of(OTHER), 4);
+    assertThat(targets()).containsExactly(B);
   }
 
   @Test

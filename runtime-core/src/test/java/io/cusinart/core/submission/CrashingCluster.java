@@ -188,7 +188,7 @@ final class CrashingCluster extends SubmitterFixture implements TaskBatch.Sink {
   }
 
   private void crash(Worker worker) {
-    var death = new WorkerDeath(new NodeId(worker.name), worker.incarnation);
+    var death = new WorkerDeath(new NodeId(worker.name), worker.incarnation, true);
     victims.add(worker.name);
     worker.runs.clear();
     worker.incarnation += workers.size();

@@ -22,10 +22,16 @@ public final class WorkerDeath {
 
   private final NodeId node;
   private final long incarnation;
+  private final boolean statusRecorded;
   private volatile Cause cause = Cause.UNKNOWN;
 
-  /** Creates a death of unknown cause. */
-  public WorkerDeath(NodeId node, long incarnation) {
+  /**
+   * Creates a death of unknown cause.
+   *
+   * @param statusRecorded whether the supervisor records the exit status for submitters
+   */
+  public WorkerDeath(NodeId node, long incarnation, boolean statusRecorded) {
+    this.statusRecorded = statusRecorded;
     this.node = node;
     this.incarnation = incarnation;
   }
@@ -38,6 +44,11 @@ public final class WorkerDeath {
   /** Returns the incarnation that has ended. */
   public long incarnation() {
     return incarnation;
+  }
+
+  /** Returns whether an exit status can be expected, which tells a crash from a kill. */
+  public boolean isStatusRecorded() {
+    return statusRecorded;
   }
 
   /** Returns the cause. */
