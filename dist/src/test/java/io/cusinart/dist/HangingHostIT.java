@@ -14,14 +14,14 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The liveness check of a host's supervisor, with a real node. */
+/** The restarts by a host's supervisor, with a real node. */
 @Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @EnabledOnOs(OS.LINUX)
 final class HangingHostIT {
 
   @Test
-  void stoppedNodeIsKilledAndStartedAgain(@TempDir Path directory) throws Exception {
+  void nodeIsStartedAgainAfterAHangAndOnRequest(@TempDir Path directory) throws Exception {
     assumeTrue(SshHosts.arePossible(), "needs root, iproute2, nftables and openssh-server");
     try (var hosts = new SshHosts(directory, "ada")) {
       hosts
@@ -39,6 +39,9 @@ final class HangingHostIT {
                   .containsSubsequence("has not replied for", "status 137", "node ada is up at"));
       assertThat(hosts.cusinart("status").awaitExit(0)).contains("1 of 1 workers");
       assertThat(log).content().containsOnlyOnce("has not replied for").doesNotContain("refused");
+
+      assertThat(hosts.cusinart("restart ada --force").awaitExit(0)).contains("ada is back");
+      assertThat(log).content().containsSubsequence("node ada restarts: ", "status 70");
     }
   }
 }
