@@ -56,6 +56,9 @@ final class HostedProgram {
   /** The size of the working directory when it was last measured. */
   private volatile long workBytes;
 
+  /** The inputs that are moving back into the store of uploads, and must not count twice. */
+  private volatile long returningBytes;
+
   private volatile boolean hasFiles;
 
   /** Read again when needed, because it may list very many files. */
@@ -277,6 +280,7 @@ final class HostedProgram {
       files = inputs;
     }
     if (files.map(each -> !each.isEmpty()).orElse(true)) {
+      returningBytes = files.orElse(List.of()).stream().mapToLong(CodeFile::size).sum();
       files.ifPresentOrElse(
           each -> work.removeUnchanged(each, uploads), () -> work.removeCopiesOfUploads(uploads));
       synchronized (this) {
@@ -287,6 +291,7 @@ final class HostedProgram {
       }
     }
     measure();
+    returningBytes = 0;
   }
 
   private void record(ProgramStatus last) {
@@ -329,7 +334,8 @@ final class HostedProgram {
 
   /** Returns the size of the output and the working directory. Does not block. */
   long bytes() {
-    return workBytes + output.bytes();
+    long returning = returningBytes; // Read first, because it is reset after the measurement.
+    return Math.max(0, workBytes - returning) + output.bytes();
   }
 
   /** Returns the growth of the working directory since the start. */
