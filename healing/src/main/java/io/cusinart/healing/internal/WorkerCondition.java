@@ -48,7 +48,7 @@ public record WorkerCondition(
         UNKNOWN.longBlockingTasks);
   }
 
-  /** Returns the text of an issue that only a restart cures. */
+  /** Returns the text of an issue that only a restart fixes. */
   public Optional<String> findRestartCause() {
     return issues.stream().filter(HealthIssue::asksForRestart).map(HealthIssue::text).findFirst();
   }

@@ -31,7 +31,7 @@ public enum RecoveryStrategy {
     }
   },
 
-  /** The node replies, but only a restart ends its stuck bodies, or cures a health issue. */
+  /** The node replies, but only a restart ends its stuck bodies, or fixes a health issue. */
   SICK("is sick: execution.max-stuck tasks ignore their cancellation") {
     @Override
     boolean appliesTo(ProvisionedNode node, ClusterSnapshot seen, ClusterHealth health) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rules for nodes that reply, but that only a restart cures. They use only what the workers
+ * The rules for nodes that reply, but that only a restart fixes. They use only what the workers
  * report, so they also hold across the restart of a leader. Immutable.
  */
 record SickNodes(ClusterSnapshot seen, ClusterHealth health) {

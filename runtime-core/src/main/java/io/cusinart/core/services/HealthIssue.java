@@ -32,7 +32,7 @@ public record HealthIssue(String check, boolean blocking, String text) {
   }
 
   /**
-   * Returns an issue that makes the node not ready, and that only a new process cures. If it lasts
+   * Returns an issue that makes the node not ready, and that only a new process fixes. If it lasts
    * for a minute, a worker that a supervisor runs restarts itself as soon as the cluster can spare
    * it. The issue's {@link #check} is the given name, followed by {@code :needs-restart}.
    */

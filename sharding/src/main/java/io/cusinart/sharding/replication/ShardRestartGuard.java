@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * Delays the restart of a voter until the other replicas of its shards have caught up. A worker
- * whose own replica has stopped need not wait, because a restart may be its cure. Thread-safe.
+ * whose own replica has stopped need not wait, because a restart may repair it. Thread-safe.
  *
  * @param catchUp returns the reason why this node has not caught up since its start
  */

@@ -40,7 +40,7 @@ final class SimulatedDeployment {
 
   static final int SHARDS = 4;
 
-  /** What the network does with a connection to a process that is out of reach or has ended. */
+  /** The fate of a connection to a process that is out of reach or has ended. */
   enum Fault {
     DROPS,
     REJECTS,
