@@ -4,6 +4,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.Decision;
@@ -17,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the node for an attempt and the route to its executor. Thread-safe. */
@@ -38,22 +38,28 @@ final class AttemptPlacer {
 
   private static final Set<NodeState> COMING = Set.of(NodeState.SUSPECTED, NodeState.JOINING);
 
+  final SubmitterEnvironment environment;
   private final PendingTasks.Dependencies dependencies;
   private final StateSession session;
   final IncompatibleClasses incompatible = new IncompatibleClasses();
   final WorkerWindows windows;
   final ResultSizes resultSizes = new ResultSizes();
-  final FailureStreaks failures = new FailureStreaks(System::nanoTime);
+  final FailureStreaks failures;
   final LateBinding binding;
   final CrashRestrictions crashes;
   private volatile Routes routes = Routes.NONE;
 
   /** Creates a placer without routes. */
-  AttemptPlacer(PendingTasks.Dependencies dependencies, StateSession session) {
+  AttemptPlacer(
+      PendingTasks.Dependencies dependencies,
+      StateSession session,
+      SubmitterEnvironment environment) {
+    this.environment = environment;
+    this.failures = new FailureStreaks(environment::nanoTime);
     this.session = session;
     this.dependencies = dependencies;
     this.windows = new WorkerWindows(dependencies.settings().blockingThreads());
-    this.crashes = new CrashRestrictions(dependencies.views(), windows);
+    this.crashes = new CrashRestrictions(dependencies.views(), windows, environment);
     this.binding =
         new LateBinding(windows, dependencies.outstanding(), dependencies.costs(), failures);
   }
@@ -171,24 +177,22 @@ final class AttemptPlacer {
         }
       }
     }
-    return binding.place(
-        dependencies.scheduler().get(), allowed, demand, ThreadLocalRandom.current());
+    return binding.place(dependencies.scheduler().get(), allowed, demand, environment.random());
   }
 
   /** Leaves out the workers on which the computation fails, unless there are no others. */
   private List<NodeView> eligibleFor(PendingTask entry, ClusterView view, Set<Long> avoid) {
-    List<NodeView> all =
-        LateBinding.eligible(view, requestFor(entry, avoid), ThreadLocalRandom.current());
+    List<NodeView> all = LateBinding.eligible(view, requestFor(entry, avoid), environment.random());
     Set<Long> failing = suspectsOf(entry);
     List<NodeView> healthy =
         all.stream().filter(node -> !failing.contains(node.info().incarnation())).toList();
     return healthy.isEmpty() ? all : healthy;
   }
 
-  private static LateBinding.Demand demandOf(
+  private LateBinding.Demand demandOf(
       PendingTask entry, TaskRequest request, LateBinding.Position position) {
     LateBinding.Delay delay =
-        entry.inputs == null ? LateBinding.Delay.NONE : entry.inputs.delay(System.nanoTime());
+        entry.inputs == null ? LateBinding.Delay.NONE : entry.inputs.delay(environment.nanoTime());
     return new LateBinding.Demand(
         request, entry.lane(), position, entry.recalled, entry.holders, delay);
   }
@@ -258,9 +262,6 @@ final class AttemptPlacer {
   /** Places a task regardless of the workers' capacity. */
   private Decision place(ClusterView view, PendingTask entry, Set<Long> avoid) {
     return binding.placeNow(
-        dependencies.scheduler().get(),
-        view,
-        requestFor(entry, avoid),
-        ThreadLocalRandom.current());
+        dependencies.scheduler().get(), view, requestFor(entry, avoid), environment.random());
   }
 }

@@ -7,6 +7,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
  */
 final class AttemptResultHandler {
 
+  private final SubmitterEnvironment environment;
   private final PendingTasks.Dependencies dependencies;
   private final Map<TaskId, PendingTask> entries;
   private final TaskDriver driver;
@@ -45,13 +47,14 @@ final class AttemptResultHandler {
       FailureMonitor failures,
       WaitTimes waits,
       AttemptPlacer placer) {
+    this.environment = placer.environment;
     this.resultSizes = placer.resultSizes;
     this.dependencies = dependencies;
     this.entries = entries;
     this.driver = driver;
     this.failures = failures;
     this.waits = waits;
-    this.costs = new CostRecorder(dependencies.costs(), System.nanoTime());
+    this.costs = new CostRecorder(dependencies.costs(), environment.nanoTime());
   }
 
   /**
@@ -60,7 +63,7 @@ final class AttemptResultHandler {
   long learnedNanos(String computation, long inputBytes, ComputationCost cost) {
     long runNanos = costs.learnedNanos(computation, inputBytes, cost);
     ComputationHealth health = failures.streaks().of(computation);
-    return runNanos == 0 || (health != null && health.claimSingleTask(System.nanoTime()))
+    return runNanos == 0 || (health != null && health.claimSingleTask(environment.nanoTime()))
         ? 0
         : Math.max(runNanos + waits.meanNanos(computation), resultSizes.transferNanos(computation));
   }
@@ -79,7 +82,7 @@ final class AttemptResultHandler {
     synchronized (entry) {
       recordReply(entry, key, timing, result);
       failures.attemptEnded(entry, key, outcome);
-      entry.releaseCharge(key.number(), dependencies.outstanding());
+      entry.charges.releaseAttempt(key.number(), dependencies.outstanding());
       TaskAction action =
           entry.machine.attemptEnded(
               key.number(),
@@ -98,15 +101,15 @@ final class AttemptResultHandler {
   }
 
   /** Makes a transient failure final if the task's deadline would pass during the delay. */
-  private static AttemptResult withinDeadline(PendingTask entry, AttemptResult outcome) {
+  private AttemptResult withinDeadline(PendingTask entry, AttemptResult outcome) {
     return outcome instanceof AttemptResult.Failed(RuntimeFailure cause, long retryAfterNanos, _)
             && !hasTimeFor(entry, retryAfterNanos)
         ? new AttemptResult.Failed(cause)
         : outcome;
   }
 
-  private static boolean hasTimeFor(PendingTask entry, long delayNanos) {
-    return delayNanos < entry.deadline.leftNanos(System.nanoTime());
+  private boolean hasTimeFor(PendingTask entry, long delayNanos) {
+    return delayNanos < entry.deadline.leftNanos(environment.nanoTime());
   }
 
   private void recordReused(PendingTask entry, int count) {
@@ -140,7 +143,7 @@ final class AttemptResultHandler {
         return;
       }
       failures.elementsEnded(entry, key, results);
-      TaskBatch.Receipts receipts = entry.elementReceipts(System.nanoTime());
+      TaskBatch.Receipts receipts = entry.elementReceipts(environment.nanoTime());
       NodeId node = dependencies.views().nameOf(key.incarnation());
       if (entry.machine.startedOrLost() == 1) {
         // The results of repeated attempts may be duplicates, which the caller will never read.
@@ -162,7 +165,7 @@ final class AttemptResultHandler {
   }
 
   /** Removes the elements that will be retried from a reply, and returns their number. */
-  private static int deferTransientFailures(
+  private int deferTransientFailures(
       PendingTask entry, AttemptKey key, TaskBatch.ElementResults reply) {
     int count = 0;
     for (Reply.Flaw flaw : reply.results().flaws()) {
@@ -191,9 +194,9 @@ final class AttemptResultHandler {
 
   /** Checks the deadline, and records the round trip. */
   private void recordReply(PendingTask entry, AttemptKey key, Timing timing, Payload results) {
-    long now = System.nanoTime();
+    long now = environment.nanoTime();
     driver.cancelIfOverdue(entry, now);
-    PendingTask.Charge sent = entry.onlyCharge();
+    Charge sent = entry.charges.only();
     if (sent != null && sent.attempt() == key.number() && timing.ranNanos() > 0) {
       long transitNanos = now - sent.sentNanos() - timing.queuedNanos() - timing.ranNanos();
       sent.reservation().observeTransit(transitNanos, (long) entry.requestBytes() + results.size());
@@ -217,7 +220,7 @@ final class AttemptResultHandler {
     PendingTask entry = entries.get(key.task());
     if (entry != null) {
       synchronized (entry) {
-        entry.releaseCharge(key.number(), dependencies.outstanding());
+        entry.charges.releaseAttempt(key.number(), dependencies.outstanding());
         driver.applyEvent(
             entry, machine -> machine.attemptMissing(key.number(), key.incarnation()));
       }
@@ -228,7 +231,7 @@ final class AttemptResultHandler {
     PendingTask entry = entries.get(key.task());
     return entry == null || entry.timers.isSuperseded(key.number())
         ? 0
-        : Math.max(0, entry.deadline.leftNanos(System.nanoTime()));
+        : Math.max(0, entry.deadline.leftNanos(environment.nanoTime()));
   }
 
   void progressReported(AttemptKey key, double fraction, String note, NodeId node) {
@@ -256,9 +259,9 @@ final class AttemptResultHandler {
       if (kept <= 0) {
         entry.recalled = true;
         if (entry.group != null && entry.machine.startedOrLost() == 1) {
-          entry.deadline.restart(System.nanoTime());
+          entry.deadline.restart(environment.nanoTime());
         }
-        entry.releaseCharge(key.number(), dependencies.outstanding());
+        entry.charges.releaseAttempt(key.number(), dependencies.outstanding());
         driver.applyEvent(
             entry, machine -> machine.attemptRecalled(key.number(), key.incarnation()));
         return List.of();
@@ -268,7 +271,8 @@ final class AttemptResultHandler {
         return List.of();
       }
       List<PendingTask> parts =
-          BatchSplitter.split(entry, key.number(), kept, dependencies.stateMachines());
+          BatchSplitter.split(
+              entry, key.number(), kept, dependencies.stateMachines(), environment.nanoTime());
       if (requireNonNull(entry.batch).pending().count() == 0) {
         // The results of the kept elements have overtaken this reply in the actor's mailbox.
         driver.applyEvent(
@@ -305,7 +309,8 @@ final class AttemptResultHandler {
   }
 
   private void recordRun(PendingTask entry, AttemptKey key, Timing timing, int elements) {
-    costs.recordRun(entry.task, key.incarnation(), timing.costNanos() / elements);
+    costs.recordRun(
+        entry.task, key.incarnation(), timing.costNanos() / elements, environment.nanoTime());
     waits.observe(entry.task.name(), timing.waitedNanos() / elements);
     if (entry.inputs != null) {
       entry.inputs.gate.completed(peerOf(key));

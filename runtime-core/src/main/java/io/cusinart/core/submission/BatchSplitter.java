@@ -23,7 +23,11 @@ final class BatchSplitter {
    * new batches of them. Elements keep their ids and their sink. Needs the lock of the batch.
    */
   static List<PendingTask> split(
-      PendingTask entry, int attempt, int kept, Function<Options, TaskStateMachine> stateMachines) {
+      PendingTask entry,
+      int attempt,
+      int kept,
+      Function<Options, TaskStateMachine> stateMachines,
+      long nowNanos) {
     TaskBatch batch = requireNonNull(entry.batch);
     int[] indexes =
         Arrays.stream(batch.pending().complete(attempt, kept, batch.pending().total()))
@@ -35,7 +39,7 @@ final class BatchSplitter {
     for (int to = 1; to <= indexes.length; to++) {
       // The ids of a batch are consecutive, so a part cannot span a gap.
       if (to == indexes.length || to - from == limit || indexes[to] != indexes[to - 1] + 1) {
-        parts.add(partOf(entry, Arrays.copyOfRange(indexes, from, to), stateMachines));
+        parts.add(partOf(entry, Arrays.copyOfRange(indexes, from, to), stateMachines, nowNanos));
         from = to;
       }
     }
@@ -48,13 +52,13 @@ final class BatchSplitter {
    * others, with the attempts so far. Needs the lock of the batch.
    */
   static List<PendingTask> separate(
-      PendingTask entry, Function<Options, TaskStateMachine> stateMachines) {
+      PendingTask entry, Function<Options, TaskStateMachine> stateMachines, long nowNanos) {
     PendingElements pending = requireNonNull(entry.batch).pending();
     int[] others = Arrays.stream(pending.pendingIndexes()).skip(1).toArray();
     pending.complete(others);
     List<PendingTask> parts =
         Arrays.stream(others)
-            .mapToObj(index -> partOf(entry, new int[] {index}, stateMachines))
+            .mapToObj(index -> partOf(entry, new int[] {index}, stateMachines, nowNanos))
             .toList();
     parts.forEach(part -> part.machine.inheritAttempts(entry.machine));
     entry.addParts(parts);
@@ -62,13 +66,16 @@ final class BatchSplitter {
   }
 
   private static PendingTask partOf(
-      PendingTask entry, int[] indexes, Function<Options, TaskStateMachine> stateMachines) {
+      PendingTask entry,
+      int[] indexes,
+      Function<Options, TaskStateMachine> stateMachines,
+      long nowNanos) {
     return PendingTask.of(
         Request.Elements.idOf(entry.id, indexes[0]),
         entry.task.select(indexes),
         entry.termsOfParts(),
         stateMachines.apply(entry.task.options()),
         new TaskBatch(new PendingElements(indexes.length), requireNonNull(entry.batch).sink()),
-        System.nanoTime());
+        nowNanos);
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -30,6 +31,7 @@ final class CompletionExecutor implements Executor {
   /** Maximum number of threads. Each blocked one keeps its stack of some KiB in memory. */
   private static final int MAX_THREADS = 65_536;
 
+  private final SubmitterEnvironment environment;
   private final int coreThreads;
   private final StateSession session;
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
@@ -47,11 +49,12 @@ final class CompletionExecutor implements Executor {
 
   /** Creates an executor that uses this many threads as long as none of them blocks. */
   CompletionExecutor(int coreThreads) {
-    this(coreThreads, new StateSession());
+    this(coreThreads, new StateSession(), SystemEnvironment.INSTANCE);
   }
 
   /** Creates an executor whose completions see the writes that the session had received. */
-  CompletionExecutor(int coreThreads, StateSession session) {
+  CompletionExecutor(int coreThreads, StateSession session, SubmitterEnvironment environment) {
+    this.environment = environment;
     this.session = session;
     this.coreThreads = coreThreads;
   }
@@ -112,7 +115,7 @@ final class CompletionExecutor implements Executor {
   }
 
   private void startThread() {
-    var _ = Thread.ofVirtual().name("cusinart-completion").start(this::drainQueue);
+    environment.startThread(this::drainQueue);
   }
 
   private void drainQueue() {

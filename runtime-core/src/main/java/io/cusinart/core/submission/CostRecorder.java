@@ -44,8 +44,7 @@ final class CostRecorder {
   }
 
   /** Records the run time of a task, or the mean run time of a batch's elements. */
-  void recordRun(EncodedTask task, long incarnation, long ranNanos) {
-    long now = System.nanoTime();
+  void recordRun(EncodedTask task, long incarnation, long ranNanos, long now) {
     if (ranNanos < INTERVAL_NANOS && now - lastNanos < INTERVAL_NANOS && isMeasured(task)) {
       return;
     }

@@ -6,6 +6,7 @@ import io.cusinart.api.Receipt;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.placement.CrashPolicy;
 import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.task.Attempt;
@@ -24,18 +25,22 @@ final class CrashHandler {
   /** A longer gap between sweeps is a pause of this process, in which it cannot see a restart. */
   private static final long MAX_STEP_NANOS = 2_000_000_000;
 
+  private final SubmitterEnvironment environment;
   private final PendingTasks.Dependencies dependencies;
   private final Collection<PendingTask> entries;
   private final TaskDriver driver;
   private final CrashRestrictions restrictions;
   private final TaskWarnings warnings;
-  private long sweptNanos = System.nanoTime();
+  private long sweptNanos;
 
   CrashHandler(
       PendingTasks.Dependencies dependencies,
       Collection<PendingTask> entries,
       TaskDriver driver,
-      CrashRestrictions restrictions) {
+      CrashRestrictions restrictions,
+      SubmitterEnvironment environment) {
+    this.environment = environment;
+    this.sweptNanos = environment.nanoTime();
     this.dependencies = dependencies;
     this.entries = entries;
     this.driver = driver;
@@ -69,8 +74,9 @@ final class CrashHandler {
           lost.add(entry);
           computations.add(entry.task.name());
           inputs += CrashRestrictions.inputsOf(entry);
-          PendingTask.Charge sent = entry.onlyCharge();
-          ranNanos = Math.max(ranNanos, sent == null ? 0 : System.nanoTime() - sent.sentNanos());
+          Charge sent = entry.charges.only();
+          ranNanos =
+              Math.max(ranNanos, sent == null ? 0 : environment.nanoTime() - sent.sentNanos());
         }
       }
     }
@@ -139,7 +145,7 @@ final class CrashHandler {
       // The task must not wait behind those to which its earlier restriction still applies.
       driver.applyEvent(entry, TaskStateMachine::retryPlacement);
     } else if (CrashRestrictions.needsSplit(entry, restriction) && !policy.awaitsRestart()) {
-      return BatchSplitter.separate(entry, dependencies.stateMachines());
+      return BatchSplitter.separate(entry, dependencies.stateMachines(), environment.nanoTime());
     }
     return List.of();
   }

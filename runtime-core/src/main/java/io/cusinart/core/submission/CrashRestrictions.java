@@ -3,6 +3,7 @@ package io.cusinart.core.submission;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.internal.placement.CrashPolicy;
 import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.NodeView;
@@ -15,11 +16,14 @@ import java.util.Set;
  * lock.
  */
 final class CrashRestrictions {
+  private final SubmitterEnvironment environment;
   private final ClusterViewBuilder views;
   private final WorkerWindows windows;
   private volatile CrashPolicy policy = new CrashPolicy();
 
-  CrashRestrictions(ClusterViewBuilder views, WorkerWindows windows) {
+  CrashRestrictions(
+      ClusterViewBuilder views, WorkerWindows windows, SubmitterEnvironment environment) {
+    this.environment = environment;
     this.views = views;
     this.windows = windows;
   }
@@ -54,9 +58,9 @@ final class CrashRestrictions {
   }
 
   /** A task whose timeout runs waits only for an exit status, and for half of that timeout. */
-  private static boolean mustNotWaitOnSuspicion(PendingTask entry) {
+  private boolean mustNotWaitOnSuspicion(PendingTask entry) {
     return !entry.machine.blame().deaths().stream().allMatch(WorkerDeath::isStatusRecorded)
-        || entry.deadline.leftNanos(System.nanoTime())
+        || entry.deadline.leftNanos(environment.nanoTime())
             < entry.task.options().timeout().toNanos() / 2;
   }
 

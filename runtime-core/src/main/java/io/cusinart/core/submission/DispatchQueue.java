@@ -6,6 +6,7 @@ import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Target;
 import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.Exclusions;
 import io.cusinart.core.scheduling.HeldTasks;
@@ -49,6 +50,7 @@ final class DispatchQueue {
       Restriction restriction,
       String computation) {}
 
+  private final SubmitterEnvironment environment;
   private final HeldTasks<PendingTask> held = new HeldTasks<>();
   private final CostModel costs;
   private final AttemptPlacer placer;
@@ -56,6 +58,7 @@ final class DispatchQueue {
   private volatile boolean empty = true;
 
   DispatchQueue(CostModel costs, AttemptPlacer placer) {
+    this.environment = placer.environment;
     this.placer = placer;
     this.costs = costs;
   }
@@ -240,7 +243,7 @@ final class DispatchQueue {
     while (offers < MAX_OFFERS_PER_DRAIN) {
       Optional<HeldTasks.Head<PendingTask>> next;
       synchronized (held) {
-        next = round.next(System.nanoTime());
+        next = round.next(environment.nanoTime());
       }
       if (next.isEmpty()) {
         return;

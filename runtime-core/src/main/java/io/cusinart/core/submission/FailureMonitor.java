@@ -31,7 +31,7 @@ record FailureMonitor(
   private static final String UNUSABLE = RuntimeFailure.Invalid.class.getName();
 
   void attemptEnded(PendingTask entry, AttemptKey key, AttemptResult result) {
-    PendingTask.Charge sent = entry.chargeOf(key);
+    Charge sent = entry.charges.of(key);
     if (sent == null) {
       return;
     }
@@ -58,7 +58,7 @@ record FailureMonitor(
 
   /** Counts a reply as one failure if all its elements have failed, and otherwise as a success. */
   void elementsEnded(PendingTask entry, AttemptKey key, Reply.Results results) {
-    PendingTask.Charge sent = entry.chargeOf(key);
+    Charge sent = entry.charges.of(key);
     if (sent == null || results.count() <= 0) {
       return;
     }
@@ -70,12 +70,11 @@ record FailureMonitor(
     }
   }
 
-  private void succeeded(PendingTask entry, PendingTask.Charge sent) {
+  private void succeeded(PendingTask entry, Charge sent) {
     streaks.succeeded(entry.task.name(), sent.incarnation(), sent.sentNanos());
   }
 
-  private void failed(
-      PendingTask entry, PendingTask.Charge sent, String exception, long retryAfterNanos) {
+  private void failed(PendingTask entry, Charge sent, String exception, long retryAfterNanos) {
     boolean unavailable = retryAfterNanos > 0 && retryAfterNanos != NodeFaults.RETRY_NANOS;
     if (!unavailable && isEvidence(entry)) {
       streaks.failed(entry.task.name(), sent.incarnation(), sent.sentNanos(), exception);
@@ -83,7 +82,7 @@ record FailureMonitor(
     }
   }
 
-  private void overdue(PendingTask entry, PendingTask.Charge sent) {
+  private void overdue(PendingTask entry, Charge sent) {
     if (isEvidence(entry) && entry.timers.markOverdue(sent.attempt())) {
       streaks.overdue(entry.task.name(), sent.incarnation(), sent.sentNanos());
       warnIfBroken(entry, sent);
@@ -97,7 +96,7 @@ record FailureMonitor(
         && !(target instanceof Target.Node || target instanceof Target.OwnerOf);
   }
 
-  private void warnIfBroken(PendingTask entry, PendingTask.Charge sent) {
+  private void warnIfBroken(PendingTask entry, Charge sent) {
     ComputationHealth health = streaks.of(entry.task.name());
     if (health != null && health.standing(sent.incarnation()) == Standing.BROKEN) {
       health.streakOf(sent.incarnation()).ifPresent(node -> warnings.avoided(entry.task, node));
@@ -106,14 +105,14 @@ record FailureMonitor(
 
   /** Counts the attempt of a task that is about to be cancelled, if it had most of the time. */
   void deadlinePassed(PendingTask entry, long nowNanos) {
-    PendingTask.Charge sent = entry.onlyCharge();
+    Charge sent = entry.charges.only();
     if (sent != null
         && nowNanos - sent.sentNanos() > entry.task.options().timeout().toNanos() / 2) {
       stalled(entry, sent, nowNanos);
     }
   }
 
-  private void stalled(PendingTask entry, PendingTask.Charge sent, long nowNanos) {
+  private void stalled(PendingTask entry, Charge sent, long nowNanos) {
     overdue(entry, sent);
     ComputationHealth health = streaks.of(entry.task.name());
     if (health != null && isEvidence(entry)) {
@@ -123,7 +122,7 @@ record FailureMonitor(
 
   /** Returns whether the task's attempt is on a worker that has been avoided for some time. */
   boolean isOnOutlier(PendingTask entry, long nowNanos) {
-    PendingTask.Charge sent = entry.onlyCharge();
+    Charge sent = entry.charges.only();
     ComputationHealth health = streaks.of(entry.task.name());
     return sent != null && health != null && health.isOutlier(sent.incarnation(), nowNanos);
   }
@@ -134,7 +133,7 @@ record FailureMonitor(
   void sweep(Collection<PendingTask> entries, long nowNanos) {
     for (PendingTask entry : entries) {
       synchronized (entry) {
-        PendingTask.Charge sent = entry.onlyCharge();
+        Charge sent = entry.charges.only();
         if (sent != null && !entry.machine.isCancelled()) {
           examine(entry, sent, nowNanos);
         }
@@ -142,7 +141,7 @@ record FailureMonitor(
     }
   }
 
-  private void examine(PendingTask entry, PendingTask.Charge sent, long nowNanos) {
+  private void examine(PendingTask entry, Charge sent, long nowNanos) {
     hedges.predictIfUnknown(entry, sent);
     long ageNanos = nowNanos - sent.sentNanos();
     // In a queue, the attempt may be waiting for the tasks of another submitter.
@@ -159,7 +158,7 @@ record FailureMonitor(
     }
   }
 
-  private Lateness latenessOf(EncodedTask task, PendingTask.Charge sent, long ageNanos) {
+  private Lateness latenessOf(EncodedTask task, Charge sent, long ageNanos) {
     return ageNanos >= Lateness.MIN_OVERDUE_NANOS
             && costs.isMeasured(task.name(), task.inputBytes(), task.cost())
         ? Lateness.of(ageNanos, hedges.expectedNanos(task, sent))

@@ -94,7 +94,7 @@ final class HedgingPolicy {
    * Such an attempt is among the first on its node and may load classes, so it gets at least a
    * second.
    */
-  void predictIfUnknown(PendingTask entry, PendingTask.Charge sent) {
+  void predictIfUnknown(PendingTask entry, Charge sent) {
     EncodedTask task = entry.task;
     if (task.options().hedged() && !entry.timers.hasLateTime() && task.isPredictable(costs)) {
       long nanos = Math.max(Lateness.MIN_OVERDUE_NANOS, lateAfterNanos(expectedNanos(task, sent)));
@@ -103,7 +103,7 @@ final class HedgingPolicy {
   }
 
   /** Returns the current prediction of the time from sending an attempt to its result. */
-  long expectedNanos(EncodedTask task, PendingTask.Charge sent) {
+  long expectedNanos(EncodedTask task, Charge sent) {
     double factor = task.cost().blocking() ? 1 : costs.nodeFactor(sent.incarnation());
     long otherNanos = waits.meanNanos(task.name()) + sent.reservation().transferNanos();
     return (long) (factor * (double) task.predictNanos(costs) + (double) otherNanos);

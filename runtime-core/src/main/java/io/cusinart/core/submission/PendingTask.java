@@ -26,8 +26,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Flow;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,14 +86,6 @@ public final class PendingTask {
     }
   }
 
-  /** The share of one attempt in the outstanding work of its node. */
-  record Charge(
-      int attempt,
-      long incarnation,
-      long nanos,
-      long sentNanos,
-      WorkerWindows.Reservation reservation) {}
-
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long MAX_WAIT_FOR_FIRST_NODE_NANOS = 10_000_000_000L;
 
@@ -112,6 +103,7 @@ public final class PendingTask {
   final long submittedNanos;
   final TaskDeadline deadline;
   final TaskTimers timers = new TaskTimers();
+  final Charges charges = new Charges();
 
   /** The job that the task belongs to, if any. */
   final @Nullable TaskGroup group;
@@ -137,7 +129,6 @@ public final class PendingTask {
   private List<PendingTask> parts = List.of();
 
   private final List<Decision.Chosen> decisions = new ArrayList<>(1);
-  private final List<Charge> charges = new ArrayList<>(1);
   @Nullable String waitingFor;
   private @Nullable String outcome;
 
@@ -235,21 +226,6 @@ public final class PendingTask {
     return last;
   }
 
-  /** Returns the attempt on a trusted node, or null unless there is exactly one. */
-  @Nullable Charge onlyCharge() {
-    return charges.size() == 1 ? charges.getFirst() : null;
-  }
-
-  /** Returns the charge of an attempt, or null if it has ended or its node was suspected. */
-  @Nullable Charge chargeOf(AttemptKey key) {
-    for (Charge charge : charges) {
-      if (charge.attempt() == key.number() && charge.incarnation() == key.incarnation()) {
-        return charge;
-      }
-    }
-    return null;
-  }
-
   /** Returns whether the attempt may be recalled, which is tried only once. */
   boolean mayRecall(int attempt) {
     return !immediate
@@ -325,33 +301,8 @@ public final class PendingTask {
     // Blocking tasks do not occupy the cpu pool, so only their number counts and not their run
     // time.
     long nanos = task.cost().blocking() ? 0 : Math.max(1, decision.predictedRunNanos());
-    var charge = new Charge(attempt, decision.node().incarnation(), nanos, nowNanos, reservation);
-    charges.add(charge);
-    work.add(charge.incarnation(), charge.nanos());
-  }
-
-  synchronized void releaseCharge(int attempt, OutstandingWork work) {
-    releaseChargesIf(charge -> charge.attempt() == attempt, work);
-  }
-
-  /** Removes the charges on a node that is suspected or gone. */
-  synchronized void releaseChargesOn(long incarnation, OutstandingWork work) {
-    releaseChargesIf(charge -> charge.incarnation() == incarnation, work);
-  }
-
-  synchronized void releaseAllCharges(OutstandingWork work) {
-    releaseChargesIf(_ -> true, work);
-  }
-
-  private void releaseChargesIf(Predicate<Charge> which, OutstandingWork work) {
-    for (int i = charges.size() - 1; i >= 0; i--) {
-      Charge charge = charges.get(i);
-      if (which.test(charge)) {
-        charges.remove(i);
-        charge.reservation().release();
-        work.remove(charge.incarnation(), charge.nanos());
-      }
-    }
+    charges.add(
+        new Charge(attempt, decision.node().incarnation(), nanos, nowNanos, reservation), work);
   }
 
   synchronized void waitFor(String what, long nowNanos) {
@@ -371,16 +322,16 @@ public final class PendingTask {
     return nowNanos - submittedNanos < MAX_WAIT_FOR_FIRST_NODE_NANOS;
   }
 
-  synchronized void startPause(TaskAction.Pause pause) {
-    long nanos = RetryDelay.nanosOf(pause, ThreadLocalRandom.current());
+  synchronized void startPause(TaskAction.Pause pause, RandomGenerator random, long nowNanos) {
+    long nanos = RetryDelay.nanosOf(pause, random);
     waitFor(
         String.format(
             Locale.ROOT,
             "the next attempt in %d ms, after %s",
             nanos / NANOS_PER_MILLI,
             pause.why()),
-        System.nanoTime());
-    timers.startBackoff(nanos, System.nanoTime());
+        nowNanos);
+    timers.startBackoff(nanos, nowNanos);
   }
 
   /**
@@ -428,9 +379,9 @@ public final class PendingTask {
     return publisher;
   }
 
-  synchronized void markEnded(String newOutcome) {
+  synchronized void markEnded(String newOutcome, long nowNanos) {
     outcome = newOutcome;
-    endedNanos = System.nanoTime();
+    endedNanos = nowNanos;
     if (progress != null) {
       progress.close();
     }

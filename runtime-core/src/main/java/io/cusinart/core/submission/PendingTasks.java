@@ -7,6 +7,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
@@ -19,15 +20,12 @@ import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.ExecutionSettings;
 import io.cusinart.core.task.AdaptiveSweep;
 import io.cusinart.core.task.AttemptResult;
-import io.cusinart.core.task.PauseDetector;
 import io.cusinart.core.task.RetryBudget;
 import io.cusinart.core.task.TaskAction;
 import io.cusinart.core.task.TaskStateMachine;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,24 +57,9 @@ public final class PendingTasks {
       Function<Options, TaskStateMachine> stateMachines) {}
 
   private final Dependencies dependencies;
-  private final Map<TaskId, PendingTask> entries = new ConcurrentHashMap<>();
-  private final TaskInspector inspector = new TaskInspector(entries.values());
-  private final CompletionExecutor completions;
+  private final SubmitterEnvironment environment;
   private final StateSession session;
-  private final AttemptPlacer placer;
-  private final DispatchQueue queue;
-  private final Rebalancer rebalancer;
-  private final HeapWarnings heapWarnings;
-  private final InFlightLimiter inFlight;
-  private final HedgingPolicy hedges;
-  private final FailureMonitor failures;
-  private final TaskDriver driver;
-  private final TaskSweeper sweeper;
-  private final AttemptResultHandler results;
-  private final TaskFactory factory;
-  private final CrashHandler crashes;
-  private final WaitTimes waits = new WaitTimes();
-  private final PauseDetector pauses = new PauseDetector(System.currentTimeMillis());
+  private final SubmitterParts parts;
   private volatile @Nullable String leftReason;
 
   /** Creates an engine's set of tasks, without tasks and routes. */
@@ -91,33 +74,19 @@ public final class PendingTasks {
 
   /** Creates an engine's set of tasks that see the writes of this session. */
   public PendingTasks(Dependencies dependencies, Metrics registry, StateSession session) {
-    long now = System.nanoTime();
-    var limits = dependencies.settings().submission();
-    this.dependencies = dependencies;
-    this.session = session;
-    this.completions = new CompletionExecutor(Runtime.getRuntime().availableProcessors(), session);
-    this.placer = new AttemptPlacer(dependencies, session);
-    this.inFlight = new InFlightLimiter(limits, completions, now);
-    this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
-    this.queue = new DispatchQueue(dependencies.costs(), placer);
-    var warnings = new TaskWarnings(dependencies.views());
-    this.failures =
-        new FailureMonitor(placer.failures, placer.windows, dependencies.costs(), hedges, warnings);
-    this.rebalancer = new Rebalancer(dependencies, placer);
-    this.heapWarnings = new HeapWarnings(dependencies.views());
-    this.driver =
-        new TaskDriver(dependencies, placer, queue, failures, inspector, this::forgetEnded);
-    this.sweeper = new TaskSweeper(entries.values(), driver, placer);
-    this.results = new AttemptResultHandler(dependencies, entries, driver, failures, waits, placer);
-    var metrics = new TaskMetrics(registry, this::tasksOut, placer.failures);
-    this.factory = new TaskFactory(dependencies, metrics);
-    this.crashes = new CrashHandler(dependencies, entries.values(), driver, placer.crashes);
+    this(dependencies, registry, session, SystemEnvironment.INSTANCE);
   }
 
-  private void forgetEnded(PendingTask entry) {
-    if (entries.remove(entry.id) != null) {
-      inFlight.release(entry.task);
-    }
+  /** Creates an engine's set of tasks with this clock and source of randomness. */
+  public PendingTasks(
+      Dependencies dependencies,
+      Metrics registry,
+      StateSession session,
+      SubmitterEnvironment environment) {
+    this.dependencies = dependencies;
+    this.environment = environment;
+    this.session = session;
+    this.parts = new SubmitterParts(dependencies, registry, session, environment);
   }
 
   /** Returns the writes to replicated state that tasks and their submitters must see. */
@@ -127,7 +96,7 @@ public final class PendingTasks {
 
   /** Returns the executor on which tasks are completed. */
   public Executor completions() {
-    return completions;
+    return parts.completions;
   }
 
   /**
@@ -136,7 +105,8 @@ public final class PendingTasks {
    */
   public void completeInBatch(Runnable action) {
     boolean builtIn = dependencies.scheduler().get().hasBuiltInStrategy();
-    completions.runBatch(builtIn ? () -> queue.drainAfter(action, driver::offer) : action);
+    parts.completions.runBatch(
+        builtIn ? () -> parts.queue.drainAfter(action, parts.driver::offer) : action);
   }
 
   /**
@@ -144,7 +114,7 @@ public final class PendingTasks {
    * outcome.
    */
   public int tasksOut() {
-    return inFlight.tasks();
+    return parts.inFlight.tasks();
   }
 
   /**
@@ -152,12 +122,12 @@ public final class PendingTasks {
    * perhaps one that its completion submitted.
    */
   public boolean quiet() {
-    return inFlight.tasks() <= 2;
+    return parts.inFlight.tasks() <= 2;
   }
 
   /** Returns the encoded bytes of the tasks in flight. */
   public long bytesOut() {
-    return inFlight.bytes();
+    return parts.inFlight.bytes();
   }
 
   /**
@@ -165,17 +135,17 @@ public final class PendingTasks {
    * as it may.
    */
   public boolean hasCapacity(Runnable wake) {
-    return inFlight.hasCapacity(wake);
+    return parts.inFlight.hasCapacity(wake);
   }
 
   /** Returns the schedule on which {@link #sweep} must be called. */
   public AdaptiveSweep sweeping() {
-    return inFlight.sweeping();
+    return parts.inFlight.sweeping();
   }
 
   /** Returns whether no task is in flight and no completion is queued or running. */
   public boolean idle() {
-    return inFlight.tasks() == 0 && completions.isIdle();
+    return parts.inFlight.tasks() == 0 && parts.completions.isIdle();
   }
 
   /**
@@ -183,7 +153,7 @@ public final class PendingTasks {
    * on an average node plus its wait for nested tasks; 0 if none was measured or a probe is due.
    */
   public long learnedNanos(String computation, long inputBytes, ComputationCost cost) {
-    return results.learnedNanos(computation, inputBytes, cost);
+    return parts.results.learnedNanos(computation, inputBytes, cost);
   }
 
   /** Returns the number of processors of all workers that are up, at least 1. */
@@ -193,32 +163,32 @@ public final class PendingTasks {
 
   /** Returns the number of replies dropped because they came too late. */
   public long droppedReplies() {
-    return driver.dropped();
+    return parts.driver.dropped();
   }
 
   /** Returns the number of attempts beyond the first of each task, including hedges. */
   public long redispatchedAttempts() {
-    return driver.redispatched();
+    return parts.driver.redispatched();
   }
 
   /** Returns how many tasks outside jobs got a result from the result store since the last call. */
   public long takeReusedCount() {
-    return results.takeReusedCount();
+    return parts.results.takeReusedCount();
   }
 
   /** Returns the workers that are avoided for the computations used in the last 30 s. */
   public List<AvoidedNode> avoidedNodes() {
-    return placer.failures.avoided();
+    return parts.placer.failures.avoided();
   }
 
   /** Returns the number of hedges started. */
   public long hedges() {
-    return hedges.started();
+    return parts.hedges.started();
   }
 
   /** Sets the number of hedges allowed per task. */
   public void hedgeBudget(double fraction) {
-    hedges.setBudget(fraction, System.nanoTime());
+    parts.hedges.setBudget(fraction, environment.nanoTime());
   }
 
   /**
@@ -227,19 +197,19 @@ public final class PendingTasks {
    * @param most maximum number of tasks
    */
   public List<PendingTaskSummary> listTasks(int most) {
-    return inspector.listTasks(most);
+    return parts.inspector.listTasks(most);
   }
 
   /**
    * Returns the trace of a task that is pending or among the last 1,000 completed, for operators.
    */
   public Optional<TaskTrace> traceOf(TaskId task) {
-    return inspector.traceOf(task);
+    return parts.inspector.traceOf(task);
   }
 
   /** Returns the recently ended tasks; those that failed or were repeated come first. */
   public Stream<EndedTask> endedTasks() {
-    return inspector.endedTasks();
+    return parts.inspector.endedTasks();
   }
 
   /** Submits a task, or rejects it if too many are in flight. */
@@ -247,11 +217,12 @@ public final class PendingTasks {
     if (entry.group != null) {
       entry.machine.waitWhenQueuesFull();
     }
-    inFlight
+    parts
+        .inFlight
         .tryAcquire(entry.task)
         .ifPresentOrElse(
             rejection ->
-                driver.reject(
+                parts.driver.reject(
                     entry, Outcome.Reason.QUEUE_FULL, rejection.detail(), rejection.retryAfter()),
             () -> startTask(entry));
   }
@@ -259,28 +230,28 @@ public final class PendingTasks {
   /** Submits a task of a {@code map}, regardless of the limits. */
   public void submit(PendingTask entry) {
     entry.machine.waitWhenQueuesFull();
-    inFlight.acquire(entry.task);
+    parts.inFlight.acquire(entry.task);
     startTask(entry);
   }
 
   private void startTask(PendingTask entry) {
-    failures.warnings().checkTimeout(entry.task);
-    entries.put(entry.id, entry);
+    parts.failures.warnings().checkTimeout(entry.task);
+    parts.entries.put(entry.id, entry);
     dependencies.budget().deposit();
-    hedges.deposit();
+    parts.hedges.deposit();
     if (leftReason == null) {
-      driver.applyEvent(entry, TaskStateMachine::placeFirstAttempt);
+      parts.driver.applyEvent(entry, TaskStateMachine::placeFirstAttempt);
     }
     // The reason is read after the task was added, so that either this thread sees the reason or
     // abandonAll() sees the task.
     String reason = leftReason;
     if (reason != null) {
-      driver.applyEvent(entry, machine -> machine.submitterRemoved(reason));
+      parts.driver.applyEvent(entry, machine -> machine.submitterRemoved(reason));
     }
     if (entry.hasEnded()) {
       // The task may have ended before it was added, since a nested task can be cancelled with its
       // parent at any time.
-      forgetEnded(entry);
+      parts.forgetEnded(entry);
     }
   }
 
@@ -292,27 +263,27 @@ public final class PendingTasks {
   /** Creates a task with an id from {@link #nextId}, without submitting it. */
   public PendingTask createTask(
       TaskId id, EncodedTask task, PendingTask.Terms terms, PendingTask.Sink sink) {
-    return factory.createTask(id, task, terms, sink);
+    return parts.factory.createTask(id, task, terms, sink);
   }
 
   /** Creates a batch, without submitting it. */
   public PendingTask createBatch(EncodedTask task, PendingTask.Terms terms, TaskBatch batch) {
-    return factory.createBatch(task, terms, batch);
+    return parts.factory.createBatch(task, terms, batch);
   }
 
   /** Returns the next id. The elements of a batch have consecutive ids. */
   public TaskId nextId(EncodedTask task) {
-    return factory.nextId(task);
+    return parts.factory.nextId(task);
   }
 
   /** Rejects a task that was created but not submitted. */
   public void reject(PendingTask entry, Outcome.Reason reason, String detail, Duration retryAfter) {
-    driver.reject(entry, reason, detail, retryAfter);
+    parts.driver.reject(entry, reason, detail, retryAfter);
   }
 
   /** Cancels a task; returns false if it has already ended. */
   public boolean cancel(PendingTask entry, Outcome.Cause by) {
-    boolean open = driver.cancel(entry, by);
+    boolean open = parts.driver.cancel(entry, by);
     for (PendingTask part : entry.parts()) {
       open |= cancel(part, by);
     }
@@ -337,13 +308,13 @@ public final class PendingTasks {
 
   /** Returns whether this process has recently woken from a pause, after this wall-clock time. */
   public boolean pausedSince(long millis) {
-    return pauses.pausedSince(millis, System.currentTimeMillis());
+    return parts.pauses.pausedSince(millis, environment.currentTimeMillis());
   }
 
   /** Continues the sequence numbers and the history of crashes of the previous incarnation. */
   public void continueAfter(PendingTasks previous) {
-    factory.continueAfter(previous.factory);
-    placer.crashes.continueAfter(previous.placer.crashes);
+    parts.factory.continueAfter(previous.parts.factory);
+    parts.placer.crashes.continueAfter(previous.parts.placer.crashes);
   }
 
   /** Passes the deaths that one input of an ended task has seen to the task that repeats it. */
@@ -353,17 +324,17 @@ public final class PendingTasks {
 
   /** Returns whether a node is known to lack a class of this task. */
   public boolean hasIncompatibleNodes(EncodedTask task) {
-    return !placer.incompatible.nodesWithoutClassesOf(task).isEmpty();
+    return !parts.placer.incompatible.nodesWithoutClassesOf(task).isEmpty();
   }
 
   /** Replaces the routes to the executors. */
   public void updateRoutes(Routes newRoutes) {
-    placer.updateRoutes(newRoutes);
+    parts.placer.updateRoutes(newRoutes);
   }
 
   /** Records that a node cannot decode values of this class; returns whether that was unknown. */
   public boolean addIncompatibleClass(long incarnation, long identity) {
-    return placer.incompatible.add(incarnation, identity);
+    return parts.placer.incompatible.add(incarnation, identity);
   }
 
   /**
@@ -372,7 +343,7 @@ public final class PendingTasks {
    * @param result the encoded result; empty unless the body returned
    */
   public void attemptEnded(AttemptKey key, AttemptResult outcome, Timing timing, Payload result) {
-    results.attemptEnded(key, outcome, timing, result);
+    parts.results.attemptEnded(key, outcome, timing, result);
   }
 
   /**
@@ -388,50 +359,50 @@ public final class PendingTasks {
       Timing timing,
       boolean last,
       Consumer<Reply.Missing> onLostResults) {
-    results.elementsEnded(key, elements, timing, last, onLostResults);
+    parts.results.elementsEnded(key, elements, timing, last, onLostResults);
   }
 
   /** Handles the reply of a node that does not have the attempt and has not sent its result. */
   public void attemptMissing(AttemptKey key) {
-    results.attemptMissing(key);
+    parts.results.attemptMissing(key);
   }
 
   /** Returns the time that an attempt has left; 0 if it is no longer needed. Takes no lock. */
   public long remainingNanos(AttemptKey key) {
-    return results.remainingNanos(key);
+    return parts.results.remainingNanos(key);
   }
 
   /** Handles work that a worker has returned without starting it. */
   public void attemptRecalled(Reply.Recalled reply) {
-    results.attemptRecalled(reply).forEach(this::submit);
+    parts.results.attemptRecalled(reply).forEach(this::submit);
   }
 
   /** Handles a worker's report of its capacity. Called by the thread that sweeps. */
   public void capacityReported(Reply.Capacity capacity) {
-    rebalancer.capacityReported(capacity);
+    parts.rebalancer.capacityReported(capacity);
   }
 
   /** Handles a worker's warning that its heap is filling up. Called by the thread that sweeps. */
   public void heapWarning(Reply.HeapWarning warning) {
-    PendingTask entry = entries.get(warning.key().task());
+    PendingTask entry = parts.entries.get(warning.key().task());
     if (entry != null) {
-      heapWarnings.add(entry, warning, System.nanoTime());
+      parts.heapWarnings.add(entry, warning, environment.nanoTime());
     }
   }
 
   /** Sets the action that has {@link #dispatchHeld} called soon. It must not block. */
   public void onDispatchNeeded(Runnable action) {
-    queue.setDrainer(action);
+    parts.queue.setDrainer(action);
   }
 
   /** Has the held tasks offered to the workers soon. */
   public void requestDispatch() {
-    queue.requestDrain();
+    parts.queue.requestDrain();
   }
 
   /** Sends held tasks to the workers that have capacity. May run a user's strategy. */
   public void dispatchHeld() {
-    queue.drain(driver::offer);
+    parts.queue.drain(parts.driver::offer);
   }
 
   /** Handles the return of a suspected node. */
@@ -444,12 +415,12 @@ public final class PendingTasks {
    * allows.
    */
   public void nodeSuspected(long incarnation) {
-    entries.values().forEach(entry -> driver.nodeSuspected(entry, incarnation));
+    parts.entries.values().forEach(entry -> parts.driver.nodeSuspected(entry, incarnation));
   }
 
   /** Handles the death of a supervised worker, before that node is suspected or gone. */
   public void workerDied(WorkerDeath death) {
-    crashes.workerDied(death);
+    parts.crashes.workerDied(death);
   }
 
   /** Handles a node that has started to leave. Its end will not be attributed to its tasks. */
@@ -459,40 +430,40 @@ public final class PendingTasks {
 
   /** Handles a node that has left for good: its attempts are lost. */
   public void nodeGone(long incarnation) {
-    entries.values().forEach(entry -> driver.nodeGone(entry, incarnation));
-    placer.forget(incarnation);
+    parts.entries.values().forEach(entry -> parts.driver.nodeGone(entry, incarnation));
+    parts.placer.forget(incarnation);
   }
 
   /** Places waiting tasks again after a change of the cluster. */
   public void clusterChanged() {
     applyToAll(TaskStateMachine::retryPlacement);
-    queue.requestDrain();
+    parts.queue.requestDrain();
   }
 
   /** Handles a progress report. */
   public void progressReported(AttemptKey key, double fraction, String note, NodeId node) {
-    results.progressReported(key, fraction, note, node);
+    parts.results.progressReported(key, fraction, note, node);
   }
 
   /** Handles deadlines, retries and hedges that are due, and asks for attempts that may be lost. */
   public void sweep(long nowNanos) {
-    pauses.tick(System.currentTimeMillis());
-    failures.sweep(entries.values(), nowNanos);
-    crashes.sweep(nowNanos).forEach(this::submit);
-    sweeper.sweep(nowNanos);
+    parts.pauses.tick(environment.currentTimeMillis());
+    parts.failures.sweep(parts.entries.values(), nowNanos);
+    parts.crashes.sweep(nowNanos).forEach(this::submit);
+    parts.sweeper.sweep(nowNanos);
     dispatchHeld();
-    rebalancer.sweep(entries.values(), nowNanos);
-    heapWarnings.expire(nowNanos);
-    inFlight.updateRates(nowNanos);
-    completions.addThreadsIfStalled(nowNanos);
+    parts.rebalancer.sweep(parts.entries.values(), nowNanos);
+    parts.heapWarnings.expire(nowNanos);
+    parts.inFlight.updateRates(nowNanos);
+    parts.completions.addThreadsIfStalled(nowNanos);
   }
 
   /** Asks a node immediately for the status of the attempts sent to it before this time. */
   public void queryAttempts(long incarnation, long sentBeforeNanos) {
-    sweeper.queryAttempts(incarnation, sentBeforeNanos);
+    parts.sweeper.queryAttempts(incarnation, sentBeforeNanos);
   }
 
   private void applyToAll(Function<TaskStateMachine, TaskAction> event) {
-    entries.values().forEach(entry -> driver.applyEvent(entry, event));
+    parts.entries.values().forEach(entry -> parts.driver.applyEvent(entry, event));
   }
 }

@@ -53,7 +53,7 @@ final class Rebalancer {
     var backlog = new HeldBacklog();
     for (PendingTask entry : entries) {
       synchronized (entry) {
-        PendingTask.Charge sent = entry.onlyCharge();
+        Charge sent = entry.charges.only();
         if (entry.ticket != null) {
           waiting = true;
           if (reportDue) {
@@ -84,8 +84,7 @@ final class Rebalancer {
         : (double) task.predictNanos(dependencies.costs());
   }
 
-  private void recallIfQueued(
-      PendingTask entry, PendingTask.Charge sent, RecallPolicy policy, long nowNanos) {
+  private void recallIfQueued(PendingTask entry, Charge sent, RecallPolicy policy, long nowNanos) {
     boolean mispredicted = sent.reservation().isPartial() || entry.task.elements() > 1;
     sent.reservation().expand();
     if (entry.mayRecall(sent.attempt())
@@ -99,8 +98,7 @@ final class Rebalancer {
     }
   }
 
-  private boolean shouldMove(
-      PendingTask entry, PendingTask.Charge sent, RecallPolicy policy, long nowNanos) {
+  private boolean shouldMove(PendingTask entry, Charge sent, RecallPolicy policy, long nowNanos) {
     if (!policy.hasQueue(sent.incarnation(), entry.lane())) {
       return false;
     }

@@ -5,6 +5,7 @@ import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.handles.InputGate;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.protocol.Request;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskDriver {
 
+  private final SubmitterEnvironment environment;
   private final PendingTasks.Dependencies dependencies;
   private final AttemptPlacer placer;
   private final DispatchQueue queue;
@@ -60,6 +62,7 @@ final class TaskDriver {
       TaskInspector inspector,
       Consumer<PendingTask> onEnd) {
     this.dependencies = dependencies;
+    this.environment = placer.environment;
     this.placer = placer;
     this.queue = queue;
     this.failures = failures;
@@ -106,7 +109,7 @@ final class TaskDriver {
    * draining node.
    */
   void cancelIfOverdue(PendingTask entry) {
-    cancelIfOverdue(entry, System.nanoTime());
+    cancelIfOverdue(entry, environment.nanoTime());
   }
 
   /** Cancels the task if its deadline has passed at this time. */
@@ -140,7 +143,7 @@ final class TaskDriver {
         dispatch(entry, attempt, avoid, head.position());
       } else {
         // The task is being cancelled, or the node of its earlier attempt is trusted again.
-        queue.remove(entry, System.nanoTime());
+        queue.remove(entry, environment.nanoTime());
       }
       return !head.ticket().equals(entry.ticket);
     }
@@ -162,13 +165,13 @@ final class TaskDriver {
       if (entry.machine.movesFrom(incarnation)) {
         boolean postponed =
             dependencies.views().interrupted().contains(incarnation)
-                || !dependencies.budget().withdraw(System.nanoTime());
+                || !dependencies.budget().withdraw(environment.nanoTime());
         entry.postponeMoveFrom(postponed ? incarnation : 0);
         if (postponed) {
           return;
         }
       }
-      entry.releaseChargesOn(incarnation, dependencies.outstanding());
+      entry.charges.releaseNode(incarnation, dependencies.outstanding());
       applyEvent(entry, machine -> machine.nodeSuspected(incarnation));
     }
   }
@@ -176,7 +179,7 @@ final class TaskDriver {
   /** Marks the task's attempts on this node as lost; later replies from the node are ignored. */
   void nodeGone(PendingTask entry, long incarnation) {
     synchronized (entry) {
-      entry.releaseChargesOn(incarnation, dependencies.outstanding());
+      entry.charges.releaseNode(incarnation, dependencies.outstanding());
       applyEvent(entry, machine -> machine.nodeGone(incarnation));
     }
   }
@@ -223,12 +226,13 @@ final class TaskDriver {
     switch (action) {
       case TaskAction.Wait _, TaskAction.Send _ -> {}
       case TaskAction.Drop _ -> countDropped(1);
-      case TaskAction.Pause pause -> entry.startPause(pause);
+      case TaskAction.Pause pause ->
+          entry.startPause(pause, environment.random(), environment.nanoTime());
       case TaskAction.Dispatch(int attempt, Set<Long> avoid) ->
           dispatch(entry, attempt, avoid, queue.positionOf(entry));
       case TaskAction.Revoke(var attempts) -> {
         long grace = dependencies.settings().cancelGrace().toNanos();
-        entry.timers.startCancelGrace(grace, System.nanoTime());
+        entry.timers.startCancelGrace(grace, environment.nanoTime());
         revokeAll(entry, attempts);
       }
       case TaskAction.End(TaskOutcome outcome) -> finish(entry, outcome, result);
@@ -241,7 +245,7 @@ final class TaskDriver {
       return;
     }
     Result placement = placer.findNode(entry, avoid, position);
-    long now = System.nanoTime();
+    long now = environment.nanoTime();
     switch (placement) {
       case Result.Held(TaskRequest request) -> hold(entry, request, now);
       case Result.Placed(Decision.Chosen chosen, ExecutorRoute route) -> {
@@ -263,7 +267,7 @@ final class TaskDriver {
 
   /** Returns whether the shared results of a task exist. If not, the task waits or has ended. */
   private boolean hasInputs(PendingTask entry, TaskDependencies inputs) {
-    long now = System.nanoTime();
+    long now = environment.nanoTime();
     InputGate.State state =
         inputs.check(() -> applyEvent(entry, TaskStateMachine::retryPlacement), now);
     if (entry.machine.isHedging() && !(state instanceof InputGate.Ready)) {
@@ -411,11 +415,11 @@ final class TaskDriver {
     if (entry.machine.hasEnded()) {
       onEnd.accept(entry);
     }
-    entry.releaseAllCharges(dependencies.outstanding());
-    long now = System.nanoTime();
+    entry.charges.releaseAll(dependencies.outstanding());
+    long now = environment.nanoTime();
     queue.remove(entry, now);
     queue.requestDrain();
-    entry.markEnded(stateOf(outcome));
+    entry.markEnded(stateOf(outcome), now);
     inspector.recordEnd(entry, outcome);
     entry.sink.ended(outcome, result, entry.receipt(now));
   }

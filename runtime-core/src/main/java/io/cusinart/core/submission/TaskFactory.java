@@ -1,16 +1,22 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.task.TaskStateMachine;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Numbers and creates the tasks of one engine. Thread-safe. */
 final class TaskFactory {
+  private final SubmitterEnvironment environment;
   private final PendingTasks.Dependencies dependencies;
   private final TaskMetrics metrics;
   private final AtomicLong sequence = new AtomicLong();
 
-  TaskFactory(PendingTasks.Dependencies dependencies, TaskMetrics metrics) {
+  TaskFactory(
+      PendingTasks.Dependencies dependencies,
+      TaskMetrics metrics,
+      SubmitterEnvironment environment) {
+    this.environment = environment;
     this.dependencies = dependencies;
     this.metrics = metrics;
   }
@@ -27,12 +33,12 @@ final class TaskFactory {
   PendingTask createTask(
       TaskId id, EncodedTask task, PendingTask.Terms terms, PendingTask.Sink sink) {
     TaskStateMachine machine = dependencies.stateMachines().apply(task.options());
-    return new PendingTask(id, task, terms, machine, metrics.observe(sink), System.nanoTime());
+    return new PendingTask(id, task, terms, machine, metrics.observe(sink), environment.nanoTime());
   }
 
   PendingTask createBatch(EncodedTask task, PendingTask.Terms terms, TaskBatch batch) {
     TaskStateMachine machine = dependencies.stateMachines().apply(task.options());
     return PendingTask.of(
-        nextId(task), task, terms, machine, metrics.observe(batch), System.nanoTime());
+        nextId(task), task, terms, machine, metrics.observe(batch), environment.nanoTime());
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.task.TaskOutcome;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  */
 final class TaskInspector {
 
+  private final SubmitterEnvironment environment;
   private final Collection<PendingTask> entries;
   private final CompletedTaskHistory history = new CompletedTaskHistory();
 
@@ -25,7 +27,8 @@ final class TaskInspector {
    *
    * @param entries live view of the pending tasks
    */
-  TaskInspector(Collection<PendingTask> entries) {
+  TaskInspector(Collection<PendingTask> entries, SubmitterEnvironment environment) {
+    this.environment = environment;
     this.entries = entries;
   }
 
@@ -50,7 +53,7 @@ final class TaskInspector {
 
   /** Returns the pending tasks that were submitted first. */
   List<PendingTaskSummary> listTasks(int limit) {
-    long now = System.nanoTime();
+    long now = environment.nanoTime();
     return entries.stream()
         .sorted(Comparator.comparingLong(entry -> entry.submittedNanos - now))
         .limit(limit)
@@ -66,7 +69,7 @@ final class TaskInspector {
     return entries.stream()
         .filter(entry -> CompletedTaskHistory.covers(entry.id, entry.task.outcomes(), task))
         .findFirst()
-        .map(entry -> entry.trace(System.nanoTime()))
+        .map(entry -> entry.trace(environment.nanoTime()))
         .or(() -> history.find(task))
         .or(() -> exceptional.find(task));
   }

@@ -61,7 +61,7 @@ final class LateBindingTest extends SubmitterFixture {
     workers(A);
     for (int i = 0; i < 4; i++) {
       PendingTask entry = submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT);
-      requireNonNull(entry.onlyCharge()).reservation().observeTransit(60_000_000, 0);
+      requireNonNull(entry.charges.only()).reservation().observeTransit(60_000_000, 0);
     }
     workers(A, B);
 
@@ -79,7 +79,7 @@ final class LateBindingTest extends SubmitterFixture {
     workers(A);
     for (int i = 0; i < 4; i++) {
       PendingTask entry = submit(ComputationCost.UNKNOWN.asBlocking(), Options.DEFAULT);
-      requireNonNull(entry.onlyCharge()).reservation().observeTransit(60_000_000, 0);
+      requireNonNull(entry.charges.only()).reservation().observeTransit(60_000_000, 0);
     }
     workers(A, B);
 

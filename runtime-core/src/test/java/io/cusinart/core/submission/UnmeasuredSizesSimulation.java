@@ -154,7 +154,7 @@ final class UnmeasuredSizesSimulation {
       long incarnation = done.chosen().node().incarnation();
       outstanding.remove(incarnation, done.chosen().predictedRunNanos());
       new CostRecorder(costs, System.nanoTime())
-          .recordRun(done.task(), incarnation, (long) done.nanos());
+          .recordRun(done.task(), incarnation, (long) done.nanos(), System.nanoTime());
     }
   }
 
