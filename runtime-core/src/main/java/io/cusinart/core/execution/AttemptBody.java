@@ -18,6 +18,7 @@ import io.cusinart.core.internal.faults.NodeFaults;
 import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.handles.InputMissingException;
 import io.cusinart.core.internal.handles.UnstorableResult;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.program.PerWorker;
 import io.cusinart.core.program.ProgramEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
@@ -449,7 +450,7 @@ final class AttemptBody {
     long retryAfter = lacksService ? 1 : TransientFailures.retryAfterNanos(thrown);
     if (retryAfter == 0
         && NodeFaults.isRetriedElsewhere(computationClass, thrown, factoryFailure)) {
-      retryAfter = NodeFaults.RETRY_NANOS;
+      retryAfter = FailureKind.encodeNodeFault();
     }
     return new Reply.Flaw(
         text.type(),

@@ -2,7 +2,7 @@ package io.cusinart.core.execution;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
-import io.cusinart.core.internal.faults.NodeFaults;
+import io.cusinart.core.internal.placement.FailureKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -54,6 +54,6 @@ final class TransientFailures {
   private static long delayOf(RuntimeFailure.Unavailable failure) {
     Duration delay = Objects.requireNonNullElse(failure.retryAfter(), Duration.ZERO);
     long nanos = TimeUnit.NANOSECONDS.convert(delay);
-    return nanos <= NodeFaults.RETRY_NANOS ? 1 : Math.min(nanos, MAX_DELAY_NANOS);
+    return FailureKind.encodeTransient(Math.min(nanos, MAX_DELAY_NANOS));
   }
 }

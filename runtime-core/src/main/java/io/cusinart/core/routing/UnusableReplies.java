@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.faults.NodeFaults;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.task.AttemptResult;
 import java.time.Duration;
 import java.util.regex.Matcher;
@@ -28,7 +29,7 @@ final class UnusableReplies {
     if (!missing.lookingAt()) {
       return new AttemptResult.Failed(
           new RuntimeFailure.Invalid("on node " + worker + ": " + message),
-          NodeFaults.isNamedBy(message) ? NodeFaults.RETRY_NANOS : 0);
+          NodeFaults.isNamedBy(message) ? FailureKind.encodeNodeFault() : 0);
     }
     String detail =
         "node %s: its version of Cusinart lacks the class %s; upgrade the node"

@@ -7,6 +7,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
@@ -170,7 +171,7 @@ final class AttemptResultHandler {
     int count = 0;
     for (Reply.Flaw flaw : reply.results().flaws()) {
       int element = reply.elementAt(flaw.position());
-      if (flaw.retryAfterNanos() > 0
+      if (FailureKind.ofDelay(flaw.retryAfterNanos()).isRetriedByDefault()
           && element != PendingElements.LATE
           && entry.machine.mayStart()
           && !entry.machine.isCancelled()

@@ -2,8 +2,8 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
-import io.cusinart.core.internal.faults.NodeFaults;
 import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.internal.placement.Lateness;
 import io.cusinart.core.internal.placement.Standing;
@@ -25,9 +25,6 @@ record FailureMonitor(
     HedgingPolicy hedges,
     TaskWarnings warnings) {
 
-  /** Released workers give the reason for a full pool only as text. */
-  private static final String STUCK = "execution.max-stuck";
-
   private static final String UNUSABLE = RuntimeFailure.Invalid.class.getName();
 
   void attemptEnded(PendingTask entry, AttemptKey key, AttemptResult result) {
@@ -48,7 +45,7 @@ record FailureMonitor(
         }
       }
       case AttemptResult.Refused refused -> {
-        if (refused.detail().contains(STUCK)) {
+        if (FailureKind.ofRefusal(refused.detail()) == FailureKind.STUCK) {
           overdue(entry, sent);
         }
       }
@@ -75,8 +72,7 @@ record FailureMonitor(
   }
 
   private void failed(PendingTask entry, Charge sent, String exception, long retryAfterNanos) {
-    boolean unavailable = retryAfterNanos > 0 && retryAfterNanos != NodeFaults.RETRY_NANOS;
-    if (!unavailable && isEvidence(entry)) {
+    if (FailureKind.ofDelay(retryAfterNanos) != FailureKind.TRANSIENT && isEvidence(entry)) {
       streaks.failed(entry.task.name(), sent.incarnation(), sent.sentNanos(), exception);
       warnIfBroken(entry, sent);
     }

@@ -2,6 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.Receipt;
 import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.services.Metrics;
@@ -107,7 +108,8 @@ final class TaskMetrics {
     int failures = 0;
     for (Reply.Flaw flaw : results.results().flaws()) {
       boolean retried =
-          flaw.retryAfterNanos() > 0 && results.elementAt(flaw.position()) == PendingElements.LATE;
+          FailureKind.ofDelay(flaw.retryAfterNanos()).isRetriedByDefault()
+              && results.elementAt(flaw.position()) == PendingElements.LATE;
       failures += retried || failures == accepted ? 0 : 1;
     }
     failed.tasks().add(failures);

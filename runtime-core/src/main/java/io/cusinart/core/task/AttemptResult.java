@@ -4,7 +4,7 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.core.internal.faults.NodeFaults;
+import io.cusinart.core.internal.placement.FailureKind;
 import java.time.Duration;
 
 /** The result of one attempt as its node reported it. Immutable. */
@@ -44,7 +44,7 @@ public sealed interface AttemptResult {
 
     /** Returns whether the node may have caused the failure, so that another one should try. */
     public boolean mayBeNodeFault() {
-      return retryAfterNanos == NodeFaults.RETRY_NANOS;
+      return FailureKind.ofDelay(retryAfterNanos) == FailureKind.NODE_FAULT;
     }
 
     /** Returns whether the retry of a task with these options needs a node that has not failed. */
@@ -55,7 +55,7 @@ public sealed interface AttemptResult {
 
     /** Returns whether a task with these options is retried, if it has an attempt left. */
     boolean isRetriedWith(Options options) {
-      return (options.retryFailures() || retryAfterNanos > 0)
+      return (options.retryFailures() || FailureKind.ofDelay(retryAfterNanos).isRetriedByDefault())
           && options.delivery() instanceof Delivery.AtLeastOnce
           && (cause instanceof RuntimeFailure.ComputationFailed || mayBeNodeFault());
     }

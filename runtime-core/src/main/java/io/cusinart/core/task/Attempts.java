@@ -298,7 +298,11 @@ final class Attempts {
   }
 
   int startedOrLost() {
-    return (int) all.stream().filter(a -> a.end() != End.REFUSED).count();
+    int count = 0;
+    for (Attempt attempt : all) {
+      count += attempt.end() == End.REFUSED ? 0 : 1;
+    }
+    return count;
   }
 
   /** Returns the incarnations to which an attempt was sent. */

@@ -14,12 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** Recognizes the failures of a task that another node may not have. Stateless. */
 public final class NodeFaults {
 
-  /**
-   * The delay that marks such a failure in a reply. A submitter of an earlier release takes it for
-   * a transient failure, and so retries it too.
-   */
-  public static final long RETRY_NANOS = 2;
-
   /** Workers of all releases report these failures only as text. */
   private static final Pattern MESSAGES =
       Pattern.compile(
