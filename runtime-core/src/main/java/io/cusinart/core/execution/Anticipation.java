@@ -33,6 +33,10 @@ final class Anticipation {
     backlogged = submitters;
   }
 
+  Set<Long> backlogged() {
+    return backlogged;
+  }
+
   void onOffered() {
     if (!backlogged.isEmpty()) {
       offered.signalAll();

@@ -2,6 +2,7 @@ package io.cusinart.core.execution;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the threads of a worker pool that each program occupies. Pure; not thread-safe. */
@@ -11,6 +12,9 @@ final class ThreadShares {
     final long program;
     int threads;
     int members;
+    boolean quiet;
+    long quietSinceNanos;
+    boolean stalled;
 
     Count(long program) {
       this.program = program;
@@ -34,6 +38,14 @@ final class ThreadShares {
       }
       next.threads++;
       occupied = true;
+    }
+
+    /** Records that the body on this thread has ended. */
+    void endTask() {
+      if (count != null) {
+        count.quiet = false;
+        count.stalled = false;
+      }
     }
 
     /** Counts the thread for no program. */
@@ -74,8 +86,23 @@ final class ThreadShares {
     return poolThreads > 1;
   }
 
+  /**
+   * Decides whether a program with running tasks is stalled. Must be called regularly.
+   *
+   * @param isStalled receives the nanoseconds for which none of its tasks has ended
+   */
+  void review(long program, long nowNanos, LongPredicate isStalled) {
+    Count count = counts.get(program);
+    if (count != null) {
+      count.quietSinceNanos = count.quiet ? count.quietSinceNanos : nowNanos;
+      count.quiet = true;
+      count.stalled = isStalled.test(nowNanos - count.quietSinceNanos);
+    }
+  }
+
+  /** Returns the threads that count towards a program's share; none while it is stalled. */
   int threadsOf(long program) {
     Count count = counts.get(program);
-    return count == null ? 0 : count.threads;
+    return count == null || count.stalled ? 0 : count.threads;
   }
 }

@@ -54,6 +54,9 @@ final class Worker {
 
   /** Sets the attempt that the thread runs, or null for none. */
   void setCurrent(@Nullable TaskAttempt next) {
+    if (current != null) {
+      share.endTask();
+    }
     current = next;
     waiting = false;
     announced = false;

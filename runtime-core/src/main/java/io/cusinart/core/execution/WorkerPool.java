@@ -474,6 +474,9 @@ final class WorkerPool {
           new PoolGrowth.Bodies(
               slots.running(), parked, inspected.doubtful(), workers.endedCount());
       slots.setSlots(growth.slotsFor(size, bodies, nowNanos));
+      List<RunningBody> occupying =
+          workers.bodies().stream().filter(b -> !inspected.idle().contains(b.attempt())).toList();
+      StalledPrograms.review(occupying, queue, anticipation.backlogged(), nowNanos);
     }
     if (slots.openSpareIfBlocked(allParked)) {
       idle.startThreadIfNone();

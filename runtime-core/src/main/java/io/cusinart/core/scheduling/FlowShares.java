@@ -18,11 +18,12 @@ final class FlowShares {
    *
    * @param used the threads that its tasks take
    * @param poolThreads the configured threads of the pools in which they run
+   * @param stalled whether its tasks may be waiting for the held ones, so that it keeps its turns
    */
-  record Claim(double weight, double used, int poolThreads) {
+  record Claim(double weight, double used, int poolThreads, boolean stalled) {
 
-    static Claim of(double weight, Usage usage) {
-      return new Claim(weight, usage.threads(), usage.poolThreads());
+    static Claim of(double weight, Usage usage, boolean stalled) {
+      return new Claim(weight, usage.threads(), usage.poolThreads(), stalled);
     }
   }
 
@@ -33,7 +34,7 @@ final class FlowShares {
     double totalWeight = flows.stream().mapToDouble(Claim::weight).sum();
     for (int i = 0; i < flows.size() - 1; i++) {
       Claim flow = flows.get(i);
-      if (flows.stream().noneMatch(other -> yields(flow, other, totalWeight))) {
+      if (flow.stalled() || flows.stream().noneMatch(other -> yields(flow, other, totalWeight))) {
         return i;
       }
     }

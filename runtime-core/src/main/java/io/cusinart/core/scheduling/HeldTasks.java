@@ -3,6 +3,7 @@ package io.cusinart.core.scheduling;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.Priority;
+import io.cusinart.core.internal.placement.ShareLapse;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -76,6 +77,13 @@ public final class HeldTasks<T> {
     private final AtomicLong units = new AtomicLong();
     private volatile int poolThreads;
 
+    /** Whether a task has ended since {@link #isOverdue} was last called. */
+    private volatile boolean taskEnded;
+
+    // These are guarded by the lock of the queue.
+    private long quietSinceNanos;
+    private long predictedNanos;
+
     private Usage() {}
 
     /** Sets the configured number of threads, on all workers, of the pool that runs the flow. */
@@ -88,6 +96,25 @@ public final class HeldTasks<T> {
     /** Adds threads or a part of one, or subtracts them if the number is negative. */
     void add(double threads) {
       units.addAndGet((long) (threads * UNITS_PER_THREAD));
+      if (threads < 0 && !taskEnded) {
+        taskEnded = true;
+      }
+    }
+
+    private void recordDispatch(long runNanos, long nowNanos) {
+      predictedNanos = runNanos;
+      if (units.get() == 0) {
+        quietSinceNanos = nowNanos;
+      }
+    }
+
+    /** Returns whether no task has ended for longer than one should take. */
+    private boolean isOverdue(long nowNanos) {
+      if (taskEnded) {
+        taskEnded = false;
+        quietSinceNanos = nowNanos;
+      }
+      return ShareLapse.isDue(nowNanos - quietSinceNanos, predictedNanos);
     }
 
     double threads() {
@@ -118,6 +145,13 @@ public final class HeldTasks<T> {
       this.usage = usageOf(key);
       this.tag = tag;
       this.advancedNanos = nowNanos;
+    }
+
+    /** Tasks that do not fit into the pools together cannot all be waiting for each other. */
+    FlowShares.Claim claim(long nowNanos) {
+      boolean stalled =
+          usage.isOverdue(nowNanos) && usage.threads() + tickets.size() <= usage.poolThreads();
+      return FlowShares.Claim.of(weightOf(key), usage, stalled);
     }
   }
 
@@ -210,6 +244,7 @@ public final class HeldTasks<T> {
     schedule.remove(flow.tag);
     flow.tag = nextTag(ticket.flow(), predictedNanos);
     flow.advancedNanos = nowNanos;
+    flow.usage.recordDispatch(predictedNanos, nowNanos);
     schedule.put(flow.tag, flow);
     remove(ticket);
     return flow.usage;
@@ -243,7 +278,7 @@ public final class HeldTasks<T> {
 
     /** Returns the next task, which the caller must dispatch, remove, skip or block. */
     public Optional<Head<T>> next(long nowNanos) {
-      TaskFlow flow = nextFlow();
+      TaskFlow flow = nextFlow(nowNanos);
       if (flow == null) {
         return Optional.empty();
       }
@@ -253,8 +288,8 @@ public final class HeldTasks<T> {
           new Head<>(first, new LateBinding.Position(true, behind, nowNanos - flow.advancedNanos)));
     }
 
-    private @Nullable TaskFlow nextFlow() {
-      TaskFlow inTurn = flowInTurn();
+    private @Nullable TaskFlow nextFlow(long nowNanos) {
+      TaskFlow inTurn = flowInTurn(nowNanos);
       if (inTurn == null || inTurn.key.dependent() || dependentFlows == 0) {
         return inTurn;
       }
@@ -266,23 +301,19 @@ public final class HeldTasks<T> {
       return inTurn;
     }
 
-    private @Nullable TaskFlow flowInTurn() {
+    private @Nullable TaskFlow flowInTurn(long nowNanos) {
       for (TaskFlow flow : schedule.values()) {
         if (isOpen(flow)) {
-          return flows.size() == 1 || flow.usage.threads() == 0 ? flow : chooseByShares();
+          return flows.size() == 1 || flow.usage.threads() == 0 ? flow : chooseByShares(nowNanos);
         }
       }
       return null;
     }
 
-    private TaskFlow chooseByShares() {
+    private TaskFlow chooseByShares(long nowNanos) {
       List<TaskFlow> open =
           schedule.values().stream().filter(this::isOpen).limit(MAX_COMPARED).toList();
-      return open.get(
-          FlowShares.choose(
-              open.stream()
-                  .map(flow -> FlowShares.Claim.of(weightOf(flow.key), flow.usage))
-                  .toList()));
+      return open.get(FlowShares.choose(open.stream().map(flow -> flow.claim(nowNanos)).toList()));
     }
 
     private boolean isOpen(TaskFlow flow) {
