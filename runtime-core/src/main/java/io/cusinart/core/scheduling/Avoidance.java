@@ -6,6 +6,7 @@ import io.cusinart.core.internal.placement.ComputationHealth.Probe;
 import io.cusinart.core.internal.placement.Standing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -82,8 +83,8 @@ final class Avoidance {
     return without(this::isAvoided).preferring(node -> health.streakOf(idOf(node)).isEmpty());
   }
 
-  /** Returns the candidates of a task that may be held. */
-  Selection select(Predicate<NodeView> hasCapacity) {
+  /** Returns the candidates of a task that may be held, and whose job ends at these faults. */
+  Selection select(Predicate<NodeView> hasCapacity, Set<AvoidedNode.Kind> fatal) {
     Candidates allowed = without(this::isAvoided);
     List<NodeView> avoided = nodesWith(this::isAvoided);
     if (avoided.isEmpty()) {
@@ -100,6 +101,7 @@ final class Avoidance {
     List<NodeView> due =
         avoided.stream()
             .filter(node -> health.isProbeDue(idOf(node), kind, waits, nowNanos))
+            .filter(node -> health.isWorthTheRisk(idOf(node), fatal, nowNanos))
             .filter(hasCapacity)
             .toList();
     return new Selection(new Candidates(due, drawn.retried()), allowed);

@@ -1,6 +1,7 @@
 package io.cusinart.core.scheduling;
 
 import io.cusinart.api.NodeId;
+import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.internal.placement.Standing;
@@ -127,6 +128,9 @@ public final class LateBinding {
     }
   }
 
+  /** Candidates that are either a sample of the eligible workers, or all of them. */
+  private record Draw(Candidates candidates, boolean sample) {}
+
   private final WorkerWindows windows;
   private final Outstanding outstanding;
   private final CostModel costs;
@@ -162,6 +166,18 @@ public final class LateBinding {
    */
   public Optional<Decision> place(
       TaskScheduler scheduler, ClusterView view, Demand demand, RandomGenerator random) {
+    return place(scheduler, view, demand, Set.of(), random);
+  }
+
+  /**
+   * Places a task whose whole job ends at the {@code fatal} faults, so that it is seldom a probe.
+   */
+  public Optional<Decision> place(
+      TaskScheduler scheduler,
+      ClusterView view,
+      Demand demand,
+      Set<AvoidedNode.Kind> fatal,
+      RandomGenerator random) {
     TaskRequest request = demand.request();
     boolean all =
         scheduler.wantsAll()
@@ -176,11 +192,17 @@ public final class LateBinding {
       return Optional.empty();
     }
     boolean sample = !all && view.upCount() > Candidates.ALL_UP_TO;
-    Optional<Decision> decision = placeOrProbe(drawn, sample, scheduler, view, demand, random);
+    Optional<Decision> decision =
+        placeOrProbe(new Draw(drawn, sample), scheduler, view, demand, fatal, random);
     return decision.isPresent() || !sample
         ? decision
         : placeOrProbe(
-            Candidates.draw(view, request, true, random), false, scheduler, view, demand, random);
+            new Draw(Candidates.draw(view, request, true, random), false),
+            scheduler,
+            view,
+            demand,
+            fatal,
+            random);
   }
 
   /** Returns all workers that are eligible for a resolved task. */
@@ -226,20 +248,21 @@ public final class LateBinding {
   }
 
   private Optional<Decision> placeOrProbe(
-      Candidates drawn,
-      boolean sample,
+      Draw draw,
       TaskScheduler scheduler,
       ClusterView view,
       Demand demand,
+      Set<AvoidedNode.Kind> fatal,
       RandomGenerator random) {
+    Candidates drawn = draw.candidates();
     ComputationHealth health = failures.of(demand.request().computation());
     var capacity = new GrowthLimit(windows, view, demand, health);
     if (health == null) {
       return placeAmong(drawn, capacity, scheduler, view, demand, random);
     }
     long now = failures.nowNanos();
-    var avoidance = new Avoidance(health, demand.request(), drawn, sample, now);
-    Avoidance.Selection selected = avoidance.select(capacity);
+    var avoidance = new Avoidance(health, demand.request(), drawn, draw.sample(), now);
+    Avoidance.Selection selected = avoidance.select(capacity, fatal);
     if (placeAmong(selected.probed(), capacity, scheduler, view, demand, random).orElse(null)
         instanceof Decision.Chosen probe) {
       health.probeSent(probe.node().incarnation(), now);

@@ -4,6 +4,7 @@ import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureStreaks;
+import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.Origin;
 import io.cusinart.core.scheduling.ClusterView;
@@ -107,6 +108,19 @@ final class AttemptPlacer {
     return health == null ? Set.of() : health.suspects();
   }
 
+  /** Returns whether the task avoids this worker, because an eligible one has a better record. */
+  boolean avoids(PendingTask entry, long incarnation) {
+    ComputationHealth health = failures.of(entry.task.name());
+    if (health == null) {
+      return false;
+    }
+    Standing standing = health.standing(incarnation);
+    return LateBinding.eligible(
+            dependencies.views().view(), requestFor(entry, Set.of()), environment.random())
+        .stream()
+        .anyMatch(node -> standing.isAvoided(health.standing(node.info().incarnation()), false));
+  }
+
   /** Returns the origin of an attempt, with the writes that its worker must see. */
   @Nullable Origin originFor(PendingTask entry, Decision.Chosen chosen) {
     return Origin.withWrites(entry.originFor(chosen.node()), session.token());
@@ -177,7 +191,12 @@ final class AttemptPlacer {
         }
       }
     }
-    return binding.place(dependencies.scheduler().get(), allowed, demand, environment.random());
+    return binding.place(
+        dependencies.scheduler().get(),
+        allowed,
+        demand,
+        FailureMonitor.fatalFaultsOf(entry),
+        environment.random());
   }
 
   /** Leaves out the workers on which the computation fails, unless there are no others. */

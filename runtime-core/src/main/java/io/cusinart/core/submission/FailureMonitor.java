@@ -2,6 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
+import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.ComputationHealth;
 import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.internal.placement.FailureStreaks;
@@ -13,6 +14,7 @@ import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.WorkerWindows;
 import io.cusinart.core.task.AttemptResult;
 import java.util.Collection;
+import java.util.Set;
 
 /**
  * Tells the {@link FailureStreaks} which attempts succeed, fail or are overdue. Thread-safe.
@@ -26,6 +28,20 @@ record FailureMonitor(
     TaskWarnings warnings) {
 
   private static final String UNUSABLE = RuntimeFailure.Invalid.class.getName();
+
+  private static final Set<AvoidedNode.Kind> ALL_FAULTS = Set.of(AvoidedNode.Kind.values());
+
+  /** Returns the faults of a worker that would end not only the task, but its whole job. */
+  static Set<AvoidedNode.Kind> fatalFaultsOf(PendingTask entry) {
+    if (entry.group == null || entry.group.kind() != TaskGroup.Kind.MAP_ALL) {
+      return Set.of();
+    }
+    boolean hedged = entry.task.options().hedged();
+    if (entry.task.options().retryFailures()) {
+      return hedged ? Set.of() : Set.of(AvoidedNode.Kind.HANGS);
+    }
+    return hedged ? Set.of(AvoidedNode.Kind.FAILS) : ALL_FAULTS;
+  }
 
   void attemptEnded(PendingTask entry, AttemptKey key, AttemptResult result) {
     Charge sent = entry.charges.of(key);
@@ -74,7 +90,17 @@ record FailureMonitor(
   private void failed(PendingTask entry, Charge sent, String exception, long retryAfterNanos) {
     if (FailureKind.ofDelay(retryAfterNanos) != FailureKind.TRANSIENT && isEvidence(entry)) {
       streaks.failed(entry.task.name(), sent.incarnation(), sent.sentNanos(), exception);
+      if (FailureKind.ofDelay(retryAfterNanos) == FailureKind.PERMANENT) {
+        recordIfFatal(entry, sent, AvoidedNode.Kind.FAILS);
+      }
       warnIfBroken(entry, sent);
+    }
+  }
+
+  private void recordIfFatal(PendingTask entry, Charge sent, AvoidedNode.Kind fault) {
+    ComputationHealth health = streaks.of(entry.task.name());
+    if (health != null && isEvidence(entry) && fatalFaultsOf(entry).contains(fault)) {
+      health.jobEnded(sent.incarnation(), streaks.nowNanos());
     }
   }
 
@@ -86,7 +112,7 @@ record FailureMonitor(
   }
 
   /** The inputs that a caller sends to a certain worker cannot be compared with those of others. */
-  private static boolean isEvidence(PendingTask entry) {
+  static boolean isEvidence(PendingTask entry) {
     Target target = entry.task.options().target();
     return !entry.machine.isCancelled()
         && !(target instanceof Target.Node || target instanceof Target.OwnerOf);
@@ -105,6 +131,7 @@ record FailureMonitor(
     if (sent != null
         && nowNanos - sent.sentNanos() > entry.task.options().timeout().toNanos() / 2) {
       stalled(entry, sent, nowNanos);
+      recordIfFatal(entry, sent, AvoidedNode.Kind.HANGS);
     }
   }
 

@@ -344,6 +344,9 @@ public final class PendingTasks {
    */
   public void attemptEnded(AttemptKey key, AttemptResult outcome, Timing timing, Payload result) {
     parts.results.attemptEnded(key, outcome, timing, result);
+    if (!(outcome instanceof AttemptResult.Returned)) {
+      parts.rebalancer.recallFromAvoided(parts.entries.values());
+    }
   }
 
   /**
@@ -360,6 +363,7 @@ public final class PendingTasks {
       boolean last,
       Consumer<Reply.Missing> onLostResults) {
     parts.results.elementsEnded(key, elements, timing, last, onLostResults);
+    parts.rebalancer.recallFromAvoided(parts.entries.values());
   }
 
   /** Handles the reply of a node that does not have the attempt and has not sent its result. */

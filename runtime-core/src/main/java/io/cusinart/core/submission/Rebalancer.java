@@ -2,6 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.Target;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.placement.FailureStreaks.Suspect;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
@@ -9,11 +10,12 @@ import io.cusinart.core.scheduling.RecallPolicy;
 import io.cusinart.core.scheduling.WorkerWindows;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Watches the attempts on workers and the held tasks: recalls attempts as {@link RecallPolicy}
  * decides, and reports the backlog to the workers, which report their capacity in return. Used by
- * the submitter actor only.
+ * the submitter actor only, except for {@link #recallFromAvoided}.
  */
 final class Rebalancer {
   private static final long REPORT_INTERVAL_NANOS = 1_000_000_000;
@@ -44,6 +46,7 @@ final class Rebalancer {
   }
 
   void sweep(Collection<PendingTask> entries, long nowNanos) {
+    recallFromAvoided(entries);
     placer.windows.ageLinks(nowNanos);
     // A worker that seems far may get no attempts, which would show that it is near again.
     dependencies.views().drainRoundTrips(placer.windows::boundLatency);
@@ -89,13 +92,37 @@ final class Rebalancer {
     sent.reservation().expand();
     if (entry.mayRecall(sent.attempt())
         && (mispredicted || shouldMove(entry, sent, policy, nowNanos))) {
-      entry.recallRequested(sent.attempt());
-      var key = new AttemptKey(entry.id, sent.attempt(), sent.incarnation());
-      placer
-          .routes()
-          .to(sent.incarnation())
-          .ifPresent(route -> route.send(new Request.Recall(key)));
+      recall(entry, sent);
     }
+  }
+
+  /**
+   * Recalls the attempts from the workers that have just become avoided. Thread-safe, because tasks
+   * that fail at once would empty a worker's queue before the next sweep.
+   */
+  void recallFromAvoided(Collection<PendingTask> entries) {
+    Set<Suspect> suspects = placer.failures.takeNewSuspects();
+    if (suspects.isEmpty()) {
+      return;
+    }
+    for (PendingTask entry : entries) {
+      synchronized (entry) {
+        Charge sent = entry.charges.only();
+        if (sent != null
+            && suspects.contains(new Suspect(entry.task.name(), sent.incarnation()))
+            && entry.mayRecall(sent.attempt())
+            && FailureMonitor.isEvidence(entry)
+            && placer.avoids(entry, sent.incarnation())) {
+          recall(entry, sent);
+        }
+      }
+    }
+  }
+
+  private void recall(PendingTask entry, Charge sent) {
+    entry.recallRequested(sent.attempt());
+    var key = new AttemptKey(entry.id, sent.attempt(), sent.incarnation());
+    placer.routes().to(sent.incarnation()).ifPresent(route -> route.send(new Request.Recall(key)));
   }
 
   private boolean shouldMove(PendingTask entry, Charge sent, RecallPolicy policy, long nowNanos) {

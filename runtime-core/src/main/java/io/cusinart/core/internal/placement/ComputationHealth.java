@@ -128,7 +128,8 @@ public final class ComputationHealth {
         .toList();
   }
 
-  private boolean isSuspect(long incarnation) {
+  /** Returns whether a worker is one of the {@link #suspects}. */
+  public synchronized boolean isSuspect(long incarnation) {
     return standing(incarnation).isAvoided(Standing.HEALTHY, false);
   }
 
@@ -144,6 +145,23 @@ public final class ComputationHealth {
         && (needed || (kind != Probe.RETRY && streak.hasProbeBudget(successes)))
         && (streak.hasIntervalPassed(nowNanos - kind.delayNanos)
             || (kind == Probe.TASK && streak.awaitsFirstProbe(latestSucceededSentNanos)));
+  }
+
+  /** Returns whether a task may be a probe, although these faults would end its whole job. */
+  public synchronized boolean isWorthTheRisk(
+      long incarnation, Set<AvoidedNode.Kind> fatal, long nowNanos) {
+    Streak streak = streaks.get(incarnation);
+    return streak == null
+        || !fatal.contains(streak.kind())
+        || streak.allowsFatalProbe(latestSucceededSentNanos, nowNanos);
+  }
+
+  /** Records that the latest failure on a worker has ended a whole job. */
+  public synchronized void jobEnded(long incarnation, long nowNanos) {
+    Streak streak = streaks.get(incarnation);
+    if (streak != null) {
+      streak.jobEnded(nowNanos);
+    }
   }
 
   /** Records a probe, and lengthens the time until the next one. */

@@ -3,6 +3,7 @@ package io.cusinart.core.internal.placement;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,10 @@ public final class FailureStreaks {
 
   static final int MAX_COMPUTATIONS = 1_024;
 
+  /** A worker that a computation avoids if it can. */
+  public record Suspect(String computation, long incarnation) {}
+
+  private final Set<Suspect> newSuspects = ConcurrentHashMap.newKeySet();
   private final Map<String, ComputationHealth> computations = new ConcurrentHashMap<>();
   private final ProvenWorkers proven = new ProvenWorkers(MAX_COMPUTATIONS);
   private final LongSupplier clock;
@@ -59,9 +64,22 @@ public final class FailureStreaks {
           .min(Comparator.comparingLong(each -> each.getValue().usedNanos()))
           .ifPresent(oldest -> computations.remove(oldest.getKey()));
     }
-    computations
-        .computeIfAbsent(computation, ComputationHealth::new)
-        .failed(incarnation, exception, sentNanos, nowNanos());
+    ComputationHealth health = computations.computeIfAbsent(computation, ComputationHealth::new);
+    boolean wasSuspect = health.isSuspect(incarnation);
+    health.failed(incarnation, exception, sentNanos, nowNanos());
+    if (!wasSuspect && health.isSuspect(incarnation)) {
+      newSuspects.add(new Suspect(computation, incarnation));
+    }
+  }
+
+  /** Returns the workers that failures have made suspects since the last call. */
+  public Set<Suspect> takeNewSuspects() {
+    if (newSuspects.isEmpty()) {
+      return Set.of();
+    }
+    Set<Suspect> taken = Set.copyOf(newSuspects);
+    newSuspects.removeAll(taken);
+    return taken;
   }
 
   /** Records an attempt that should have ended by now. It may still succeed. */

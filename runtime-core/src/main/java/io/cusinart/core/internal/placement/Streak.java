@@ -11,6 +11,8 @@ final class Streak {
   private static final int BACKOFF_FACTOR = 4;
   private static final long FIRST_INTERVAL_NANOS = 250_000_000;
   static final long MAX_INTERVAL_NANOS = 10_000_000_000L;
+  private static final long FIRST_FATAL_INTERVAL_NANOS = 120_000_000_000L;
+  private static final long MAX_FATAL_INTERVAL_NANOS = 16 * FIRST_FATAL_INTERVAL_NANOS;
   private static final int MAX_SUCCESSES_PER_PROBE = 64;
   private static final int OUTLAST_FACTOR = 4;
   private static final long OUTLAST_MARGIN_NANOS = 200_000_000;
@@ -33,6 +35,11 @@ final class Streak {
   private int successesPerProbe = 1;
   private boolean probeFollowsSuccess;
   private boolean anyProbeFollowedSuccess;
+
+  private boolean endedJob;
+  private long jobEndedNanos;
+  private int probesAtJobEnd;
+  private long fatalIntervalNanos;
 
   /** Starts a streak with an attempt, after this many successes of the computation. */
   Streak(long sentNanos, long nowNanos, long successes) {
@@ -109,6 +116,35 @@ final class Streak {
   /** Tests if enough tasks have succeeded since the last probe to risk one without need. */
   boolean hasProbeBudget(long successes) {
     return successes - successesAtProbe >= successesPerProbe;
+  }
+
+  /** Records that a failure has ended a whole job. If it follows a probe, probes become rare. */
+  void jobEnded(long nowNanos) {
+    endedJob = true;
+    if (probes > probesAtJobEnd && probeFollowsSuccess) {
+      confirmed = true;
+      probesAtJobEnd = probes;
+      jobEndedNanos = nowNanos;
+      fatalIntervalNanos =
+          Math.clamp(
+              BACKOFF_FACTOR * fatalIntervalNanos,
+              FIRST_FATAL_INTERVAL_NANOS,
+              MAX_FATAL_INTERVAL_NANOS);
+    }
+  }
+
+  /**
+   * Tests if a probe may risk a whole job. It must follow a success elsewhere, because its failure
+   * would otherwise say nothing about the worker.
+   */
+  boolean allowsFatalProbe(long succeededSentNanos, long nowNanos) {
+    return !endedJob
+        || (succeededSentNanos > lastSentNanos
+            && (fatalIntervalNanos == 0 || nowNanos - jobEndedNanos >= fatalIntervalNanos));
+  }
+
+  AvoidedNode.Kind kind() {
+    return thrown > 0 ? AvoidedNode.Kind.FAILS : AvoidedNode.Kind.HANGS;
   }
 
   void probeSent(long nowNanos, long successes, long succeededSentNanos) {
