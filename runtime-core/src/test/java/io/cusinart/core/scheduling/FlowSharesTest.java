@@ -3,8 +3,10 @@ package io.cusinart.core.scheduling;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Priority;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +64,36 @@ final class FlowSharesTest {
     }
 
     assertThat(100 * briefMillis / (now * threads)).isBetween(least, most);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"24, 0, 24", "33, 0, 16", "24, 60000, 16"})
+  void aShareLapsesOnlyForOverdueTasksThatFitIntoThePools(
+      int count, long predictedMillis, int started) {
+    var endless = new Job(Priority.NORMAL, 400);
+    var waiting = new Job(Priority.NORMAL, predictedMillis);
+    hold(endless);
+    IntStream.range(0, count).forEach(_ -> hold(waiting));
+    var ending = new ArrayDeque<HeldTasks.Usage>();
+    int waits = 0;
+
+    for (long now = 0; now < 30_000 * MILLI; now += 20 * MILLI) {
+      HeldTasks.Ticket<Job> next = held.startRound().next(now).orElseThrow().ticket();
+      hold(endless);
+      HeldTasks.Usage usage = held.dispatched(next, next.predictedNanos(), now);
+      usage.setPoolThreads(32);
+      usage.add(1);
+      if (next.task().equals(waiting)) {
+        waits++;
+      } else {
+        ending.add(usage);
+      }
+      if (waits + ending.size() == 32) {
+        ending.remove().add(-1);
+      }
+    }
+
+    assertThat(waits).isEqualTo(started);
   }
 
   @Test
