@@ -99,7 +99,8 @@ public interface ExecutionEngine extends AutoCloseable {
    * that every worker gets some. At most 1,024 messages are in flight at a time. Each input still
    * has its own task id, receipt and outcome, and a failure does not affect the others. The tasks
    * of a batch share their attempts, deadline and cancellation; a task that was cancelled before
-   * its turn is reported as started if another one of its batch was.
+   * its turn is reported as started if another one of its batch was. With {@link
+   * Options#withRetryOfFailures}, they share only their first attempt.
    *
    * <p><b>Reading.</b> Inputs are read by the publishing thread and sent without delay. Outcomes
    * are published between the reads of a slow source. While a call of the iterator blocks, they

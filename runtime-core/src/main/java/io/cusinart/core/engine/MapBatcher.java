@@ -133,14 +133,17 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
     captures = writer.lastCaptures();
     largestBytes = Math.max(SMALL_BYTES, lastBytes);
     limit =
-        // Elements of a batch are not retried after an exception, so a task with retries must
-        // travel alone.
-        cost.blocking() || work.options().retryFailures() || job.group.awaitsFirstResult()
+        cost.blocking() || job.group.awaitsFirstResult()
             ? 1
             : size.limit(
                 pendingTasks.learnedNanos(name, lastBytes, cost),
                 capacity,
                 pendingTasks.processors());
+    if (limit > 1
+        && work.options().retryFailures()
+        && !job.engine().services().supportIndependentElements()) {
+      limit = 1;
+    }
   }
 
   private static boolean haveEqualCost(ComputationCost first, ComputationCost second) {

@@ -5,6 +5,7 @@ import io.cusinart.api.JobOptions;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.context.IndependenceHeader;
 import io.cusinart.core.jobs.JobProgress;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.protocol.Origin;
@@ -16,6 +17,7 @@ import io.cusinart.core.submission.TaskGroup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Flow;
@@ -138,6 +140,10 @@ final class MapJob<I, O, R> implements MapBatcher.Sender<I, R> {
           sink.accept(shaped);
         };
     Origin latest = submitter.engine().submitters.withLatestBuild(origin);
+    if (task.isBatch() && work.options().retryFailures()) {
+      Origin base = Objects.requireNonNullElse(latest, Origin.NONE);
+      latest = base.withHeaders(IndependenceHeader.addTo(base.headers()));
+    }
     return new JobTask<>(submitter, task.withOrigin(latest), work.encoded(), holders, convert)
         .submit();
   }

@@ -10,6 +10,7 @@ import io.cusinart.api.state.StateManager;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.internal.context.AncestorKeys;
 import io.cusinart.core.internal.context.ContextHeaders;
+import io.cusinart.core.internal.context.IndependenceHeader;
 import io.cusinart.core.internal.context.Propagators;
 import io.cusinart.core.internal.exceptions.ExceptionCodec;
 import io.cusinart.core.internal.exit.ExitError;
@@ -249,17 +250,31 @@ final class AttemptBody {
     return new Reply.Refused(task.key(), reason, text, RETRY_AFTER);
   }
 
-  /** Restores the submitter's context for the whole attempt, so only once for a batch. */
+  /** Restores the submitter's context for the whole attempt, unless each element does that. */
   private Reply runInContext() {
-    Map<String, String> headers = ContextHeaders.ofPropagators(task.originOrNone().headers());
-    if (headers.isEmpty()) {
+    Map<String, String> headers = task.originOrNone().headers();
+    if (headers.isEmpty() || IndependenceHeader.isIn(headers)) {
       return runInScope();
+    }
+    try (var _ = restoreContext(ContextHeaders.ofPropagators(headers), attempt)) {
+      return runInScope();
+    }
+  }
+
+  /** Restores the context in the headers of the propagators, until the result is closed. */
+  Registration restoreContext(Map<String, String> headers, TaskContext taskContext) {
+    if (headers.isEmpty()) {
+      return () -> {};
     }
     var ofNode = (Propagators) context.services().byType().apply(Propagators.class);
     TaskScope.Build build = build();
-    try (var _ = (build == null ? ofNode : build.propagators(ofNode)).restore(headers, attempt)) {
-      return runInScope();
-    }
+    return (build == null ? ofNode : build.propagators(ofNode)).restore(headers, taskContext);
+  }
+
+  @Nullable Object decodeComputation() {
+    TaskScope.Build build = build();
+    return (build == null ? context.computations() : build.codecs().computations())
+        .decode(task.computation());
   }
 
   private Reply runInScope() {
@@ -276,10 +291,7 @@ final class AttemptBody {
     Object computation;
     Object input;
     try {
-      TaskScope.Build build = build();
-      computation =
-          (build == null ? context.computations() : build.codecs().computations())
-              .decode(task.computation());
+      computation = decodeComputation();
       Object named =
           computation instanceof DelegatingComputation adapter ? adapter.body() : computation;
       computationClass = named == null ? Void.class : named.getClass();
@@ -337,6 +349,12 @@ final class AttemptBody {
       err = null;
       output.flush();
     }
+  }
+
+  /** Acts like {@link #flushOutput} for complete lines. May be called by any thread. */
+  void flushLines() {
+    Optional.ofNullable(writes).ifPresent(AttemptWrites::awaitHeldCalls);
+    Optional.ofNullable(scope.output()).ifPresent(TaskScope.Output::flush);
   }
 
   /** Returns a task of this attempt; empty if the computation was not decoded. */

@@ -1,12 +1,10 @@
 package io.cusinart.core.execution;
 
 import io.cusinart.api.DistributedComputation;
-import io.cusinart.api.ExecutionEngine;
-import io.cusinart.api.NodeId;
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.TaskContext;
 import io.cusinart.api.TaskId;
 import io.cusinart.api.internal.Recomputable;
+import io.cusinart.core.internal.context.IndependenceHeader;
 import io.cusinart.core.internal.faults.NodeFaults;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Flaw;
@@ -15,18 +13,16 @@ import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.BatchDecoder;
 import io.cusinart.core.serialization.BatchEncoder;
 import io.cusinart.core.serialization.IncompatibleClassException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the elements of one batch one after the other, on one thread of a worker pool. Not
- * thread-safe.
+ * Runs the elements of one batch one after the other, on one thread of a worker pool.
  *
  * <p>An element that fails does not affect the others. Results are sent at intervals, so that slow
  * elements do not delay the results of earlier ones, and before they become too large for one
- * message.
+ * message. If one element takes so long that the batch is recalled, another thread sends them.
  */
 final class BatchAttempt {
 
@@ -42,6 +38,8 @@ final class BatchAttempt {
   private final BatchEncoder results;
   private final List<Flaw> flaws = new ArrayList<>();
   private final List<Integer> reused = new ArrayList<>();
+  private final @Nullable IndependentElements independent;
+  private volatile @Nullable ElementContext running;
   private int flawBytes;
   private int sent;
   private long sentNanos;
@@ -58,6 +56,10 @@ final class BatchAttempt {
     this.elements = elements;
     this.inputs = inputs;
     this.results = results;
+    this.independent =
+        IndependenceHeader.isIn(task.originOrNone().headers())
+            ? new IndependentElements(attempt, body)
+            : null;
     this.sentNanos = attempt.context().clock().getAsLong();
   }
 
@@ -69,7 +71,44 @@ final class BatchAttempt {
     var codec = attempt.body().codec();
     try (BatchDecoder inputs = codec.reader(attempt.task().input());
         BatchEncoder results = codec.writer()) {
-      return new BatchAttempt(attempt, body, elements, inputs, results).runAll();
+      return new BatchAttempt(attempt, body, elements, inputs, results).runWithRecalls();
+    }
+  }
+
+  private Reply runWithRecalls() {
+    attempt.cursor().setRecallListener(this::sendEarlierResults);
+    try {
+      return runAll();
+    } finally {
+      attempt.cursor().setRecallListener(null);
+    }
+  }
+
+  /** Sends the results that wait behind the running element, and its latest progress report. */
+  private synchronized void sendEarlierResults() {
+    ElementContext element = running;
+    if (element != null) {
+      if (results.count() > 0) {
+        attempt.body().flushLines();
+        attempt.tell(
+            new Reply.Partial(task.key(), takeResults(results.count()), new Reply.Timing(0, 0)));
+      }
+      element.sendProgress();
+    }
+  }
+
+  /** Runs the body of an element. Only meanwhile may another thread use the results. */
+  private @Nullable Object execute(@Nullable Object input, int position) throws Exception {
+    var element = new ElementContext(attempt, elements.indexOf(position));
+    running = element;
+    try {
+      return independent == null
+          ? attempt.body().execute(body, input, element)
+          : independent.execute(input, element);
+    } finally {
+      synchronized (this) {
+        running = null;
+      }
     }
   }
 
@@ -127,10 +166,7 @@ final class BatchAttempt {
     }
     @Nullable Object result;
     try {
-      result =
-          attempt
-              .body()
-              .execute(body, input, new ElementContext(attempt, elements.indexOf(position)));
+      result = execute(input, position);
     } catch (Throwable thrown) { // everything that user code throws fails this element only
       if (attempt.isGivenUpBy(thrown)) {
         sendAll();
@@ -180,6 +216,10 @@ final class BatchAttempt {
     if (results.size() + flawBytes + bytes >= MAX_MESSAGE_BYTES) {
       sendAll();
     }
+    if (independent != null && sent + results.count() == 0) {
+      // The retry of the first element has the id of the batch, and must not wait for the others.
+      var _ = attempt.recall();
+    }
     results.addNothing();
     flaws.add(flaw);
     attempt.context().services().scopes().get().recordFailedElement();
@@ -219,50 +259,5 @@ final class BatchAttempt {
     flaws.clear();
     flawBytes = 0;
     return taken;
-  }
-
-  /**
-   * The context of one element. Progress reports are dropped, because callers cannot subscribe to
-   * the progress of an element.
-   */
-  private record ElementContext(TaskAttempt batch, int element) implements TaskContext {
-
-    @Override
-    public TaskId id() {
-      return Request.Elements.idOf(batch.id(), element);
-    }
-
-    @Override
-    public int attempt() {
-      return batch.attempt();
-    }
-
-    @Override
-    public NodeId node() {
-      return batch.node();
-    }
-
-    @Override
-    public Instant deadline() {
-      return batch.deadline();
-    }
-
-    @Override
-    public boolean cancelled() {
-      return batch.cancelled();
-    }
-
-    @Override
-    public void progress(double fraction, String note) {}
-
-    @Override
-    public ExecutionEngine engine() {
-      return batch.engine();
-    }
-
-    @Override
-    public <T> T service(Class<T> type) {
-      return batch.service(type);
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.cusinart.core.execution;
 
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The boundary between the elements of a batch that have started and those that may still be
@@ -9,6 +10,7 @@ import java.util.function.IntConsumer;
 final class BatchCursor {
   private int started = 1;
   private int limit;
+  private @Nullable Runnable recallListener;
 
   BatchCursor(int elements) {
     this.limit = elements;
@@ -21,6 +23,16 @@ final class BatchCursor {
     }
     started = position + 1;
     return true;
+  }
+
+  /** Returns whether no element will follow the running one. */
+  synchronized boolean isAtLast() {
+    return started >= limit;
+  }
+
+  /** Sets an action that runs on a new thread after a recall, or removes it. */
+  synchronized void setRecallListener(@Nullable Runnable listener) {
+    recallListener = listener;
   }
 
   /** Returns the number of elements that have started. */
@@ -36,6 +48,9 @@ final class BatchCursor {
     if (started < limit) {
       limit = started;
       confirm.accept(started);
+    }
+    if (recallListener != null) {
+      Thread.startVirtualThread(recallListener);
     }
   }
 }

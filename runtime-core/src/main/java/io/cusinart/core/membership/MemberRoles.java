@@ -29,6 +29,9 @@ public final class MemberRoles {
   /** Role of workers whose channels for tasks outlast a connection, unlike earlier releases. */
   public static final String RESUMPTION = "cusinart-resumption";
 
+  /** Role of workers that can keep the elements of a batch independent, unlike earlier releases. */
+  public static final String INDEPENDENT_ELEMENTS = "cusinart-independent-elements";
+
   /** Role of members that support the second version of replicated state. */
   public static final String STATE_2 = "cusinart-state-2";
 

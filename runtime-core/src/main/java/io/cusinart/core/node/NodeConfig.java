@@ -114,6 +114,7 @@ final class NodeConfig {
       if (settings.worker()) {
         roles.add(MemberRoles.LEASES);
         roles.add(MemberRoles.RESUMPTION);
+        roles.add(MemberRoles.INDEPENDENT_ELEMENTS);
         SupervisorRole.ofThisProcess().map(SupervisorRole::toRole).ifPresent(roles::add);
       }
     }

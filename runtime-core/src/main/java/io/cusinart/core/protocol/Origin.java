@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.internal.context.IndependenceHeader;
 import io.cusinart.core.internal.context.StateHeader;
 import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.serialization.Payload;
@@ -102,6 +103,13 @@ public record Origin(
   /** Returns the origin of the tasks that a task with this origin submits. */
   public Origin below(TaskId task) {
     return new Origin(
-        build == 0 ? 0 : programOf(task), build, output, task, null, false, headers, exceptions);
+        build == 0 ? 0 : programOf(task),
+        build,
+        output,
+        task,
+        null,
+        false,
+        IndependenceHeader.removeFrom(headers),
+        exceptions);
   }
 }

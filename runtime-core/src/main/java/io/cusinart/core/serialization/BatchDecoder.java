@@ -3,6 +3,7 @@ package io.cusinart.core.serialization;
 import io.cusinart.api.RuntimeFailure;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,22 @@ public final class BatchDecoder implements AutoCloseable {
             slots.length(),
             values.classes())
         : Payload.EMPTY;
+  }
+
+  /** Returns the indexes of the slots without a value, up to the first damaged slot. */
+  public static int[] findEmpty(Payload values) {
+    IntStream.Builder empty = IntStream.builder();
+    var slots = new Slots(values);
+    try {
+      for (int index = 0; slots.next(); index++) {
+        if (slots.length() == 0) {
+          empty.add(index);
+        }
+      }
+    } catch (RuntimeFailure.Invalid _) {
+      // Decoding the values reports the damage.
+    }
+    return empty.build().toArray();
   }
 
   /** A cursor over the slots of a payload. */

@@ -18,6 +18,7 @@ import io.cusinart.core.services.PeerId;
 import io.cusinart.core.task.AttemptResult;
 import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskAction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class AttemptResultHandler {
   private final WaitTimes waits;
   private final ResultSizes resultSizes;
   private final CostRecorder costs;
+  final IndependentRetries retries;
   private final AtomicLong reusedBySingleTasks = new AtomicLong();
 
   AttemptResultHandler(
@@ -55,6 +57,7 @@ final class AttemptResultHandler {
     this.driver = driver;
     this.failures = failures;
     this.waits = waits;
+    this.retries = new IndependentRetries(dependencies.stateMachines(), driver, environment);
     this.costs = new CostRecorder(dependencies.costs(), environment.nanoTime());
   }
 
@@ -124,8 +127,11 @@ final class AttemptResultHandler {
     return reusedBySingleTasks.getAndSet(0);
   }
 
-  /** Handles results of elements of a batch; see {@link PendingTasks#elementsEnded}. */
-  void elementsEnded(
+  /**
+   * Handles results of elements of a batch; see {@link PendingTasks#elementsEnded}. Returns the
+   * elements that must be submitted for a retry.
+   */
+  List<PendingTask> elementsEnded(
       AttemptKey key,
       Results results,
       Timing timing,
@@ -134,14 +140,14 @@ final class AttemptResultHandler {
     PendingTask entry = entries.get(key.task());
     if (entry == null) {
       driver.countDropped(results.count());
-      return;
+      return List.of();
     }
     synchronized (entry) {
       recordReply(entry, key, timing, results.values());
       TaskBatch batch = entry.batch;
       if (batch == null || !entry.machine.accepts(key.number(), key.incarnation())) {
         driver.countDropped(results.count());
-        return;
+        return List.of();
       }
       failures.elementsEnded(entry, key, results);
       TaskBatch.Receipts receipts = entry.elementReceipts(environment.nanoTime());
@@ -152,7 +158,8 @@ final class AttemptResultHandler {
       }
       int[] elements = batch.pending().openIndexes(key.number(), results.first(), results.count());
       var reply = new TaskBatch.ElementResults(results, elements, node);
-      int deferred = deferTransientFailures(entry, key, reply);
+      var separated = new ArrayList<PendingTask>();
+      int deferred = deferFailures(entry, key, reply, timing, separated);
       recordReused(entry, reply.countReused());
       int accepted = batch.deliver(key.number(), reply, timing, receipts);
       driver.countDropped(results.count() - accepted - deferred);
@@ -162,26 +169,55 @@ final class AttemptResultHandler {
         // An earlier reply was lost in transit, together with the results in it.
         onLostResults.accept(new Reply.Missing(key));
       }
+      return separated;
     }
   }
 
-  /** Removes the elements that will be retried from a reply, and returns their number. */
-  private int deferTransientFailures(
-      PendingTask entry, AttemptKey key, TaskBatch.ElementResults reply) {
+  /**
+   * Removes the elements that will be retried from a reply, and returns their number.
+   *
+   * @param separated receives those that leave their batch
+   */
+  private int deferFailures(
+      PendingTask entry,
+      AttemptKey key,
+      TaskBatch.ElementResults reply,
+      Timing timing,
+      List<PendingTask> separated) {
+    Results results = reply.results();
+    int[] positions = reply.flawPositions();
+    boolean separately = IndependentRetries.applyTo(entry);
     int count = 0;
-    for (Reply.Flaw flaw : reply.results().flaws()) {
-      int element = reply.elementAt(flaw.position());
-      if (FailureKind.ofDelay(flaw.retryAfterNanos()).isRetriedByDefault()
-          && element != PendingElements.LATE
-          && entry.machine.mayStart()
-          && !entry.machine.isCancelled()
-          && hasTimeFor(entry, flaw.retryAfterNanos())) {
-        requireNonNull(entry.batch).deferred().add(element, key.number(), reply.node(), flaw);
-        reply.elements()[flaw.position() - reply.results().first()] = PendingElements.LATE;
-        count++;
+    for (int i = 0; i < positions.length; i++) {
+      Reply.Flaw flaw = results.flaws().get(i);
+      int element = reply.elementAt(positions[i]);
+      if (element == PendingElements.LATE || !isRetried(entry, flaw)) {
+        continue;
       }
+      // The first element has the id of the batch, so it stays, and the worker returns the others.
+      if (separately && element > 0) {
+        var failure =
+            new AttemptResult.Failed(
+                flaw.undecodedFailure(reply.node()), flaw.retryAfterNanos(), flaw.missingService());
+        separated.add(retries.retry(entry, element, key, failure, reply.shareOf(timing)));
+      } else {
+        requireNonNull(entry.batch).deferred().add(element, key.number(), reply.node(), flaw);
+      }
+      reply.elements()[positions[i] - results.first()] = PendingElements.LATE;
+      count++;
+    }
+    if (!separated.isEmpty()) {
+      entry.addParts(separated);
     }
     return count;
+  }
+
+  private boolean isRetried(PendingTask entry, Reply.Flaw flaw) {
+    boolean requested = entry.task.options().retryFailures() && !flaw.type().isEmpty();
+    return (requested || FailureKind.ofDelay(flaw.retryAfterNanos()).isRetriedByDefault())
+        && (entry.machine.mayStart() || (requested && entry.machine.outstanding().size() > 1))
+        && !entry.machine.isCancelled()
+        && hasTimeFor(entry, flaw.retryAfterNanos());
   }
 
   /** Fails an attempt of which only deferred failures remain. Returns false for any other. */

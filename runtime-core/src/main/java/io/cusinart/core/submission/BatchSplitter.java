@@ -65,7 +65,8 @@ final class BatchSplitter {
     return parts;
   }
 
-  private static PendingTask partOf(
+  /** Returns a new batch of these consecutive elements. */
+  static PendingTask partOf(
       PendingTask entry,
       int[] indexes,
       Function<Options, TaskStateMachine> stateMachines,

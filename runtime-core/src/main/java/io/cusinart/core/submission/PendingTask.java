@@ -247,6 +247,13 @@ public final class PendingTask {
     return new Terms(group, depth, holders, inputs == null ? null : inputs.gate, Start.RECALLED);
   }
 
+  /** Makes a new task continue the attempts of the batch that it was an element of. */
+  void continueAfter(PendingTask whole) {
+    machine.copyAttempts(whole.machine);
+    decisions.addAll(whole.decisions);
+    recalled = whole.recalled;
+  }
+
   /** Adds batches that were split off this one, and are cancelled with it. */
   void addParts(List<PendingTask> more) {
     parts = Stream.concat(parts.stream(), more.stream()).toList();

@@ -362,7 +362,7 @@ public final class PendingTasks {
       Timing timing,
       boolean last,
       Consumer<Reply.Missing> onLostResults) {
-    parts.results.elementsEnded(key, elements, timing, last, onLostResults);
+    parts.results.elementsEnded(key, elements, timing, last, onLostResults).forEach(this::submit);
     parts.rebalancer.recallFromAvoided(parts.entries.values());
   }
 
@@ -453,6 +453,7 @@ public final class PendingTasks {
   public void sweep(long nowNanos) {
     parts.pauses.tick(environment.currentTimeMillis());
     parts.failures.sweep(parts.entries.values(), nowNanos);
+    parts.results.retries.sweep(parts.entries.values(), nowNanos).forEach(this::submit);
     parts.crashes.sweep(nowNanos).forEach(this::submit);
     parts.sweeper.sweep(nowNanos);
     dispatchHeld();

@@ -4,6 +4,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.TaskId;
+import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Reply.Results;
 import io.cusinart.core.protocol.Reply.Timing;
 import io.cusinart.core.protocol.Request;
@@ -14,6 +15,7 @@ import io.cusinart.core.task.TaskOutcome;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The part of a batch that a single task does not have: elements with outcomes of their own.
@@ -64,6 +66,24 @@ public record TaskBatch(PendingElements pending, Sink sink, DeferredFailures def
       return offset >= 0 && offset < elements.length
           ? elements[(int) offset]
           : PendingElements.LATE;
+    }
+
+    /** Returns the part of an attempt's time that one element accounts for. */
+    Timing shareOf(Timing timing) {
+      return new Timing(
+          timing.queuedNanos(), timing.ranNanos() / (results.first() + results.count()));
+    }
+
+    /** Returns the position of each flaw, which a worker states only for transient ones. */
+    int[] flawPositions() {
+      List<Reply.Flaw> flaws = results.flaws();
+      if (flaws.isEmpty()) {
+        return new int[0];
+      }
+      int[] empty = BatchDecoder.findEmpty(results.values());
+      return IntStream.range(0, flaws.size())
+          .map(i -> i < empty.length ? results.first() + empty[i] : flaws.get(i).position())
+          .toArray();
     }
 
     /** Returns the number of results from the result store that did not arrive too late. */
@@ -131,8 +151,7 @@ public record TaskBatch(PendingElements pending, Sink sink, DeferredFailures def
       pending.recordFailure();
     }
     if (accepted > 0) {
-      long ranNanos = timing.ranNanos() / (results.first() + results.count());
-      var share = new Timing(timing.queuedNanos(), ranNanos);
+      Timing share = reply.shareOf(timing);
       sink.elementsEnded(
           reply,
           receipts.with(attempt, Receipt.End.COMPLETED, share),

@@ -190,15 +190,20 @@ final class TaskDriver {
    */
   void hedgeIfLate(PendingTask entry, long nowNanos) {
     synchronized (entry) {
-      if (entry.timers.isLate(nowNanos)
-          && entry.machine.mayHedge()
-          && placer.crashes.allowsHedge(entry)
-          && withdrawHedge(entry, nowNanos)) {
+      if (!IndependentRetries.applyTo(entry) && claimHedge(entry, nowNanos)) {
         int before = entry.machine.outstanding().size();
         applyEvent(entry, TaskStateMachine::startHedge);
         hedges.countStarted(entry.machine.outstanding().size() - before);
       }
     }
+  }
+
+  /** Returns whether a hedge is due, and takes it from the budget. Needs the lock of the task. */
+  boolean claimHedge(PendingTask entry, long nowNanos) {
+    return entry.timers.isLate(nowNanos)
+        && entry.machine.mayHedge()
+        && placer.crashes.allowsHedge(entry)
+        && withdrawHedge(entry, nowNanos);
   }
 
   /** A worker that hangs can have more tasks than there are hedges, so these count as moves. */
@@ -242,6 +247,10 @@ final class TaskDriver {
   private void dispatch(
       PendingTask entry, int attempt, Set<Long> avoid, LateBinding.Position position) {
     if (entry.machine.hasEnded() || (entry.inputs != null && !hasInputs(entry, entry.inputs))) {
+      return;
+    }
+    if (attempt > 1 && IndependentRetries.applyTo(entry) && entry.machine.startedOrLost() > 0) {
+      entry.machine.hold(); // The next sweep separates the elements.
       return;
     }
     Result placement = placer.findNode(entry, avoid, position);

@@ -2,9 +2,7 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.Receipt;
 import io.cusinart.core.internal.placement.AvoidedNode;
-import io.cusinart.core.internal.placement.FailureKind;
 import io.cusinart.core.internal.placement.FailureStreaks;
-import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskOutcome;
@@ -104,13 +102,10 @@ final class TaskMetrics {
     for (int element : results.elements()) {
       accepted += element == PendingElements.LATE ? 0 : 1;
     }
-    // An upper bound if some results are late: only decoding would tell which of them failed.
     int failures = 0;
-    for (Reply.Flaw flaw : results.results().flaws()) {
-      boolean retried =
-          FailureKind.ofDelay(flaw.retryAfterNanos()).isRetriedByDefault()
-              && results.elementAt(flaw.position()) == PendingElements.LATE;
-      failures += retried || failures == accepted ? 0 : 1;
+    for (int position : results.flawPositions()) {
+      failures +=
+          results.elementAt(position) == PendingElements.LATE || failures == accepted ? 0 : 1;
     }
     failed.tasks().add(failures);
     completed.tasks().add(accepted - failures);

@@ -238,6 +238,14 @@ final class Attempts {
     startedSomewhere = true;
   }
 
+  /** Takes over the history of a batch, in which outstanding attempts stay so. */
+  void copy(Attempts batch) {
+    inheritAttempts(batch);
+    poisonGuard.copy(batch.poisonGuard);
+    batch.all.forEach(this::replace);
+    missing = batch.missing;
+  }
+
   /** Returns how many attempts are used up, without those that still run on trusted nodes. */
   int countSpent() {
     return Math.max(poisonGuard.deaths().size(), startedOrLost() - uncounted - open().size());

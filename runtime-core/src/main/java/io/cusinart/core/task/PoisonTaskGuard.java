@@ -66,6 +66,15 @@ public final class PoisonTaskGuard {
     deaths = earlier.deaths();
   }
 
+  /** Takes over the evidence against a batch, except any proof, which concerns only one element. */
+  void copy(PoisonTaskGuard batch) {
+    inheritDeaths(batch);
+    nodes.addAll(batch.nodes);
+    leaving = batch.leaving;
+    begun = batch.begun;
+    diedOfHeap = batch.diedOfHeap;
+  }
+
   /**
    * Returns whether a node's end is explained: it was leaving, or has said what filled its heap.
    */

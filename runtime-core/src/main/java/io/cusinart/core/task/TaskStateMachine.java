@@ -74,9 +74,9 @@ public class TaskStateMachine {
     waitsWhenFull = true;
   }
 
-  /** Starts the task by placing its first attempt. */
+  /** Starts the task by placing its first attempt, unless it has failed in a batch. */
   public final TaskAction placeFirstAttempt() {
-    return dispatch();
+    return pausing ? new TaskAction.Wait() : dispatch();
   }
 
   /** Handles the rejection of a task by its submitter, before the first attempt. */
@@ -225,6 +225,11 @@ public class TaskStateMachine {
   /** Takes over the attempts and deaths of the batch from which this task is split off. */
   public final void inheritAttempts(TaskStateMachine batch) {
     attempts.inheritAttempts(batch.attempts);
+  }
+
+  /** Takes over the attempts of a batch, and leaves it to the caller to end the open ones. */
+  public final void copyAttempts(TaskStateMachine batch) {
+    attempts.copy(batch.attempts);
   }
 
   /** Places a waiting task again, after a change of the cluster or some time. */

@@ -34,7 +34,7 @@ public final class ContextHeaders {
 
   /** Returns the headers of the propagators, without those of the runtime. */
   public static Map<String, String> ofPropagators(Map<String, String> headers) {
-    return StateHeader.removeFrom(AncestorKeys.removeFrom(headers));
+    return StateHeader.removeFrom(AncestorKeys.removeFrom(IndependenceHeader.removeFrom(headers)));
   }
 
   /**
