@@ -1,10 +1,20 @@
 package io.cusinart.benchmarks.placement;
 
+import static io.cusinart.benchmarks.placement.EventClock.MILLI;
+
+import io.cusinart.api.ComputationCost;
+import io.cusinart.api.Options;
+import io.cusinart.benchmarks.placement.WorkerPlan.Fault;
+import io.cusinart.benchmarks.placement.WorkerPlan.Kind;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.submission.TaskGroup;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * The tasks and workers of a simulated job. Immutable.
@@ -15,7 +25,7 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
   static final int THREADS = 2;
   static final long EVENT_NANOS = 2_000_000_000;
   private static final int TASKS_PER_WORKER = 100;
-  private static final int SLOWDOWN = 4;
+  private static final long FAR_NANOS_PER_BYTE = 800;
 
   /** The kinds of jobs. Tasks take 150 to 250 ms unless they are log-normal. */
   public enum Scenario {
@@ -47,7 +57,7 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
     BAD_RUNS
   }
 
-  private record FreeThread(int worker, long nanos) {}
+  private record FreeThread(WorkerPlan worker, long nanos) {}
 
   /** Draws the tasks of a job. */
   public static SimulatedJob draw(Scenario scenario, int workers, long seed) {
@@ -74,32 +84,33 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
     return position >= 0 && position < 1 << (percent / 20);
   }
 
-  boolean isBroken(int worker, long nanos) {
-    return worker % 4 == 0
-        && (scenario == Scenario.FAILING || (scenario == Scenario.REPAIRED && nanos < EVENT_NANOS));
+  WorkerPlan planWorker(int worker) {
+    boolean quarter = worker % 4 == 0;
+    List<Fault> faults =
+        switch (scenario) {
+          case SLOW -> List.of(new Fault(Kind.SLOW, 0, WorkerPlan.FOREVER));
+          case SLOWDOWN -> List.of(new Fault(Kind.SLOW, EVENT_NANOS, WorkerPlan.FOREVER));
+          case JOIN -> List.of(new Fault(Kind.DEAD, 0, EVENT_NANOS));
+          case FAILING -> List.of(new Fault(Kind.BROKEN, 0, WorkerPlan.FOREVER));
+          case REPAIRED -> List.of(new Fault(Kind.BROKEN, 0, EVENT_NANOS));
+          case HANGING -> List.of(new Fault(Kind.HANGING, 0, WorkerPlan.FOREVER));
+          case EQUAL, UNDECLARED, DECLARED, MISPREDICTED, FAR, BAD_INPUTS, BAD_RUNS -> List.of();
+        };
+    boolean affected = scenario == Scenario.JOIN ? !quarter : quarter;
+    long nanosPerByte = scenario == Scenario.FAR && quarter ? FAR_NANOS_PER_BYTE : 1;
+    return new WorkerPlan(THREADS, MILLI / 2, nanosPerByte, 0, affected ? faults : List.of());
   }
 
-  boolean hangs(int worker) {
-    return scenario == Scenario.HANGING && worker % 4 == 0;
-  }
-
-  int inputBytes() {
-    return scenario == Scenario.FAR ? 4_000_000 : 0;
-  }
-
-  /** Returns the time for which an input occupies the link to a worker. */
-  long transferNanos(int worker) {
-    return inputBytes() * (worker % 4 == 0 ? 800L : 1L);
-  }
-
-  long joinNanos(int worker) {
-    return scenario == Scenario.JOIN && worker % 4 != 0 ? EVENT_NANOS : 0;
-  }
-
-  long runNanos(int task, int worker, long startNanos) {
-    boolean slowed =
-        scenario == Scenario.SLOW || (scenario == Scenario.SLOWDOWN && startNanos >= EVENT_NANOS);
-    return taskNanos.get(task) * (slowed && worker % 4 == 0 ? SLOWDOWN : 1);
+  JobPlan planJob() {
+    var payload = new Payload(new byte[scenario == Scenario.FAR ? 4_000_000 : 1]);
+    var inputs = new ArrayList<JobPlan.Input>();
+    for (long nanos : taskNanos) {
+      ComputationCost cost =
+          ComputationCost.cpu(Duration.ofNanos(scenario == Scenario.DECLARED ? nanos : 0));
+      JobPlan.End end = nanos == 0 ? JobPlan.End.THROWS : JobPlan.End.RETURNS;
+      inputs.add(new JobPlan.Input(nanos, cost, payload, end, null));
+    }
+    return new JobPlan("job", TaskGroup.Kind.MAP_ALL, Options.DEFAULT, inputs);
   }
 
   /**
@@ -109,16 +120,20 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
   long idealNanos() {
     var free = new PriorityQueue<FreeThread>(Comparator.comparingLong(FreeThread::nanos));
     for (int i = 0; i < workers * THREADS; i++) {
-      int worker = i % workers;
-      if (!isBroken(worker, EVENT_NANOS) && !hangs(worker) && transferNanos(worker) < EVENT_NANOS) {
-        free.add(new FreeThread(worker, isBroken(worker, 0) ? EVENT_NANOS : joinNanos(worker)));
+      WorkerPlan worker = planWorker(i % workers);
+      long soundNanos =
+          Stream.of(Kind.DEAD, Kind.BROKEN, Kind.HANGING)
+              .mapToLong(kind -> worker.endOf(kind, 0))
+              .max()
+              .orElseThrow();
+      if (soundNanos < WorkerPlan.FOREVER && worker.nanosPerByte() < FAR_NANOS_PER_BYTE) {
+        free.add(new FreeThread(worker, soundNanos));
       }
     }
-    for (int task = 0; task < taskNanos.size(); task++) {
+    for (long nanos : taskNanos) {
       FreeThread next = free.remove();
-      free.add(
-          new FreeThread(
-              next.worker(), next.nanos() + runNanos(task, next.worker(), next.nanos())));
+      int factor = next.worker().has(Kind.SLOW, next.nanos()) ? WorkerPlan.SLOWDOWN : 1;
+      free.add(new FreeThread(next.worker(), next.nanos() + factor * nanos));
     }
     return free.stream().mapToLong(FreeThread::nanos).max().orElseThrow();
   }

@@ -6,6 +6,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.internal.handles.Captures;
+import io.cusinart.core.internal.placement.AdaptiveBatchSize;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.serialization.BatchDecoder;

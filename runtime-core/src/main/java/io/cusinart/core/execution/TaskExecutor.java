@@ -3,6 +3,7 @@ package io.cusinart.core.execution;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.NodeInfo;
+import io.cusinart.core.internal.placement.PoolRules;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
@@ -10,6 +11,7 @@ import io.cusinart.core.protocol.ReplySender;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.LocalMessage;
 import io.cusinart.core.serialization.WireMessage;
+import io.cusinart.core.settings.ExecutionSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -154,6 +156,14 @@ public final class TaskExecutor extends AbstractMatchingBehavior<TaskExecutor.Co
                 Behaviors.withTimers(
                     timers -> new TaskExecutor(context, timers, pools, server, nodes))))
         .onFailure(SupervisorStrategy.restart());
+  }
+
+  /** Returns the rules by which one of an executor's two pools starts tasks, for simulations. */
+  public static <T extends PoolRules.Task> PoolRules<T> newPoolRules(
+      ExecutionSettings settings, boolean blocking) {
+    return new ThreadlessPool<>(
+        blocking ? WorkerPool.Size.ofBlockingPool(settings) : WorkerPool.Size.ofCpuPool(settings),
+        settings.lanes());
   }
 
   private TaskExecutor(

@@ -166,6 +166,11 @@ public final class SubmitterActor implements Mailbox.Receiver<SubmitterActor.Com
         self -> new SubmitterActor(self, dispatcher, submissions, dependencies, started));
   }
 
+  /** Returns a function that handles replies as this actor does, for simulations. */
+  public static Consumer<Reply> newReplyHandler(PendingTasks tasks, ClusterViewBuilder views) {
+    return new ReplyHandler(tasks, views, _ -> {})::handle;
+  }
+
   private SubmitterActor(
       Mailbox<Command> self,
       Dispatcher dispatcher,

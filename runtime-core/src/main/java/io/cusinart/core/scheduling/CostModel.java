@@ -147,7 +147,7 @@ public final class CostModel {
   }
 
   /** Creates a model that treats all nodes as average, for tests that show the cost of doing so. */
-  static CostModel blindToNodes(SchedulingSettings settings) {
+  public static CostModel blindToNodes(SchedulingSettings settings) {
     return new CostModel(settings, false);
   }
 

@@ -45,7 +45,7 @@ final class CrashHandler {
     this.entries = entries;
     this.driver = driver;
     this.restrictions = restrictions;
-    this.warnings = new TaskWarnings(dependencies.views());
+    this.warnings = new TaskWarnings(dependencies.views(), environment);
   }
 
   /** Passes the deaths that one input of an ended task has seen to the task that repeats it. */

@@ -11,6 +11,7 @@ import io.cusinart.core.scheduling.WorkerWindows;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Watches the attempts on workers and the held tasks: recalls attempts as {@link RecallPolicy}
@@ -135,7 +136,8 @@ final class Rebalancer {
   }
 
   private void report(HeldBacklog backlog) {
-    Map<Long, ExecutorRoute> routes = placer.routes().byIncarnation();
+    // The order of an immutable map differs between JVMs, so a simulation would not repeat.
+    var routes = new TreeMap<>(placer.routes().byIncarnation());
     Map<Long, Long> shares =
         backlog.divideAmong(
             routes.keySet(),

@@ -44,7 +44,7 @@ final class SubmitterParts {
     this.inFlight = new InFlightLimiter(limits, completions, now);
     this.hedges = new HedgingPolicy(dependencies.costs(), waits, limits.hedgeBudget(), now);
     this.queue = new DispatchQueue(dependencies.costs(), placer);
-    var warnings = new TaskWarnings(dependencies.views());
+    var warnings = new TaskWarnings(dependencies.views(), environment);
     this.failures =
         new FailureMonitor(placer.failures, placer.windows, dependencies.costs(), hedges, warnings);
     this.rebalancer = new Rebalancer(dependencies, placer);

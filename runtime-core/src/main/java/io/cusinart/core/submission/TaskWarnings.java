@@ -1,26 +1,32 @@
 package io.cusinart.core.submission;
 
 import io.cusinart.core.internal.placement.AvoidedNode;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.NOPLogger;
 
 /** Logs the warnings of a submitter about its tasks, each only once. Thread-safe. */
 final class TaskWarnings {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TaskWarnings.class);
   private static final int MAX_REMEMBERED = 1_024;
   private static final String HEDGE = "; Options.withHedging runs late tasks on another node too";
   private static final String RETRY =
       "; Options.withRetryOfFailures runs failed tasks on another node";
 
+  private final Logger log;
   private final ClusterViewBuilder views;
   private final SequencedSet<String> logged = new LinkedHashSet<>();
 
-  TaskWarnings(ClusterViewBuilder views) {
+  TaskWarnings(ClusterViewBuilder views, SubmitterEnvironment environment) {
+    this.log =
+        environment.logsWarnings()
+            ? LoggerFactory.getLogger(TaskWarnings.class)
+            : NOPLogger.NOP_LOGGER;
     this.views = views;
   }
 
@@ -34,7 +40,7 @@ final class TaskWarnings {
   void avoided(EncodedTask task, AvoidedNode node) {
     if (isFirst(node.incarnation() + " " + task.name())) {
       String retry = task.options().retryFailures() ? "" : RETRY;
-      LOG.warn(
+      log.warn(
           "Node [{}] is avoided for [{}] until a task succeeds there: {}{}",
           views.nameOf(node.incarnation()),
           nameOf(task),
@@ -54,7 +60,7 @@ final class TaskWarnings {
   /** Warns of the first input of a job that takes far longer than predicted. */
   void stalled(PendingTask entry, long incarnation, long ageNanos) {
     if (entry.group != null && entry.group.recordStall()) {
-      LOG.warn(
+      log.warn(
           "An input of [{}] has run for {} s on node [{}], over ten times as long as predicted; `cusinart stack {}` shows what it does{}",
           nameOf(entry.task),
           TimeUnit.NANOSECONDS.toSeconds(ageNanos),
@@ -66,7 +72,7 @@ final class TaskWarnings {
 
   void crashed(EncodedTask task, WorkerDeath death) {
     if (isFirst("crash " + death.incarnation() + " " + task.name())) {
-      LOG.warn(
+      log.warn(
           "Node [{}] has crashed while it had tasks of [{}]; they wait for its restart, and then run there one at a time",
           death.node(),
           nameOf(task));
@@ -75,7 +81,7 @@ final class TaskWarnings {
 
   void causedCrash(PendingTask entry, WorkerDeath death) {
     if (isFirst("cause " + death.incarnation())) {
-      LOG.warn(
+      log.warn(
           "An input of [{}] has probably crashed node [{}], and is not retried; its failure (NodesDied) names the input",
           nameOf(entry.task),
           death.node());
@@ -86,7 +92,7 @@ final class TaskWarnings {
   void checkTimeout(EncodedTask task) {
     if (task.cost().cpuTime().compareTo(task.options().timeout()) > 0
         && isFirst("timeout " + task.name())) {
-      LOG.warn(
+      log.warn(
           "A task of [{}] declares a run time of {} ms, but is cancelled after {} ms; allow more time with Options.withTimeout",
           nameOf(task),
           TimeUnit.MILLISECONDS.convert(task.cost().cpuTime()),

@@ -19,4 +19,9 @@ public interface SubmitterEnvironment {
 
   /** Starts a thread that completes tasks. */
   void startThread(Runnable action);
+
+  /** Returns false if the workers are not real, so that warnings about them would mislead. */
+  default boolean logsWarnings() {
+    return true;
+  }
 }

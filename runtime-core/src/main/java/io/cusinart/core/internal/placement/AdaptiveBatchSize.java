@@ -1,4 +1,4 @@
-package io.cusinart.core.engine;
+package io.cusinart.core.internal.placement;
 
 /**
  * Chooses how many inputs of a {@code map} travel together: enough to fill a millisecond of a
@@ -8,16 +8,19 @@ package io.cusinart.core.engine;
  * <p>The size starts at 1, doubles with every full batch, and returns to 1 when an input was slow
  * to arrive. Thus ready inputs never wait for more than one batch of slow ones.
  */
-final class AdaptiveBatchSize {
+public final class AdaptiveBatchSize {
 
   /** Largest number of elements in a batch. */
-  static final int MAX_ELEMENTS = 1_024;
+  public static final int MAX_ELEMENTS = 1_024;
 
   private static final long TARGET_RUN_NANOS = 1_000_000;
   private static final long SLOW_READ_NANOS = 100_000;
   private static final int BATCHES_PER_PROCESSOR = 2;
 
   private int currentLimit = 1;
+
+  /** Creates the size of a job that has sent nothing yet. */
+  public AdaptiveBatchSize() {}
 
   /**
    * Returns how many elements the next batch may have.
@@ -26,7 +29,7 @@ final class AdaptiveBatchSize {
    * @param capacity number of elements that may be in flight
    * @param processors number of processors of all workers, at least 1
    */
-  int limit(long elementNanos, long capacity, int processors) {
+  public int limit(long elementNanos, long capacity, int processors) {
     if (elementNanos <= 0) {
       return 1;
     }
@@ -36,7 +39,7 @@ final class AdaptiveBatchSize {
   }
 
   /** Records that a batch reached its limit, so that the next one may be larger. */
-  void recordFullBatch() {
+  public void recordFullBatch() {
     currentLimit = Math.min(MAX_ELEMENTS, 2 * currentLimit);
   }
 
@@ -44,7 +47,7 @@ final class AdaptiveBatchSize {
    * Records how long an input took to arrive. Returns whether it was slow, in which case the size
    * returns to 1.
    */
-  boolean recordRead(long readNanos) {
+  public boolean recordRead(long readNanos) {
     if (readNanos > SLOW_READ_NANOS) {
       currentLimit = 1;
       return true;

@@ -1,0 +1,45 @@
+package io.cusinart.benchmarks.placement;
+
+import io.cusinart.core.task.TaskOutcome;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The history of one simulated input, as its workers and its caller saw it. Not thread-safe. */
+final class InputRun {
+
+  /** An attempt that was sent, with the time for which it counts in the worker's queue. */
+  record Sent(int worker, long nanos, long predictedNanos) {}
+
+  /** A start of the body. */
+  record Start(int worker, long nanos, long queuedNanos) {}
+
+  final JobRun job;
+  final JobPlan.Input plan;
+  final List<Sent> sent = new ArrayList<>(1);
+  final List<Start> starts = new ArrayList<>(1);
+  boolean returned;
+  boolean threw;
+
+  /** True if a body has thrown or hung because of its worker. */
+  boolean harmed;
+
+  @Nullable TaskOutcome outcome;
+  long endedNanos;
+
+  InputRun(JobRun job, JobPlan.Input plan) {
+    this.job = job;
+    this.plan = plan;
+  }
+
+  boolean isCompleted() {
+    return outcome instanceof TaskOutcome.Completed;
+  }
+
+  @Override
+  public String toString() {
+    return "input %s of %s: %s at %s after %s and %s"
+        .formatted(
+            job.inputs.indexOf(this), job.plan.computation(), outcome, endedNanos, sent, starts);
+  }
+}

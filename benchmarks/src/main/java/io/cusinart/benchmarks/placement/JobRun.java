@@ -1,0 +1,194 @@
+package io.cusinart.benchmarks.placement;
+
+import io.cusinart.api.Outcome;
+import io.cusinart.core.internal.placement.AdaptiveBatchSize;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.scheduling.LateBinding;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.submission.EncodedTask;
+import io.cusinart.core.submission.PendingTask;
+import io.cusinart.core.submission.PendingTasks;
+import io.cusinart.core.submission.TaskBatch;
+import io.cusinart.core.submission.TaskGroup;
+import io.cusinart.core.task.PendingElements;
+import io.cusinart.core.task.TaskOutcome;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The caller of a simulated job. It submits the inputs, in batches of the engine's sizes but
+ * without encoding them, and records their outcomes. Not thread-safe.
+ */
+final class JobRun implements TaskBatch.Sink {
+
+  private static final int MAX_INPUTS_IN_FLIGHT = 16_384;
+
+  final JobPlan plan;
+  final SubmitterNode submitter;
+  final List<InputRun> inputs;
+  final long startedNanos;
+  final int depth;
+  final long program;
+  private final ClusterModel cluster;
+  private final PendingTasks tasks;
+  private final PendingTask.Terms terms;
+  private final Consumer<JobRun> onEnd;
+  private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
+
+  /** The last input of each task or batch in flight. */
+  private final Set<InputRun> inFlight = new HashSet<>();
+
+  private final List<PendingTask> submitted = new ArrayList<>();
+  private int read;
+  private int ended;
+  private boolean readScheduled;
+  private boolean cancelled;
+
+  /** Creates the job of a program, or of the task {@code parent}. */
+  JobRun(
+      JobPlan plan,
+      SubmitterNode submitter,
+      @Nullable ModelAttempt parent,
+      Consumer<JobRun> onEnd) {
+    this.plan = plan;
+    this.submitter = submitter;
+    this.onEnd = onEnd;
+    this.cluster = submitter.cluster;
+    this.tasks = submitter.tasks;
+    this.startedNanos = cluster.clock.nanoTime();
+    this.depth = parent == null ? 0 : parent.depth() + 1;
+    this.program = parent == null ? submitter.incarnation : parent.program();
+    TaskGroup group = plan.kind() == null ? null : new TaskGroup(plan.kind());
+    this.terms = new PendingTask.Terms(group, depth, Set.of(), null, PendingTask.Start.NORMAL);
+    this.inputs = plan.inputs().stream().map(input -> new InputRun(this, input)).toList();
+  }
+
+  void start() {
+    cluster.jobs.add(this);
+    readInputs();
+  }
+
+  void cancel() {
+    cancelled = true;
+    submitted.reversed().forEach(task -> tasks.cancel(task, Outcome.Cause.CALLER));
+  }
+
+  boolean isCancelled() {
+    return cancelled;
+  }
+
+  private void readInputs() {
+    readScheduled = false;
+    while (!cancelled
+        && read < inputs.size()
+        && inFlight.size() < LateBinding.lookAhead(tasks.processors())) {
+      int from = read;
+      read += sizeOfNextBatch();
+      submit(inputs.subList(from, read));
+    }
+    tasks.requestDispatch();
+    if (ended == read && !readScheduled) {
+      onEnd.accept(this);
+    }
+  }
+
+  private int sizeOfNextBatch() {
+    JobPlan.Input first = inputs.get(read).plan;
+    TaskGroup group = terms.group();
+    boolean alone =
+        group == null
+            || group.awaitsFirstResult()
+            || first.cost().blocking()
+            || plan.options().retryFailures()
+            || first.payload().size() != 1;
+    long nanos = alone ? 0 : tasks.learnedNanos(plan.computation(), 1, first.cost());
+    int limit = batchSize.limit(nanos, MAX_INPUTS_IN_FLIGHT, tasks.processors());
+    int count = 1;
+    while (count < limit
+        && read + count < inputs.size()
+        && inputs.get(read + count).plan.cost().equals(first.cost())) {
+      count++;
+    }
+    if (count == limit) {
+      batchSize.recordFullBatch();
+    }
+    return count;
+  }
+
+  private void submit(List<InputRun> batch) {
+    InputRun first = batch.getFirst();
+    int elements = batch.size() == 1 ? 0 : batch.size();
+    // In a batch, each zero byte is an empty element.
+    Payload payload = elements == 0 ? first.plan.payload() : new Payload(new byte[elements]);
+    var task =
+        new EncodedTask(
+            plan.computation(),
+            Payload.EMPTY,
+            payload,
+            first.plan.cost(),
+            plan.options(),
+            elements);
+    PendingTask entry =
+        task.isBatch()
+            ? tasks.createBatch(task, terms, new TaskBatch(new PendingElements(elements), this))
+            : tasks.createTask(
+                tasks.nextId(task), task, terms, (outcome, _, _) -> endInput(first, outcome));
+    for (int i = 0; i < batch.size(); i++) {
+      cluster.register(Request.Elements.idOf(entry.id(), i), batch.get(i));
+    }
+    inFlight.add(batch.getLast());
+    submitted.add(entry);
+    if (plan.kind() == null && depth == 0) {
+      tasks.submitOrReject(entry);
+    } else {
+      tasks.submit(entry);
+    }
+  }
+
+  @Override
+  public void elementsEnded(
+      TaskBatch.ElementResults reply, TaskBatch.Receipts completed, TaskBatch.Receipts failed) {
+    byte[] slots = reply.results().values().bytes();
+    var flaws = reply.results().flaws().iterator();
+    int offset = 0;
+    for (int element : reply.elements()) {
+      TaskOutcome outcome =
+          slots[offset] == 0
+              ? new TaskOutcome.Failed(flaws.next().undecodedFailure(reply.node()))
+              : new TaskOutcome.Completed();
+      offset += 1 + slots[offset];
+      if (element != PendingElements.LATE) {
+        endInput(cluster.inputOf(completed.first(), element), outcome);
+      }
+    }
+  }
+
+  @Override
+  public void ended(TaskOutcome outcome, int[] elements, TaskBatch.Receipts receipts) {
+    for (int element : elements) {
+      endInput(cluster.inputOf(receipts.first(), element), outcome);
+    }
+  }
+
+  private void endInput(InputRun input, TaskOutcome outcome) {
+    if (input.outcome != null) {
+      throw new IllegalStateException("a second outcome, %s, for %s".formatted(outcome, input));
+    }
+    input.outcome = outcome;
+    input.endedNanos = cluster.clock.nanoTime();
+    inFlight.remove(input);
+    ended++;
+    if (!readScheduled) {
+      readScheduled = true;
+      cluster.clock.after(0, this::readInputs);
+    }
+  }
+
+  int endedInputs() {
+    return ended;
+  }
+}

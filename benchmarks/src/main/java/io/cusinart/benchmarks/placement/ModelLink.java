@@ -1,0 +1,82 @@
+package io.cusinart.benchmarks.placement;
+
+import io.cusinart.core.protocol.Reply;
+import io.cusinart.core.protocol.Request;
+import io.cusinart.core.submission.ExecutorRoute;
+import java.util.List;
+
+/**
+ * A simulated connection between a submitter and a worker, which keeps the order of messages. Not
+ * thread-safe.
+ */
+final class ModelLink implements ExecutorRoute {
+
+  private static final long LOCAL_NANOS = 10_000;
+  private static final int JITTER_DIVISOR = 10;
+
+  final ModelWorker worker;
+  private final SubmitterNode submitter;
+  private final EventClock clock;
+
+  /** The workers whose networks the messages cross. */
+  private final List<WorkerPlan> ends;
+
+  private long freeNanos;
+  private long lastRequestNanos;
+  private long lastReplyNanos;
+
+  ModelLink(SubmitterNode submitter, ModelWorker worker) {
+    this.submitter = submitter;
+    this.worker = worker;
+    this.clock = submitter.cluster.clock;
+    ModelWorker home = submitter.home;
+    if (home == null) {
+      ends = List.of(worker.plan);
+    } else {
+      ends = home.equals(worker) ? List.of() : List.of(worker.plan, home.plan);
+    }
+  }
+
+  long drawDelay() {
+    long nanos = LOCAL_NANOS;
+    for (WorkerPlan end : ends) {
+      nanos = Math.max(nanos, end.delayNanos());
+    }
+    return nanos + clock.random().nextLong(nanos / JITTER_DIVISOR);
+  }
+
+  @Override
+  public void send(Request request) {
+    freeNanos = Math.max(freeNanos, clock.nanoTime());
+    if (request instanceof Request.RunTask task) {
+      freeNanos += task.input().size() * worker.plan.nanosPerByte();
+      var sent = new InputRun.Sent(worker.index, clock.nanoTime(), task.predictedNanos());
+      submitter.cluster.inputsOf(task).forEach(input -> input.sent.add(sent));
+    }
+    lastRequestNanos =
+        deliver(
+            Math.max(lastRequestNanos, freeNanos + drawDelay()),
+            () -> worker.receive(request, this));
+  }
+
+  void reply(Reply reply) {
+    lastReplyNanos =
+        deliver(
+            Math.max(lastReplyNanos, clock.nanoTime() + drawDelay()),
+            () -> submitter.receive(reply));
+  }
+
+  /** Schedules the arrival of a message unless it is lost, and returns its time. */
+  private long deliver(long earliestNanos, Runnable arrival) {
+    long nanos = earliestNanos;
+    boolean lost = submitter.home != null && !submitter.home.isAlive();
+    for (WorkerPlan end : ends) {
+      nanos = end.endOf(WorkerPlan.Kind.CUT_OFF, nanos);
+      lost |= end.has(WorkerPlan.Kind.LOSSY, nanos);
+    }
+    if (!lost) {
+      clock.after(nanos - clock.nanoTime(), arrival);
+    }
+    return nanos;
+  }
+}
