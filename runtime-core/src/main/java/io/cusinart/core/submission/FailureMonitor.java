@@ -174,7 +174,8 @@ record FailureMonitor(
     if (lateness == Lateness.STALLED) {
       stalled(entry, sent, nowNanos);
       warnings.stalled(entry, sent.incarnation(), ageNanos);
-    } else if (lateness == Lateness.OVERDUE || entry.timers.isLate(nowNanos)) {
+    } else if (lateness == Lateness.OVERDUE
+        || (entry.timers.isLate(nowNanos) && !IndependentRetries.applyTo(entry))) {
       overdue(entry, sent);
     } else if (health != null) {
       health.running(sent.incarnation(), sent.sentNanos(), queued, nowNanos);
