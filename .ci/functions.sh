@@ -142,6 +142,13 @@ analyze() {
   JAVA_HOME=$jdk mvn -B -ntp -q -Ppeers spotless:check && build -Plong,peers
 }
 
+# Runs `cusinart bench counts` on the jars that are already built; the launcher would build again.
+count_costs() {
+  "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Dbench.home=$PWD" \
+    -cp "$PWD/benchmarks/target/cusinart-benchmarks.jar:$PWD/benchmarks/target/lib/*" \
+    io.cusinart.benchmarks.Main counts
+}
+
 # Prints the value of -Dit.test that selects the given tests.
 test_patterns() { # CLASS[#METHOD]...
   local selected patterns=()

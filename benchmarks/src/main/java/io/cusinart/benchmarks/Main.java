@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
       PoisonCommand.class,
       CodeCommand.class,
       DashboardBenchCommand.class,
+      CountsCommand.class,
       PeersCommand.class,
       ClientsBenchCommand.class,
       GranularityBenchCommand.class,

@@ -64,12 +64,29 @@ final class ClosedLoop<T> implements CompletionCallback<T> {
       submit.submit(i, this);
     }
     double perSecond = completed.sum() * 1e9 / (System.nanoTime() - beganNanos);
+    awaitAll();
+    return perSecond;
+  }
+
+  /**
+   * Submits this many tasks, and waits until all are completed. Blocks.
+   *
+   * @throws MeasurementFailure if a task fails
+   */
+  void runTasks(int count) throws Exception {
+    for (int i = 0; i < count && failure.get() == null; i++) {
+      await(1);
+      submit.submit(i, this);
+    }
+    awaitAll();
+  }
+
+  private void awaitAll() throws InterruptedException {
     await(inFlight);
     Throwable cause = failure.get();
     if (cause != null) {
       throw new MeasurementFailure("a task failed: " + cause);
     }
-    return perSecond;
   }
 
   private void await(int permits) throws InterruptedException {
