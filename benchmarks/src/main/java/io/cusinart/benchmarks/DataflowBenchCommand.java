@@ -7,6 +7,7 @@ import io.cusinart.benchmarks.dataflow.TpchMeasurement;
 import io.cusinart.benchmarks.dataflow.TpchMeasurement.ScaleFactor;
 import io.cusinart.benchmarks.dataflow.TpchReport;
 import io.cusinart.benchmarks.harness.DataflowWorkload;
+import io.cusinart.benchmarks.measure.ComparisonMethod;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -97,6 +99,8 @@ final class DataflowBenchCommand implements Callable<Integer> {
           "Keeps the files of tpch and DuckDB's answers for later runs. Default: benchmarks/target/tpch.")
   private Path tables = ResultsFile.home().resolve("benchmarks/target/tpch");
 
+  @Mixin private final ComparisonOptions comparison = new ComparisonOptions();
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -107,22 +111,25 @@ final class DataflowBenchCommand implements Callable<Integer> {
     List<String> names = select("--workloads", workloads, WORKLOADS);
     Set<DataflowSystem> systems = selectPeers();
     List<ScaleFactor> factors = scaleFactors();
+    ComparisonMethod method = comparison.method();
     Path home = ResultsFile.home();
     Consumer<String> progress = spec.commandLine().getErr()::println;
     Machine.lines().forEach(each -> spec.commandLine().getOut().println("* " + each));
+    spec.commandLine().getOut().println("* " + method.description());
     var wrong = new ArrayList<String>();
     List<DataflowWorkload> generated =
         names.stream().flatMap(DataflowBenchCommand::generatedOf).toList();
     if (!generated.isEmpty()) {
       DataflowReport report =
           new DataflowMeasurement(home, generated, heap, percent, rounds, progress)
-              .run(systems.contains(DataflowSystem.SPARK_RDD));
+              .run(systems.contains(DataflowSystem.SPARK_RDD), method);
       print(report.lines());
       wrong.addAll(report.wrongAnswers());
     }
     if (names.contains("tpch")) {
       List<TpchReport> reports =
-          new TpchMeasurement(home, tables.toAbsolutePath(), systems, heap, progress).run(factors);
+          new TpchMeasurement(home, tables.toAbsolutePath(), systems, method, heap, progress)
+              .run(factors);
       for (TpchReport report : reports) {
         print(report.lines());
         wrong.addAll(report.wrongAnswers());

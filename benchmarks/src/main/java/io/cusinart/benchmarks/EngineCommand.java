@@ -52,7 +52,7 @@ final class EngineCommand implements Callable<Integer> {
 
   @Option(
       names = "--rounds",
-      defaultValue = "2",
+      defaultValue = "3",
       description =
           "How often everything is measured, each time on new JVMs. Default: ${DEFAULT-VALUE}.")
   private int rounds;

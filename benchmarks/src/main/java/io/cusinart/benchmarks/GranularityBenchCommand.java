@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
     description = "Measures the overhead for tasks of 10 µs to 10 ms, beside Hazelcast and Ignite.")
 final class GranularityBenchCommand implements Callable<Integer> {
 
-  @Mixin private final PeersOptions options = new PeersOptions(2, 4);
+  @Mixin private final PeersOptions options = new PeersOptions(3, 4);
 
   @Spec private CommandSpec spec;
 

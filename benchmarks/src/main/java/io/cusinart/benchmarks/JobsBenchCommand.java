@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         "Times whole jobs on Cusinart, Hazelcast and Ignite, relative to one ideal shared queue.")
 final class JobsBenchCommand implements Callable<Integer> {
 
-  @Mixin private final PeersOptions options = new PeersOptions(1, 10);
+  @Mixin private final PeersOptions options = new PeersOptions(3, 10);
 
   @Option(
       names = "--scenarios",

@@ -1,5 +1,6 @@
 package io.cusinart.benchmarks;
 
+import io.cusinart.benchmarks.measure.IdleWait;
 import io.netty.util.Version;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -11,17 +12,22 @@ final class Machine {
 
   private Machine() {}
 
+  /**
+   * Waits for an idle machine, and describes it. Each benchmark of time begins with this. Blocks.
+   */
   static List<String> lines() {
+    String state = IdleWait.await(System.err::println);
     var system = ManagementFactory.getOperatingSystemMXBean();
     String netty = Objects.requireNonNull(Version.identify().get("netty-common")).artifactVersion();
     return List.of(
         String.format(
             Locale.ROOT,
-            "machine: %d cores, %s %s %s, load average %.2f at the start",
+            "machine: %d cores, %s %s %s, %s and load average %.2f at the start",
             system.getAvailableProcessors(),
             system.getName(),
             system.getVersion(),
             system.getArch(),
+            state,
             system.getSystemLoadAverage()),
         "software: JDK %s (%s), Pekko %s, Netty %s"
             .formatted(

@@ -1,12 +1,14 @@
 package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.harness.MeasurementFailure;
+import io.cusinart.benchmarks.measure.IdleWait;
 import io.cusinart.testkit.process.ProcessFailure;
 import java.io.PrintWriter;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -28,6 +30,7 @@ import picocli.CommandLine.Spec;
       CodeCommand.class,
       DashboardBenchCommand.class,
       CountsCommand.class,
+      TasksBenchCommand.class,
       PeersCommand.class,
       ClientsBenchCommand.class,
       GranularityBenchCommand.class,
@@ -47,8 +50,25 @@ public final class Main implements Runnable {
 
   private static final int FAILED = 1;
   private static final int USAGE_ERROR = 2;
+  private static final String IDLE_WAIT_SECONDS = "300";
 
   @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--idle-wait",
+      paramLabel = "SECONDS",
+      scope = CommandLine.ScopeType.INHERIT,
+      description =
+          "The longest wait for an idle machine before times are measured. Default: "
+              + IDLE_WAIT_SECONDS
+              + ".")
+  void setIdleWait(int seconds) {
+    if (seconds < 0) {
+      throw new ParameterException(
+          spec.commandLine(), "--idle-wait must be 0 or more but is " + seconds);
+    }
+    System.setProperty(IdleWait.DEADLINE, Integer.toString(seconds));
+  }
 
   /** Runs one command and ends the JVM with its status. */
   public static void main(String[] args) {
@@ -57,6 +77,7 @@ public final class Main implements Runnable {
     LoggerFactory.getILoggerFactory();
     var out = new PrintWriter(System.out, true, System.out.charset());
     var err = new PrintWriter(System.err, true, System.err.charset());
+    System.setProperty(IdleWait.DEADLINE, IDLE_WAIT_SECONDS);
     System.exit(run(args, out, err));
   }
 

@@ -1,6 +1,7 @@
 package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
+import io.cusinart.benchmarks.peers.PeersSetup;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -13,16 +14,18 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "peers",
     mixinStandardHelpOptions = true,
-    description =
-        "Measures ours, Hazelcast, Coherence, Infinispan, Ignite and raw Pekko back to back.")
+    description = "Measures ours, Hazelcast, Coherence, Infinispan, Ignite and raw Pekko in turns.")
 final class PeersCommand implements Callable<Integer> {
 
   @Mixin private final PeersOptions options = new PeersOptions(3, 5);
+
+  @Mixin private final ComparisonOptions comparison = new ComparisonOptions();
 
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() throws InterruptedException, IOException {
-    return options.run(BenchmarkSuite.TASKS, List.of(), spec);
+    return options.run(
+        BenchmarkSuite.TASKS, List.of(), PeersSetup.standard(comparison.method()), spec);
   }
 }

@@ -2,12 +2,14 @@ package io.cusinart.benchmarks;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.JobScenario;
+import io.cusinart.benchmarks.measure.ComparisonMethod;
 import io.cusinart.benchmarks.peers.BenchmarkedSystem;
 import io.cusinart.benchmarks.peers.PeersBuild;
 import io.cusinart.benchmarks.peers.PeersPlan;
 import io.cusinart.benchmarks.peers.PeersReport;
 import io.cusinart.benchmarks.peers.PeersResults;
 import io.cusinart.benchmarks.peers.PeersRun;
+import io.cusinart.benchmarks.peers.PeersSetup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -24,8 +26,7 @@ final class PeersOptions {
 
   @Option(
       names = "--rounds",
-      description =
-          "How often everything is measured, each time on new JVMs. Default: ${DEFAULT-VALUE}.")
+      description = "How often everything is measured. Default: ${DEFAULT-VALUE}.")
   private int rounds;
 
   @Option(
@@ -49,14 +50,20 @@ final class PeersOptions {
     this.seconds = seconds;
   }
 
-  /** Measures, prints and saves the results, and returns the exit status. Blocks. */
+  /** Measures one system after another, and returns the exit status. Blocks. */
   int run(BenchmarkSuite suite, List<JobScenario> scenarios, CommandSpec spec)
+      throws InterruptedException, IOException {
+    return run(suite, scenarios, PeersSetup.standard(ComparisonMethod.SEQUENTIAL), spec);
+  }
+
+  /** Measures, prints and saves the results, and returns the exit status. Blocks. */
+  int run(BenchmarkSuite suite, List<JobScenario> scenarios, PeersSetup setup, CommandSpec spec)
       throws InterruptedException, IOException {
     Path home = ResultsFile.home();
     Duration length = Duration.ofNanos(Math.round(seconds * 1e9));
     List<BenchmarkedSystem> systems =
         only == null ? BenchmarkedSystem.of(suite) : BenchmarkedSystem.parse(suite, only);
-    var plan = new PeersPlan(suite, home, systems, rounds, length, scenarios);
+    var plan = new PeersPlan(suite, home, setup.columns(systems), rounds, length, scenarios, setup);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     var environment = new ArrayList<>(Machine.lines());
@@ -69,6 +76,7 @@ final class PeersOptions {
         switch (suite) {
           case STATE_CLIENTS -> "state-clients";
           case STATE_GROWTH -> "state-growth";
+          case TASK_COST -> "tasks-" + setup.members();
           default -> spec.name();
         };
     resultsOption.save(spec, name, lines);

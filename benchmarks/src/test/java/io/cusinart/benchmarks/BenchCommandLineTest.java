@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Wrong command lines: one line on stderr, and exit status 2. */
@@ -162,5 +163,24 @@ final class BenchCommandLineTest {
         .extracting(line -> line.replaceAll("^place +([0-9]+).*", "$1"))
         .containsExactly("3", "10", "100");
     assertThat(out.toString()).contains("ns/op", "bytes/op", "placeAfterObservation");
+  }
+
+  @Test
+  void anotherBuildThatIsNotAnArchiveIsRefused() {
+    for (String command : List.of("counts", "tasks", "peers", "dataflow")) {
+      assertThat(run(command, "--against", "src")).isEqualTo(2);
+    }
+    assertThat(err.toString().lines())
+        .hasSize(4)
+        .allMatch(line -> line.endsWith("src has no bin/cusinart"));
+  }
+
+  @Test
+  void workersAndIdleWaitOutOfRangeAreRefused() {
+    assertThat(run("tasks", "--workers", "0")).isEqualTo(2);
+    assertThat(run("tasks", "--idle-wait", "-1")).isEqualTo(2);
+    assertThat(err.toString())
+        .hasLineCount(2)
+        .contains("--workers must be 1 to 16 but is 0", "--idle-wait must be 0 or more but is -1");
   }
 }

@@ -1,5 +1,9 @@
 package io.cusinart.benchmarks;
 
+import static io.cusinart.benchmarks.dataflow.DataflowSystem.CONTROL;
+import static io.cusinart.benchmarks.dataflow.DataflowSystem.CUSINART;
+import static io.cusinart.benchmarks.dataflow.DataflowSystem.PLAIN;
+import static io.cusinart.benchmarks.dataflow.DataflowSystem.SPARK_RDD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.benchmarks.dataflow.DataflowReport;
@@ -7,6 +11,7 @@ import io.cusinart.benchmarks.harness.DataflowData.Digest;
 import io.cusinart.benchmarks.harness.DataflowFigures;
 import io.cusinart.benchmarks.harness.DataflowWorkload;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,9 +27,14 @@ final class DataflowReportTest {
         .toList();
   }
 
+  private static DataflowReport report(
+      List<DataflowFigures> plain, List<DataflowFigures> cusinart, List<DataflowFigures> spark) {
+    return new DataflowReport(100, Map.of(PLAIN, plain, CUSINART, cusinart, SPARK_RDD, spark));
+  }
+
   @Test
   void firstAndLaterRunsAreComparedSeparately() {
-    var report = new DataflowReport(100, runs(7, 2, 2), runs(7, 9, 3, 5), runs(7, 10, 10, 10));
+    var report = report(runs(7, 2, 2), runs(7, 9, 3, 5), runs(7, 10, 10, 10));
 
     assertThat(report.lines())
         .contains(
@@ -40,16 +50,29 @@ final class DataflowReportTest {
     List<DataflowFigures> joins =
         runs(7, 2, 2).stream().filter(run -> run.workload() == DataflowWorkload.JOIN).toList();
 
-    assertThat(new DataflowReport(100, joins, joins, List.of()).lines())
+    assertThat(report(joins, joins, List.of()).lines())
         .contains("| join, 101 MB, later runs | 2.0 s | – | – |")
         .noneMatch(line -> line.contains("k-means") || line.contains("small heaps"));
   }
 
   @Test
   void anAnswerThatDiffersFromThePlainLoopIsReported() {
-    var report = new DataflowReport(100, runs(7, 1, 1), runs(8, 1, 1), List.of());
+    var report = report(runs(7, 1, 1), runs(8, 1, 1), List.of());
 
     assertThat(report.lines()).containsAll(report.wrongAnswers());
     assertThat(report.wrongAnswers()).hasSize(10).allMatch(line -> line.startsWith("! Cusinart"));
+  }
+
+  @Test
+  void theControlHasItsOwnTableAndItsAnswersAreChecked() {
+    var report =
+        new DataflowReport(
+            100, Map.of(PLAIN, runs(7, 1, 1), CUSINART, runs(7, 9, 4), CONTROL, runs(8, 9, 5)));
+
+    assertThat(report.lines())
+        .containsSubsequence(
+            "| elapsed time | Cusinart | control | ratio |",
+            "| k-means, 192 MB, later runs | 4.0 s | 5.0 s | 0.80 |");
+    assertThat(report.wrongAnswers()).hasSize(10).allMatch(line -> line.startsWith("! control"));
   }
 }

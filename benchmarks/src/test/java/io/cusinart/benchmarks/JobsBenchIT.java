@@ -17,7 +17,8 @@ final class JobsBenchIT {
   void selectedScenariosShareOneClusterAndTheKillComesLast() {
     var out = new StringWriter();
     var err = new StringWriter();
-    String command = "jobs --only cusinart --seconds 5 --scenarios kill,join,noop --results none";
+    String command =
+        "jobs --only cusinart --rounds 1 --seconds 5 --scenarios kill,join,noop --results none";
 
     int status = Main.run(command.split(" ", -1), new PrintWriter(out), new PrintWriter(err));
 

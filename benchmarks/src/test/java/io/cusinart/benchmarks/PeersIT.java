@@ -62,6 +62,7 @@ final class PeersIT {
     }
     assertThat(rows.at("/BULK_RATE/PEKKO").has("none")).isTrue();
     assertThat(rows.at("/ONE_P50/PEKKO/median").asDouble()).isPositive();
+    assertThat(rows.at("/ONE_P50/CONTROL/ratio").asDouble()).isPositive();
     try (Stream<Path> written = Files.list(directory)) {
       assertThat(written)
           .singleElement()
@@ -84,6 +85,20 @@ final class PeersIT {
         .allSatisfy(metric ->
             assertThat(rows.at("/%s/CUSINART".formatted(metric)).isMissingNode()).isFalse());
     assertThat(rows.at("/SINGLE_10US/CUSINART/median").asDouble()).isPositive().isLessThan(100);
+    assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive)).isEmpty();
+  }
+
+  @Test
+  void tasksBenchmarkMeasuresEachRowInEachRound() throws IOException {
+    String[] args =
+        "tasks --seconds 0.1 --rounds 2 --only cusinart --json --results none".split(" ", -1);
+    int status = Main.run(args, new PrintWriter(out, true), new PrintWriter(err, true));
+
+    assertThat(status).as("status; %s%n%s", err, out).isZero();
+    JsonNode rows = JsonMapper.builder().build().readTree(out.toString()).get("rows");
+    assertThat(BenchmarkSuite.TASK_COST.metrics())
+        .allSatisfy(
+            metric -> assertThat(rows.at("/%s/CUSINART/rounds".formatted(metric))).hasSize(2));
     assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive)).isEmpty();
   }
 }

@@ -75,4 +75,22 @@ final class TpchReportTest {
     assertThat(report("2", Map.of(CUSINART, passes(7, 19))).growthSince(small))
         .isEqualTo("Cusinart takes 9.5 times as long at scale 2 as at scale 0.2.");
   }
+
+  @Test
+  void theOtherBuildAndTheControlAreTheLastColumns() {
+    TpchReport report =
+        report(
+            "0.5",
+            Map.of(
+                CUSINART,
+                passes(7, 4),
+                DataflowSystem.CONTROL,
+                passes(7, 5),
+                DataflowSystem.OTHER_BUILD,
+                passes(7, 2)));
+
+    assertThat(report.lines().getFirst()).endsWith("| other build | ratio | control | ratio |");
+    assertThat(report.lines())
+        .contains("| Q1 | 4.0 s | – | – | – | – | – | 2.0 s | 2.00 | 5.0 s | 0.80 |");
+  }
 }

@@ -4,7 +4,9 @@ import io.cusinart.benchmarks.harness.DataflowDriver;
 import io.cusinart.benchmarks.harness.DataflowPeer;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.measure.BenchJvms;
+import io.cusinart.benchmarks.measure.DriverTurns;
 import io.cusinart.benchmarks.measure.Launcher;
+import io.cusinart.benchmarks.measure.TurnSchedule;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import java.io.File;
@@ -14,10 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -51,9 +51,11 @@ final class DataflowDrivers implements AutoCloseable {
   private final BenchJvms jvms = new BenchJvms("dataflow");
   private final Launcher launcher;
   private final Consumer<String> progress;
+  private final List<DriverTurns> connections = new ArrayList<>();
+  private long clusterPid;
 
-  DataflowDrivers(Path home, Consumer<String> progress) {
-    this.launcher = new Launcher(home);
+  DataflowDrivers(Launcher launcher, Consumer<String> progress) {
+    this.launcher = launcher;
     this.progress = progress;
   }
 
@@ -63,9 +65,9 @@ final class DataflowDrivers implements AutoCloseable {
     var words = new ArrayList<>(List.of("up", "--nodes=" + DataflowPeer.WORKERS));
     words.add("--heap=" + heapMegabytes + "m");
     words.addAll(List.of(options));
-    var _ =
-        jvms.start(cusinart(words))
-            .awaitLine(line -> line.contains(" nodes are up;"), "its nodes", START_TIMEOUT);
+    JavaProcess up = jvms.start(cusinart(words));
+    clusterPid = up.pid();
+    var _ = up.awaitLine(line -> line.contains(" nodes are up;"), "its nodes", START_TIMEOUT);
   }
 
   /** Returns a command of the launcher that finds only the cluster of this object. */
@@ -76,11 +78,12 @@ final class DataflowDrivers implements AutoCloseable {
   /** Returns the command that runs a driver with {@code cusinart submit}. */
   JavaCommand submitted(Class<?> main) {
     return cusinart(
-        List.of(
-            "submit",
-            "--lib=" + Launcher.libraryOf(DataflowDriver.class),
-            "--main=" + main.getName(),
-            Launcher.libraryOf(main)));
+            List.of(
+                "submit",
+                "--lib=" + Launcher.libraryOf(DataflowDriver.class),
+                "--main=" + main.getName(),
+                Launcher.libraryOf(main)))
+        .plusJvmArgs("-D" + DataflowDriver.CLUSTER_PID + "=" + clusterPid);
   }
 
   /** Returns the command of a driver that is not Cusinart's. */
@@ -126,31 +129,42 @@ final class DataflowDrivers implements AutoCloseable {
     }
   }
 
+  /** Returns a command with further arguments. */
+  static JavaCommand plusArgs(JavaCommand command, Stream<?> arguments) {
+    return command.withArgs(
+        Stream.concat(command.args().stream(), arguments).map(String::valueOf).toList());
+  }
+
   /**
-   * Runs a command to its end, and returns the figures that it has printed. Blocks.
+   * Starts a driver, and waits until it is ready for its first turn. Blocks.
    *
-   * @param arguments appended to those of the command
-   * @param describer returns the line of progress for one run
+   * @param listener receives its output, on a thread of its own
    */
-  <F> List<F> measure(
-      JavaCommand driver,
-      Stream<?> arguments,
-      Function<String, Optional<F>> parser,
-      Function<F, String> describer) {
-    JavaProcess process =
-        jvms.start(
-            driver.withArgs(
-                Stream.concat(driver.args().stream(), arguments).map(String::valueOf).toList()));
-    var figures = new CopyOnWriteArrayList<F>();
-    process.onLine(line ->
-        parser
-            .apply(line)
-            .ifPresent(each -> {
-              figures.add(each);
-              progress.accept(describer.apply(each));
-            }));
-    awaitSuccess(process);
-    return List.copyOf(figures);
+  TurnSchedule.Participant startDriver(JavaCommand command, Consumer<String> listener) {
+    var turns = new DriverTurns(TIMEOUT);
+    connections.add(turns);
+    JavaProcess process = jvms.start(command.plusJvmArgs(turns.jvmArg()));
+    process.onLine(listener);
+    turns.awaitReady(process);
+    checkIfEnded(turns, process);
+    return new TurnSchedule.Participant() {
+      @Override
+      public OptionalInt stage() {
+        return turns.stage();
+      }
+
+      @Override
+      public void takeTurn() {
+        turns.takeTurn();
+        checkIfEnded(turns, process);
+      }
+    };
+  }
+
+  private void checkIfEnded(DriverTurns turns, JavaProcess process) {
+    if (turns.stage().isEmpty()) {
+      awaitSuccess(process);
+    }
   }
 
   /** Runs a command to its end. Blocks. */
@@ -172,5 +186,6 @@ final class DataflowDrivers implements AutoCloseable {
   @Override
   public void close() {
     jvms.close();
+    connections.forEach(DriverTurns::close);
   }
 }

@@ -7,6 +7,7 @@ import static io.cusinart.benchmarks.harness.DataflowWorkload.SMALL;
 import io.cusinart.benchmarks.harness.DataflowFigures;
 import io.cusinart.benchmarks.harness.DataflowWorkload;
 import io.cusinart.benchmarks.harness.PlainDataflow;
+import io.cusinart.benchmarks.measure.ComparisonMethod;
 import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.benchmarks.peers.PeersBuild;
 import io.cusinart.testkit.process.JavaCommand;
@@ -14,13 +15,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs the workloads with generated input on one system after another, each in new JVMs. Immutable.
+ * Runs the workloads with generated input on each system, in new JVMs. Immutable.
  *
  * @param home the project's directory
  * @param percent the size of the inputs
@@ -37,62 +42,60 @@ public record DataflowMeasurement(
   static final int SMALL_HEAP_MEGABYTES = 256;
 
   /** Runs the plain loops, Cusinart and optionally Spark. Blocks. */
-  public DataflowReport run(boolean withSpark) throws IOException, InterruptedException {
-    List<DataflowWorkload> compared = runsOf(each -> each != SMALL && each != LARGE);
-    List<DataflowFigures> plain = runPlain();
-    var cusinart = new ArrayList<>(runCusinart(heapMegabytes, compared));
-    cusinart.addAll(runCusinart(SMALL_HEAP_MEGABYTES, runsOf(each -> !compared.contains(each))));
-    List<DataflowFigures> spark = withSpark && !compared.isEmpty() ? runSpark(compared) : List.of();
-    return new DataflowReport(percent, plain, cusinart, spark);
-  }
-
-  private List<DataflowWorkload> runsOf(Predicate<DataflowWorkload> selection) {
-    return workloads.stream()
-        .filter(selection)
-        .flatMap(each -> Collections.nCopies(each == LARGE ? 1 : 1 + laterRuns, each).stream())
-        .toList();
-  }
-
-  /** Runs k-means repeatedly, and the others once for their answers. */
-  private List<DataflowFigures> runPlain() {
-    var runs = new ArrayList<>(runsOf(each -> each == KMEANS));
-    workloads.stream().filter(each -> each != KMEANS).forEach(runs::add);
-    try (var drivers = new DataflowDrivers(home, progress)) {
-      JavaCommand driver =
-          drivers.plain(PlainDataflow.class.getName(), Launcher.libraryOf(PlainDataflow.class));
-      return measure(drivers, "plain loops", driver, runs);
-    }
-  }
-
-  private List<DataflowFigures> runCusinart(int heap, List<DataflowWorkload> runs) {
-    if (runs.isEmpty()) {
-      return List.of();
-    }
-    try (var drivers = new DataflowDrivers(home, progress)) {
-      drivers.startCusinart(heap);
-      return measure(
-          drivers,
-          DataflowSystem.CUSINART.title(),
-          drivers.submitted(CusinartDataflow.class),
-          runs);
-    }
-  }
-
-  private List<DataflowFigures> runSpark(List<DataflowWorkload> runs)
+  public DataflowReport run(boolean withSpark, ComparisonMethod method)
       throws IOException, InterruptedException {
-    String classPath = PeersBuild.classPathOf(home, "spark", progress);
-    try (var drivers = new DataflowDrivers(home, progress)) {
-      JavaCommand driver = drivers.spark("io.cusinart.benchmarks.peers.SparkDataflow", classPath);
-      return measure(drivers, DataflowSystem.SPARK_RDD.title(), driver, runs);
+    Map<Boolean, List<DataflowWorkload>> bySmallHeap =
+        workloads.stream()
+            .collect(
+                Collectors.groupingBy(
+                    each -> each == SMALL || each == LARGE, TreeMap::new, Collectors.toList()));
+    var runs = new EnumMap<DataflowSystem, List<DataflowFigures>>(DataflowSystem.class);
+    for (var part : bySmallHeap.entrySet()) {
+      boolean smallHeap = part.getKey();
+      Set<DataflowSystem> peers =
+          withSpark && !smallHeap ? Set.of(DataflowSystem.SPARK_RDD) : Set.of();
+      var systems = new ArrayList<>(DataflowSystem.comparedBy(method, peers));
+      systems.addFirst(DataflowSystem.PLAIN);
+      for (List<DataflowSystem> members : method.groups(systems)) {
+        try (var group = new DataflowGroup(home, method, members, progress)) {
+          group.startClusters(smallHeap ? SMALL_HEAP_MEGABYTES : heapMegabytes);
+          group
+              .measure(
+                  (system, drivers) -> driverOf(system, drivers, part.getValue()),
+                  DataflowFigures::parse,
+                  DataflowReport::describe)
+              .forEach((system, figures) ->
+                  runs.computeIfAbsent(system, _ -> new ArrayList<>()).addAll(figures));
+        }
+      }
     }
+    return new DataflowReport(percent, runs);
   }
 
-  private List<DataflowFigures> measure(
-      DataflowDrivers drivers, String system, JavaCommand driver, List<DataflowWorkload> runs) {
-    return drivers.measure(
-        driver,
-        Stream.concat(Stream.of(heapMegabytes, percent), runs.stream()),
-        DataflowFigures::parse,
-        each -> DataflowReport.describe(system, each));
+  private JavaCommand driverOf(
+      DataflowSystem system, DataflowDrivers drivers, List<DataflowWorkload> selected)
+      throws IOException, InterruptedException {
+    JavaCommand driver =
+        switch (system) {
+          case CUSINART, OTHER_BUILD, CONTROL -> drivers.submitted(CusinartDataflow.class);
+          case PLAIN ->
+              drivers.plain(PlainDataflow.class.getName(), Launcher.libraryOf(PlainDataflow.class));
+          case SPARK_RDD ->
+              drivers.spark(
+                  "io.cusinart.benchmarks.peers.SparkDataflow",
+                  PeersBuild.classPathOf(home, "spark", progress));
+          case DUCKDB, SPARK_DATAFRAME ->
+              throw new IllegalArgumentException(system.title() + " runs only TPC-H");
+        };
+    Stream<DataflowWorkload> runs =
+        selected.stream()
+            .flatMap(each -> Collections.nCopies(countRuns(system, each), each).stream());
+    return DataflowDrivers.plusArgs(driver, Stream.concat(Stream.of(heapMegabytes, percent), runs));
+  }
+
+  /** The plain loops run k-means repeatedly, and the others once for their answers. */
+  private int countRuns(DataflowSystem system, DataflowWorkload workload) {
+    boolean once = system == DataflowSystem.PLAIN ? workload != KMEANS : workload == LARGE;
+    return once ? 1 : 1 + laterRuns;
   }
 }

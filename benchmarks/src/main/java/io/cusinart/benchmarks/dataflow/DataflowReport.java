@@ -1,5 +1,7 @@
 package io.cusinart.benchmarks.dataflow;
 
+import static io.cusinart.benchmarks.dataflow.DataflowSystem.CUSINART;
+import static io.cusinart.benchmarks.dataflow.DataflowSystem.PLAIN;
 import static io.cusinart.benchmarks.harness.DataflowWorkload.JOIN;
 import static io.cusinart.benchmarks.harness.DataflowWorkload.KMEANS;
 import static io.cusinart.benchmarks.harness.DataflowWorkload.LARGE;
@@ -12,6 +14,7 @@ import io.cusinart.benchmarks.measure.Medians;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -19,36 +22,33 @@ import java.util.stream.Stream;
  * The results of the workloads of {@code bench dataflow} that generate their input. Immutable.
  *
  * @param percent the size of the inputs
- * @param spark empty if Spark was left out
+ * @param bySystem the runs of Cusinart, of the plain loops, and of the other measured systems
  */
-public record DataflowReport(
-    int percent,
-    List<DataflowFigures> plain,
-    List<DataflowFigures> cusinart,
-    List<DataflowFigures> spark) {
+public record DataflowReport(int percent, Map<DataflowSystem, List<DataflowFigures>> bySystem) {
 
-  static String describe(String system, DataflowFigures run) {
+  static String describe(DataflowSystem system, DataflowFigures run) {
     return format(
         "%s, %s: %.1f s, %.1f s of CPU time",
-        system, run.workload().title(), run.seconds(), run.cpuSeconds());
+        system.title(), run.workload().title(), run.seconds(), run.cpuSeconds());
   }
 
   /** Returns a line for each run whose answer is not that of the plain loop. */
   public List<String> wrongAnswers() {
-    return Stream.concat(wrongAnswers("Cusinart", cusinart), wrongAnswers("Spark RDD", spark))
+    return Stream.of(DataflowSystem.values())
+        .flatMap(system -> wrongAnswers(system.title(), figuresOf(system)))
         .toList();
   }
 
   private Stream<String> wrongAnswers(String system, List<DataflowFigures> runs) {
     return runs.stream()
-        .filter(run -> !run.answer().equals(first(plain, run.workload()).answer()))
+        .filter(run -> !run.answer().equals(first(figuresOf(PLAIN), run.workload()).answer()))
         .map(run ->
             format(
                 "! %s, %s: the answer is %s instead of %s",
                 system,
                 run.workload().title(),
                 run.answer(),
-                first(plain, run.workload()).answer()));
+                first(figuresOf(PLAIN), run.workload()).answer()));
   }
 
   /** Returns the tables in Markdown. */
@@ -56,13 +56,14 @@ public record DataflowReport(
     var lines = new ArrayList<String>();
     List<DataflowWorkload> compared = Stream.of(KMEANS, TOTALS, JOIN).filter(this::hasRun).toList();
     if (!compared.isEmpty()) {
-      lines.add("| elapsed time | Cusinart | Spark RDD | ratio |");
-      lines.add("|---|---:|---:|---:|");
-      for (DataflowWorkload each : compared) {
-        lines.add(compare(each, "first run", runs -> first(runs, each).seconds()));
-        lines.add(compare(each, "later runs", runs -> later(runs, each, DataflowFigures::seconds)));
+      lines.addAll(comparison(DataflowSystem.SPARK_RDD, compared));
+    }
+    for (DataflowSystem copy : List.of(DataflowSystem.OTHER_BUILD, DataflowSystem.CONTROL)) {
+      if (bySystem.containsKey(copy)) {
+        lines.addAll(
+            comparison(
+                copy, figuresOf(copy).stream().map(DataflowFigures::workload).distinct().toList()));
       }
-      lines.add("");
     }
     lines.addAll(List.of("| Cusinart | figure |", "|---|---:|"));
     lines.addAll(hasRun(KMEANS) ? kMeansRows() : List.of());
@@ -79,26 +80,52 @@ public record DataflowReport(
     return lines;
   }
 
+  private List<String> comparison(DataflowSystem other, List<DataflowWorkload> workloads) {
+    var lines = new ArrayList<String>();
+    lines.add("| elapsed time | Cusinart | " + other.title() + " | ratio |");
+    lines.add("|---|---:|---:|---:|");
+    for (DataflowWorkload each : workloads) {
+      lines.add(compare(other, each, "first run", runs -> first(runs, each).seconds()));
+      if (each != LARGE) {
+        lines.add(
+            compare(
+                other, each, "later runs", runs -> later(runs, each, DataflowFigures::seconds)));
+      }
+    }
+    lines.add("");
+    return lines;
+  }
+
+  private List<DataflowFigures> figuresOf(DataflowSystem system) {
+    return bySystem.getOrDefault(system, List.of());
+  }
+
   private boolean hasRun(DataflowWorkload workload) {
-    return !runsOf(cusinart, workload).isEmpty();
+    return !runsOf(figuresOf(CUSINART), workload).isEmpty();
   }
 
   private String compare(
-      DataflowWorkload workload, String run, ToDoubleFunction<List<DataflowFigures>> seconds) {
-    double ours = seconds.applyAsDouble(cusinart);
+      DataflowSystem other,
+      DataflowWorkload workload,
+      String run,
+      ToDoubleFunction<List<DataflowFigures>> seconds) {
+    double ours = seconds.applyAsDouble(figuresOf(CUSINART));
     String start = format("| %s, %s, %s | %.1f s |", workload.title(), sizeOf(workload), run, ours);
-    if (spark.isEmpty()) {
+    if (figuresOf(other).isEmpty()) {
       return start + " – | – |";
     }
-    double theirs = seconds.applyAsDouble(spark);
+    double theirs = seconds.applyAsDouble(figuresOf(other));
     return start + format(" %.1f s | %.2f |", theirs, ours / theirs);
   }
 
   private List<String> kMeansRows() {
-    double ours = later(cusinart, KMEANS, DataflowFigures::cpuSeconds);
-    double loop = later(plain, KMEANS, DataflowFigures::cpuSeconds);
+    double ours = later(figuresOf(CUSINART), KMEANS, DataflowFigures::cpuSeconds);
+    double loop = later(figuresOf(PLAIN), KMEANS, DataflowFigures::cpuSeconds);
     int moved =
-        runsOf(cusinart, KMEANS).stream().mapToInt(DataflowFigures::moved).max().orElseThrow();
+        runsOf(figuresOf(CUSINART), KMEANS).stream()
+            .mapToInt(DataflowFigures::moved)
+            .max()
+            .orElseThrow();
     return List.of(
         format(
             "| CPU time of later runs of k-means, %.1f s, relative to a plain loop's %.1f s | %.2f |",
@@ -108,7 +135,7 @@ public record DataflowReport(
 
   private String trafficRow(DataflowWorkload workload) {
     long bytes =
-        runsOf(cusinart, workload).stream()
+        runsOf(figuresOf(CUSINART), workload).stream()
             .mapToLong(DataflowFigures::clientBytes)
             .max()
             .orElseThrow();
@@ -121,15 +148,15 @@ public record DataflowReport(
   }
 
   private List<String> scalingRows() {
-    double small = later(cusinart, SMALL, DataflowFigures::seconds);
-    double large = first(cusinart, LARGE).seconds();
+    double small = later(figuresOf(CUSINART), SMALL, DataflowFigures::seconds);
+    double large = first(figuresOf(CUSINART), LARGE).seconds();
     return List.of(
         format(
             "| %s of %d MiB, %s, first run / later runs | %.1f s / %.1f s |",
             SMALL.title(),
             DataflowMeasurement.SMALL_HEAP_MEGABYTES,
             sizeOf(SMALL),
-            first(cusinart, SMALL).seconds(),
+            first(figuresOf(CUSINART), SMALL).seconds(),
             small),
         format("| the same with %s | %.1f s |", sizeOf(LARGE), large),
         format("| the same, relative to the later runs | %.1f |", large / small));

@@ -1,11 +1,12 @@
 package io.cusinart.benchmarks.dataflow;
 
-import static io.cusinart.benchmarks.dataflow.DataflowSystem.CUSINART;
 import static io.cusinart.benchmarks.dataflow.DataflowSystem.DUCKDB;
 
 import io.cusinart.benchmarks.harness.TpchFigures;
 import io.cusinart.benchmarks.harness.TpchFolder;
 import io.cusinart.benchmarks.harness.TpchQuery;
+import io.cusinart.benchmarks.measure.ComparisonMethod;
+import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.benchmarks.peers.PeersBuild;
 import io.cusinart.testkit.process.JavaCommand;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Runs the queries of TPC-H on one system after another, each in new JVMs. Immutable.
+ * Runs the queries of TPC-H on each system, in new JVMs. Immutable.
  *
  * @param home the project's directory
  * @param tables keeps a folder of CSV files and DuckDB's answers for each scale, for later runs
@@ -31,6 +32,7 @@ public record TpchMeasurement(
     Path home,
     Path tables,
     Set<DataflowSystem> peers,
+    ComparisonMethod method,
     int heapMegabytes,
     Consumer<String> progress) {
 
@@ -48,14 +50,21 @@ public record TpchMeasurement(
     for (ScaleFactor scale : scales) {
       generateIfMissing(scale);
     }
-    List<List<TpchFigures>> ours = runCusinart(scales);
+    var runs = new ArrayList<Map<DataflowSystem, List<TpchFigures>>>();
+    scales.forEach(_ -> runs.add(new EnumMap<>(DataflowSystem.class)));
+    for (List<DataflowSystem> members : method.groups(DataflowSystem.comparedBy(method, peers))) {
+      try (var group = new DataflowGroup(home, method, members, progress)) {
+        group.startClusters(heapMegabytes, "--service=files");
+        for (int i = 0; i < scales.size(); i++) {
+          runs.get(i).putAll(measure(group, scales.get(i)));
+        }
+      }
+    }
     var reports = new ArrayList<TpchReport>();
     for (ScaleFactor scale : scales) {
-      var runs = new EnumMap<>(Map.of(CUSINART, ours.get(reports.size())));
-      for (DataflowSystem peer : peers) {
-        runs.put(peer, runPeer(peer, scale));
-      }
-      reports.add(new TpchReport(scale.scale(), bytesOf(scale), answersOf(scale), runs));
+      reports.add(
+          new TpchReport(
+              scale.scale(), bytesOf(scale), answersOf(scale), runs.get(reports.size())));
     }
     return reports;
   }
@@ -76,69 +85,66 @@ public record TpchMeasurement(
     if (Files.isDirectory(folderOf(scale))) {
       return;
     }
-    String classPath = PeersBuild.classPathOf(home, "duckdb", progress);
+    String classPath = classPathOf("duckdb");
     progress.accept("generating the tables in " + folderOf(scale));
     Path partial = tables.resolve(scale.name() + ".partial");
     var arguments = new ArrayList<>(List.of(partial.toString(), scale.name()));
     arguments.addAll(TpchFolder.TABLES);
-    try (var drivers = new DataflowDrivers(home, progress)) {
+    try (var drivers = new DataflowDrivers(new Launcher(home), progress)) {
       String generator = home.resolve("examples/TpchTables.java").toString();
       drivers.run(drivers.plain(generator, classPath).withArgs(arguments));
     }
     Files.move(partial, folderOf(scale));
   }
 
-  private List<List<TpchFigures>> runCusinart(List<ScaleFactor> scales) {
-    try (var drivers = new DataflowDrivers(home, progress)) {
-      drivers.startCusinart(heapMegabytes, "--service=files");
-      var runs = new ArrayList<List<TpchFigures>>();
-      for (ScaleFactor scale : scales) {
-        String prefix = scale.name() + "/";
-        String target = "store:" + CusinartTpch.BUCKET + "/" + prefix;
-        progress.accept("copying the tables to " + target);
-        drivers.run(drivers.cusinart(List.of("files", "copy", folderOf(scale).toString(), target)));
-        runs.add(measure(drivers, CUSINART, drivers.submitted(CusinartTpch.class), prefix, scale));
-      }
-      return runs;
-    }
-  }
-
-  private List<TpchFigures> runPeer(DataflowSystem peer, ScaleFactor scale)
+  private Map<DataflowSystem, List<TpchFigures>> measure(DataflowGroup group, ScaleFactor scale)
       throws IOException, InterruptedException {
-    String classPath = PeersBuild.classPathOf(home, peer == DUCKDB ? "duckdb" : "spark", progress);
-    try (var drivers = new DataflowDrivers(home, progress)) {
-      JavaCommand driver =
-          switch (peer) {
-            case DUCKDB -> drivers.plain(PEERS + "DuckDbTpch", classPath);
-            case SPARK_RDD -> drivers.spark(PEERS + "SparkRddTpch", classPath);
-            case SPARK_DATAFRAME -> drivers.spark(PEERS + "SparkDataFrameTpch", classPath);
-            case CUSINART -> throw new IllegalArgumentException("Cusinart is not a peer");
-          };
-      List<TpchFigures> runs = measure(drivers, peer, driver, folderOf(scale).toString(), scale);
-      if (peer == DUCKDB) {
-        Files.write(answersFileOf(scale), runs.stream().map(TpchFigures::toLine).toList());
-      }
-      return runs;
+    Map<DataflowSystem, List<TpchFigures>> runs =
+        group.measure(
+            (system, drivers) -> prepareDriver(system, drivers, scale),
+            TpchFigures::parse,
+            TpchReport::describe);
+    List<TpchFigures> answers = runs.get(DUCKDB);
+    if (answers != null) {
+      Files.write(answersFileOf(scale), answers.stream().map(TpchFigures::toLine).toList());
     }
+    return runs;
   }
 
-  private List<TpchFigures> measure(
-      DataflowDrivers drivers,
-      DataflowSystem system,
-      JavaCommand driver,
-      String place,
-      ScaleFactor scale) {
-    return drivers.measure(
-        driver,
-        Stream.of(heapMegabytes, place, scale.passes()),
-        TpchFigures::parse,
-        run -> TpchReport.describe(system, run));
+  private JavaCommand prepareDriver(
+      DataflowSystem system, DataflowDrivers drivers, ScaleFactor scale)
+      throws IOException, InterruptedException {
+    JavaCommand driver =
+        switch (system) {
+          case CUSINART, OTHER_BUILD, CONTROL -> drivers.submitted(CusinartTpch.class);
+          case DUCKDB -> drivers.plain(PEERS + "DuckDbTpch", classPathOf("duckdb"));
+          case SPARK_RDD -> drivers.spark(PEERS + "SparkRddTpch", classPathOf("spark"));
+          case SPARK_DATAFRAME -> drivers.spark(PEERS + "SparkDataFrameTpch", classPathOf("spark"));
+          case PLAIN -> throw new IllegalArgumentException("plain loops do not run TPC-H");
+        };
+    String place = system.isCusinart() ? copyTables(drivers, scale) : folderOf(scale).toString();
+    return DataflowDrivers.plusArgs(driver, Stream.of(heapMegabytes, place, scale.passes()));
+  }
+
+  private String classPathOf(String peer) throws IOException, InterruptedException {
+    return PeersBuild.classPathOf(home, peer, progress);
+  }
+
+  /** Copies the tables into the file store, and returns the prefix of their keys. */
+  private String copyTables(DataflowDrivers drivers, ScaleFactor scale) {
+    String prefix = scale.name() + "/";
+    String target = "store:" + CusinartTpch.BUCKET + "/" + prefix;
+    progress.accept("copying the tables to " + target);
+    drivers.run(drivers.cusinart(List.of("files", "copy", folderOf(scale).toString(), target)));
+    return prefix;
   }
 
   /** Returns DuckDB's latest runs at this scale, and makes one pass if there are none. */
   private List<TpchFigures> answersOf(ScaleFactor scale) throws IOException, InterruptedException {
     if (Files.notExists(answersFileOf(scale))) {
-      return runPeer(DUCKDB, new ScaleFactor(scale.scale(), 1));
+      try (var group = new DataflowGroup(home, method, List.of(DUCKDB), progress)) {
+        var _ = measure(group, new ScaleFactor(scale.scale(), 1));
+      }
     }
     return Files.readAllLines(answersFileOf(scale)).stream()
         .flatMap(line -> TpchFigures.parse(line).stream())

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,9 +61,10 @@ public record TpchReport(
     var lines = new ArrayList<String>();
     lines.add(
         format(
-            "| TPC-H at scale %s, %,.0f MB, median of %d | Cusinart | DuckDB | ratio | Spark RDD | Spark DataFrame | ratio to the faster |",
-            scale.toPlainString(), bytes / 1e6, runsOf(ours(), TpchQuery.Q1).size()));
-    lines.add("|---|---:|---:|---:|---:|---:|---:|");
+                "| TPC-H at scale %s, %,.0f MB, median of %d | Cusinart | DuckDB | ratio | Spark RDD | Spark DataFrame | ratio to the faster |",
+                scale.toPlainString(), bytes / 1e6, runsOf(ours(), TpchQuery.Q1).size())
+            + cellsOfCopies(copy -> " " + copy.title() + " | ratio |"));
+    lines.add("|---|---:|---:|---:|---:|---:|---:|" + cellsOfCopies(_ -> "---:|---:|"));
     for (TpchQuery query : TpchQuery.values()) {
       lines.add(compare(query.name(), all -> median(all, query, TpchFigures::seconds)));
     }
@@ -94,14 +97,26 @@ public record TpchReport(
     double ours = figure.applyAsDouble(ours());
     OptionalDouble duckDb = best(figure, DUCKDB);
     return String.join(
-        " | ",
-        "| " + title,
-        seconds(OptionalDouble.of(ours)),
-        seconds(duckDb),
-        ratio(ours, duckDb),
-        seconds(best(figure, SPARK_RDD)),
-        seconds(best(figure, SPARK_DATAFRAME)),
-        ratio(ours, best(figure, SPARK_RDD, SPARK_DATAFRAME)) + " |");
+            " | ",
+            "| " + title,
+            seconds(OptionalDouble.of(ours)),
+            seconds(duckDb),
+            ratio(ours, duckDb),
+            seconds(best(figure, SPARK_RDD)),
+            seconds(best(figure, SPARK_DATAFRAME)),
+            ratio(ours, best(figure, SPARK_RDD, SPARK_DATAFRAME)) + " |")
+        + cellsOfCopies(copy ->
+            format(" %s | %s |", seconds(best(figure, copy)), ratio(ours, best(figure, copy))));
+  }
+
+  /**
+   * Returns the last cells of a row: those of the other build and the control, if they have run.
+   */
+  private String cellsOfCopies(Function<DataflowSystem, String> cells) {
+    return Stream.of(DataflowSystem.OTHER_BUILD, DataflowSystem.CONTROL)
+        .filter(runs::containsKey)
+        .map(cells)
+        .collect(Collectors.joining());
   }
 
   /** Returns the lowest figure among those of these systems that have run. */

@@ -11,18 +11,25 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The {@code cusinart} command of a checkout, with its JVM options and AOT caches. Immutable.
+ * The {@code cusinart} command of a build, with its JVM options and AOT caches. Immutable.
  *
  * @param home the project's directory
+ * @param executable the command's script
  */
-public record Launcher(Path home) {
+public record Launcher(Path home, Path executable) {
 
   private static final Duration TRAINING_TIMEOUT = Duration.ofMinutes(30);
+
+  /** Creates the launcher of the project's own build. */
+  public Launcher(Path home) {
+    this(home, home.resolve("cusinart"));
+  }
 
   /** Returns a command with these arguments. Its JVM arguments go into {@code CUSINART_OPTS}. */
   public JavaCommand command(List<String> arguments) {
     return JavaCommand.of("cusinart")
         .withJava(home.resolve("benchmarks/through-launcher").toAbsolutePath())
+        .withEnvironment("BENCH_LAUNCHER", executable.toAbsolutePath().toString())
         .withArgs(arguments);
   }
 

@@ -59,6 +59,22 @@ public final class Results<R extends Enum<R>, S extends Enum<S>> {
     return Medians.of(figures(row, subject));
   }
 
+  /** Returns the quotient of two columns in each round in which both have a positive figure. */
+  public List<Double> ratios(R row, S dividend, S divisor) {
+    List<Cell> above = cells(row, dividend).toList();
+    List<Cell> below = cells(row, divisor).toList();
+    var ratios = new ArrayList<Double>();
+    for (int round = 0; round < Math.min(above.size(), below.size()); round++) {
+      if (above.get(round) instanceof Cell.Figure(double a)
+          && below.get(round) instanceof Cell.Figure(double b)
+          && a > 0
+          && b > 0) {
+        ratios.add(a / b);
+      }
+    }
+    return ratios;
+  }
+
   /** Returns the first missing figure, if there is one. */
   public Optional<Cell.Missing> missing(R row, S subject) {
     return cells(row, subject)

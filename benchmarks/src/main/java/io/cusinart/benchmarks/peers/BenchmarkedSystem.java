@@ -4,6 +4,7 @@ import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -65,13 +66,18 @@ public enum BenchmarkedSystem {
           "--add-opens=java.base/java.time=ALL-UNNAMED",
           "--add-opens=java.sql/java.sql=ALL-UNNAMED")),
   /** Plain actors, without a task runtime. */
-  PEKKO("raw Pekko", List.of());
+  PEKKO("raw Pekko", List.of()),
+  /** Another build of this project. */
+  OTHER_BUILD("other build", List.of()),
+  /** A second copy of {@link #CUSINART}, which differs from it only by the error of measurement. */
+  CONTROL("control", List.of());
+
+  /** The heap and the collector of all JVMs, unless a benchmark measures the defaults. */
+  static final List<String> MEMORY_ARGS = List.of("-Xmx512m", "-XX:+UseSerialGC");
 
   /** Arguments of all JVMs. */
   static final List<String> JVM_ARGS =
       List.of(
-          "-Xmx512m",
-          "-XX:+UseSerialGC",
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
           "-Djava.net.preferIPv4Stack=true",
@@ -102,7 +108,7 @@ public enum BenchmarkedSystem {
 
   /** Returns all arguments of its JVMs. */
   public List<String> jvmArgs() {
-    return Stream.concat(JVM_ARGS.stream(), moreJvmArgs().stream()).toList();
+    return Stream.of(MEMORY_ARGS, JVM_ARGS, moreJvmArgs()).flatMap(List::stream).toList();
   }
 
   /** Returns its name on the command line, which is also that of its module. */
@@ -113,9 +119,9 @@ public enum BenchmarkedSystem {
   /** Returns the systems that take part in a suite. */
   public static List<BenchmarkedSystem> of(BenchmarkSuite suite) {
     return switch (suite) {
-      case TASKS -> List.of(values());
+      case TASKS -> List.copyOf(EnumSet.range(CUSINART, PEKKO));
       case STATE -> List.of(CUSINART, HAZELCAST, INFINISPAN, IGNITE, PEKKO);
-      case STATE_CLIENTS -> List.of(CUSINART, HAZELCAST);
+      case TASK_COST, STATE_CLIENTS -> List.of(CUSINART, HAZELCAST);
       case STATE_GROWTH -> List.of(CUSINART);
       case JOBS, GRANULARITY -> List.of(CUSINART, HAZELCAST, IGNITE);
     };
@@ -123,7 +129,7 @@ public enum BenchmarkedSystem {
 
   /** Returns true for all systems but this project. */
   boolean isPeer() {
-    return this != CUSINART && this != EMBEDDED;
+    return !EnumSet.of(CUSINART, EMBEDDED, OTHER_BUILD, CONTROL).contains(this);
   }
 
   /** Returns its class path; for this project, that of this JVM. */

@@ -93,6 +93,11 @@ public final class CusinartPeer implements Peer {
     }
 
     @Override
+    public long call(int number) {
+      return client.engine().submit(new NoOp(), number, Options.DEFAULT).join();
+    }
+
+    @Override
     public List<Long> spinAll(int micros, int count) {
       return client.engine().mapAll(new Spin(), Collections.nCopies(count, micros));
     }

@@ -6,7 +6,6 @@ import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.benchmarks.harness.TaskKind;
 import io.cusinart.benchmarks.measure.BenchJvms;
-import io.cusinart.benchmarks.measure.Launcher;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -28,37 +26,38 @@ import java.util.stream.Collectors;
 final class PeersJvms implements AutoCloseable {
 
   /** Timeout of a driver process, longer than all its own timeouts together. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(15);
+  static final Duration TIMEOUT = Duration.ofMinutes(15);
 
   private final BenchJvms jvms = new BenchJvms("peers");
   private final List<JavaProcess> members = new ArrayList<>();
   private final PeersPlan plan;
   private final BenchmarkedSystem system;
+  private final List<String> driverJvmArgs;
 
-  PeersJvms(PeersPlan plan, BenchmarkedSystem system) {
+  PeersJvms(PeersPlan plan, BenchmarkedSystem system, List<String> driverJvmArgs) {
     this.plan = plan;
     this.system = system;
+    this.driverJvmArgs = driverJvmArgs;
+  }
+
+  /** Starts all processes of a round, and returns the one that measures. Blocks. */
+  JavaProcess startAll(int round) {
+    return switch (plan.suite()) {
+      case TASKS -> startDriver("driver", pickPorts(), round);
+      case TASK_COST -> startDriver("task-cost", pickPorts(), round);
+      case GRANULARITY -> startDriver("granularity", pickPorts(), round);
+      case STATE -> startCounters(pickPorts());
+      case STATE_CLIENTS, STATE_GROWTH -> startDriver("state-client", pickPorts(), round);
+      case JOBS -> startJobs();
+    };
   }
 
   /**
-   * Starts all processes and passes on the messages of the one that measures, until the last
-   * message has arrived. Blocks.
+   * Waits for the last message of the process that measures. Blocks.
    *
-   * @param victim the index of the member to kill, from 0
-   * @param listener receives the messages, on a thread of its own
-   * @throws ProcessFailure if the process ends before its last message, with the last lines of the
-   *     members
+   * @throws ProcessFailure if the process ends before, with the last lines of the members
    */
-  void run(int victim, Consumer<DriverMessage> listener) {
-    JavaProcess measuring =
-        switch (plan.suite()) {
-          case TASKS -> startDriver("driver", pickPorts(), victim);
-          case GRANULARITY -> startDriver("granularity", pickPorts(), victim);
-          case STATE -> startCounters(pickPorts());
-          case STATE_CLIENTS, STATE_GROWTH -> startDriver("state-client", pickPorts(), victim);
-          case JOBS -> startJobs();
-        };
-    measuring.onLine(line -> DriverMessage.parse(line).ifPresent(listener));
+  void awaitLastMessage(JavaProcess measuring) {
     Duration timeout =
         plan.scenarios().stream()
             .map(scenario -> scenario.timeout(plan.length()))
@@ -70,8 +69,8 @@ final class PeersJvms implements AutoCloseable {
     }
   }
 
-  private static String pickPorts() {
-    return join(FreePorts.pick(1 + PeersPlan.MEMBERS));
+  private String pickPorts() {
+    return join(FreePorts.pick(1 + plan.setup().members()));
   }
 
   /** Starts the workers and then the driver, which submits the jobs. */
@@ -103,7 +102,7 @@ final class PeersJvms implements AutoCloseable {
    */
   private JavaProcess startCounters(String ports) {
     String length = Long.toString(plan.length().toNanos());
-    for (int i = 1; i <= PeersPlan.MEMBERS; i++) {
+    for (int i = 1; i <= plan.setup().members(); i++) {
       String number = Integer.toString(i);
       members.add(
           start("member-" + i, false, own -> List.of("counter", number, ports, own, length)));
@@ -112,11 +111,11 @@ final class PeersJvms implements AutoCloseable {
   }
 
   /** Starts the members and then the driver, which measures. */
-  private JavaProcess startDriver(String role, String ports, int victim) {
+  private JavaProcess startDriver(String role, String ports, int round) {
     long forkedMillis = System.currentTimeMillis();
     boolean state = role.equals("state-client");
     String member = state ? "state-member" : "member";
-    for (int i = 1; i <= PeersPlan.MEMBERS; i++) {
+    for (int i = 1; i <= plan.setup().members(); i++) {
       String number = Integer.toString(i);
       members.add(start("member-" + i, false, own -> List.of(member, number, ports, own)));
     }
@@ -136,8 +135,9 @@ final class PeersJvms implements AutoCloseable {
                 own,
                 Long.toString(plan.length().toNanos()),
                 Long.toString(forkedMillis),
-                Integer.toString(victim),
-                pids));
+                Integer.toString(plan.victim(round)),
+                pids,
+                Integer.toString(plan.warmRounds(round))));
   }
 
   /** Creates the arguments of a process, given its directory. */
@@ -153,14 +153,16 @@ final class PeersJvms implements AutoCloseable {
       boolean growth = driver && plan.suite() == BenchmarkSuite.STATE_GROWTH;
       JavaCommand command =
           plan.usesLauncher(system)
-              ? LaunchedPeer.command(new Launcher(plan.home()), words)
+              ? LaunchedPeer.command(plan.launcher(system), words)
               : JavaCommand.of(growth ? StateGrowthMain.class : PeerMain.class)
                   .withClassPath(system.classPath(plan.home()))
                   .withArgs(words);
       return jvms.start(
           command
               .withName(system.title() + " " + name)
-              .plusJvmArgs(system.jvmArgs())
+              .plusJvmArgs(plan.setup().jvmArgs())
+              .plusJvmArgs(system.moreJvmArgs())
+              .plusJvmArgs(driver ? driverJvmArgs : List.of())
               .plusJvmArgs("-D%s=%s".formatted(TaskKind.IN_DRIVER, driver))
               .withDirectory(own));
     } catch (IOException broken) {

@@ -3,8 +3,11 @@ package io.cusinart.benchmarks.peers;
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
 import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.Metric;
+import io.cusinart.benchmarks.measure.ComparisonMethod;
+import io.cusinart.benchmarks.measure.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,9 +24,10 @@ public record PeersPlan(
     List<BenchmarkedSystem> systems,
     int rounds,
     Duration length,
-    List<JobScenario> scenarios) {
+    List<JobScenario> scenarios,
+    PeersSetup setup) {
 
-  /** Members of each system, in addition to the driver. */
+  /** The usual number of members of each system, in addition to the driver. */
   static final int MEMBERS = 3;
 
   private static final int MAX_ROUNDS = 100;
@@ -44,10 +48,49 @@ public record PeersPlan(
     }
   }
 
+  /** Creates a plan in which one system runs after another. */
+  public PeersPlan(
+      BenchmarkSuite suite,
+      Path home,
+      List<BenchmarkedSystem> systems,
+      int rounds,
+      Duration length,
+      List<JobScenario> scenarios) {
+    this(
+        suite,
+        home,
+        systems,
+        rounds,
+        length,
+        scenarios,
+        PeersSetup.standard(ComparisonMethod.SEQUENTIAL));
+  }
+
   /** Tests if the {@code cusinart} command starts the processes of a system. */
   boolean usesLauncher(BenchmarkedSystem system) {
-    return system == BenchmarkedSystem.CUSINART
-        && (suite == BenchmarkSuite.TASKS || suite == BenchmarkSuite.GRANULARITY);
+    return !system.isPeer()
+        && system != BenchmarkedSystem.EMBEDDED
+        && EnumSet.of(BenchmarkSuite.TASKS, BenchmarkSuite.TASK_COST, BenchmarkSuite.GRANULARITY)
+            .contains(suite);
+  }
+
+  Launcher launcher(BenchmarkedSystem system) {
+    return setup.method().launcher(home, system == BenchmarkedSystem.OTHER_BUILD);
+  }
+
+  /**
+   * Returns how often the JVMs of a round measure the warm cost of a task. A warm-up takes minutes,
+   * so the last JVMs measure all rounds.
+   */
+  int warmRounds(int round) {
+    return round == rounds ? rounds : 0;
+  }
+
+  /** Returns the rows that the JVMs of a round measure. */
+  List<Metric> metricsOf(int round) {
+    return suite == BenchmarkSuite.TASK_COST && warmRounds(round) == 0
+        ? List.of(Metric.COST_FIRST_CPU, Metric.COST_FIRST_TOTAL)
+        : metrics();
   }
 
   /** Returns the rows of the results. */
@@ -66,7 +109,7 @@ public record PeersPlan(
 
   /** Returns the index of the member to kill in this round, which differs from round to round. */
   int victim(int round) {
-    return (round - 1) % MEMBERS;
+    return (round - 1) % setup.members();
   }
 
   /** Describes the conditions of the run, for readers of the results. */
@@ -74,19 +117,19 @@ public record PeersPlan(
     return List.of(
         String.format(
             Locale.ROOT,
-            "rounds: %d, %s, in reverse order in every second round; new JVMs for each",
+            "rounds: %d, %s, started in reverse order in every second round; new JVMs for each",
             rounds,
             systems.stream().map(BenchmarkedSystem::title).toList()),
-        "%s, a JVM each, all on this machine's loopback, one system at a time"
-            .formatted(describeProcesses()),
+        "%s, a JVM each, all on this machine's loopback, %s"
+            .formatted(describeProcesses(), setup.method().description()),
         describeDurations(length.toNanos() / 1e9),
-        "JVMs of all: " + String.join(" ", BenchmarkedSystem.JVM_ARGS));
+        "JVMs of all: " + String.join(" ", setup.jvmArgs()));
   }
 
   private String describeProcesses() {
     return switch (suite) {
-      case TASKS, GRANULARITY, STATE_CLIENTS, STATE_GROWTH ->
-          String.format(Locale.ROOT, "%d members and a driver", MEMBERS);
+      case TASKS, TASK_COST, GRANULARITY, STATE_CLIENTS, STATE_GROWTH ->
+          (setup.members() == 1 ? "1 member" : setup.members() + " members") + " and a driver";
       case STATE ->
           String.format(
               Locale.ROOT, "%d members, of which one runs the program that counts", MEMBERS);
@@ -102,20 +145,7 @@ public record PeersPlan(
   private String describeDurations(double seconds) {
     double warmup = BenchmarkSuite.warmup(length).toNanos() / 1e9;
     return switch (suite) {
-      case TASKS ->
-          String.format(
-                  Locale.ROOT,
-                  "idle: %.1f s of waiting, then %.1f s; then a first load of %.1f s, and a warm-up of %.1f s with the loads in turn;",
-                  12 * seconds,
-                  4 * seconds,
-                  4 * seconds,
-                  warmup)
-              + String.format(
-                  Locale.ROOT,
-                  " a measurement is %.1f s, bulk %.1f s, each after",
-                  seconds,
-                  2 * seconds)
-              + String.format(Locale.ROOT, " %.1f s of the same load", seconds / 3);
+      case TASKS -> describeTaskDurations(seconds, warmup);
       case STATE ->
           String.format(
                   Locale.ROOT,
@@ -134,6 +164,12 @@ public record PeersPlan(
               Locale.ROOT,
               "a measurement is %.1f s; the warm-up repeats the cold loads twice",
               seconds);
+      case TASK_COST ->
+          String.format(
+              Locale.ROOT,
+              "only the last JVMs warm up, for %.1f s, and measure all rounds of the warm rows, each for %.1f s",
+              warmup,
+              seconds);
       case STATE_GROWTH -> "each measurement is a fixed number of calls";
       case GRANULARITY ->
           String.format(
@@ -143,5 +179,18 @@ public record PeersPlan(
               seconds,
               seconds / 3);
     };
+  }
+
+  private static String describeTaskDurations(double seconds, double warmup) {
+    return String.format(
+            Locale.ROOT,
+            "idle: %.1f s of waiting, then %.1f s; then a first load of %.1f s, and a warm-up of %.1f s with the loads in turn;",
+            12 * seconds,
+            4 * seconds,
+            4 * seconds,
+            warmup)
+        + String.format(
+            Locale.ROOT, " a measurement is %.1f s, bulk %.1f s, each after", seconds, 2 * seconds)
+        + String.format(Locale.ROOT, " %.1f s of the same load", seconds / 3);
   }
 }

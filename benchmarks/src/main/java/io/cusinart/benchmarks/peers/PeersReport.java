@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.cusinart.benchmarks.harness.Metric;
+import io.cusinart.benchmarks.measure.Medians;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,11 +33,13 @@ public final class PeersReport {
       PeersPlan plan, List<String> environment, PeersResults results) {
     var table = new PeersTable(results.figures(), plan);
     var lines = new ArrayList<String>();
-    lines.add("# Comparison with other systems: " + plan.suite().name().toLowerCase(Locale.ROOT));
+    lines.add(
+        "# Comparison with other systems: "
+            + plan.suite().name().toLowerCase(Locale.ROOT).replace('_', ' '));
     section(lines, "Method");
     bullets(lines, environment);
     bullets(lines, plan.lines());
-    bullets(lines, List.of("load average before each: " + String.join("; ", results.loads())));
+    bullets(lines, List.of("the machine before " + String.join("; ", results.loads())));
     section(lines, "Figures");
     lines.add("Median of the rounds (least–greatest).");
     lines.add("");
@@ -67,6 +70,12 @@ public final class PeersReport {
   }
 
   private static void system(List<String> lines, BenchmarkedSystem system, PeersResults results) {
+    if (system == BenchmarkedSystem.CONTROL || system == BenchmarkedSystem.OTHER_BUILD) {
+      String build = system == BenchmarkedSystem.CONTROL ? "a second copy" : "another build";
+      lines.add("**%s**: %s of Cusinart, with the same settings".formatted(system.title(), build));
+      lines.add("");
+      return;
+    }
     lines.add("**%s**, %s".formatted(system.title(), results.version(system)));
     lines.add("");
     bullets(lines, results.settings(system));
@@ -95,6 +104,8 @@ public final class PeersReport {
     ObjectNode cell = MAPPER.createObjectNode();
     var figures = results.figures();
     figures.median(metric, system).ifPresent(median -> cell.put("median", median));
+    Medians.of(figures.ratios(metric, BenchmarkedSystem.CUSINART, system))
+        .ifPresent(ratio -> cell.put("ratio", ratio));
     ArrayNode rounds = cell.putArray("rounds");
     figures.figures(metric, system).forEach(rounds::add);
     figures

@@ -51,7 +51,7 @@ public final class PeersResults {
     return List.copyOf(settings.getOrDefault(system, List.of()));
   }
 
-  /** Returns the load average of the machine before each system of each round. */
+  /** Returns the state of the machine before each round. */
   List<String> loads() {
     return List.copyOf(loads);
   }

@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.benchmarks.harness.BenchmarkSuite;
+import io.cusinart.benchmarks.harness.Metric;
+import io.cusinart.benchmarks.measure.ComparisonMethod;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class PeersPlanTest {
@@ -41,5 +45,25 @@ final class PeersPlanTest {
         .hasMessage("--rounds must be 1 to 100 but is 0");
     assertThatThrownBy(() -> plan(1, Duration.ZERO))
         .hasMessage("--seconds must be 0.1 to 60 but is 0.0");
+  }
+
+  @Test
+  void aControlRunsOnlyIfCusinartTakesTurnsWithAnotherSystem() {
+    var inTurns = PeersSetup.standard(new ComparisonMethod(true, Optional.empty()));
+
+    assertThat(inTurns.columns(TWO)).endsWith(BenchmarkedSystem.PEKKO, BenchmarkedSystem.CONTROL);
+    assertThat(inTurns.columns(List.of(BenchmarkedSystem.CUSINART))).hasSize(1);
+    assertThat(PeersSetup.standard(ComparisonMethod.SEQUENTIAL).columns(TWO)).isEqualTo(TWO);
+  }
+
+  @Test
+  void theLastJvmsMeasureAllWarmRoundsOfTheCostOfATask() {
+    var plan =
+        new PeersPlan(
+            BenchmarkSuite.TASK_COST, Path.of(""), TWO, 3, Duration.ofSeconds(2), List.of());
+
+    assertThat(IntStream.of(1, 2, 3).map(plan::warmRounds)).containsExactly(0, 0, 3);
+    assertThat(plan.metricsOf(2)).doesNotContain(Metric.COST_ROUND_TRIP);
+    assertThat(plan.metricsOf(3)).isEqualTo(plan.metrics());
   }
 }

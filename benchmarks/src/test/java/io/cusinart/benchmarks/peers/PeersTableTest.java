@@ -46,4 +46,16 @@ final class PeersTableTest {
     assertThat(table.markdown().get(1)).isEqualTo("|---|---|---:|");
     assertThat(table.markdown()).hasSize(2 + BenchmarkSuite.TASKS.metrics().size());
   }
+
+  @Test
+  void ratiosCompareFiguresOfTheSameRound() {
+    List.of(10.0, 20.0, 60.0)
+        .forEach(each -> figures.put(Metric.FORMED, BenchmarkedSystem.CUSINART, each));
+    figures.put(Metric.FORMED, BenchmarkedSystem.CONTROL, new Cell.Missing("failed", "it broke"));
+    figures.put(Metric.FORMED, BenchmarkedSystem.CONTROL, 20);
+    figures.put(Metric.FORMED, BenchmarkedSystem.CONTROL, 50);
+
+    assertThat(table(BenchmarkedSystem.CUSINART, BenchmarkedSystem.CONTROL).markdown())
+        .contains("| Cusinart divided by | control |", "| members formed | 1.10 (1.00–1.20) |");
+  }
 }

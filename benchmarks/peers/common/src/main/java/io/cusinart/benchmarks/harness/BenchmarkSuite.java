@@ -8,6 +8,8 @@ import java.util.Set;
 public enum BenchmarkSuite {
   /** Tasks that run on other members. */
   TASKS(Metric.FORMED, Metric.KILL_DUPLICATES),
+  /** The cost of a no-op in new and in warm JVMs. */
+  TASK_COST(Metric.COST_FIRST_CPU, Metric.COST_COMPILING),
   /** Replicated counters. */
   STATE(Metric.HERE_1, Metric.MAJORITY_64),
   /** A thin client's calls to a counter and a map. */
@@ -32,7 +34,7 @@ public enum BenchmarkSuite {
     this.last = last;
   }
 
-  /** Returns the warm-up of the tasks and granularity suites for measurements of this length. */
+  /** Returns the warm-up of the suites that run tasks for measurements of this length. */
   public static Duration warmup(Duration length) {
     Duration scaled = length.multipliedBy(WARMUP_LENGTHS);
     return scaled.compareTo(MAX_WARMUP) < 0 ? scaled : MAX_WARMUP;

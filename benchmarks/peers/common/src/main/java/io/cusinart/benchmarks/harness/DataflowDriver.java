@@ -3,19 +3,21 @@ package io.cusinart.benchmarks.harness;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Runs workloads on a {@link DataflowPeer} in a JVM of its own, and prints their figures. */
 public final class DataflowDriver {
 
+  /** System property with the process that has started the workers, unless the driver does so. */
+  public static final String CLUSTER_PID = "bench.cluster.pid";
+
   private static final Pattern TRAFFIC = Pattern.compile("\\bbytes_(?:sent|received):([0-9]+)");
 
   private DataflowDriver() {}
 
   /**
-   * Runs the workloads, and ends the JVM.
+   * Runs the workloads, one run in each turn, and ends the JVM.
    *
    * @param args the workers' heap in MiB, the size in percent, and a workload for each run
    * @param starter starts the workers with this heap, and waits until all are ready
@@ -23,10 +25,18 @@ public final class DataflowDriver {
   public static void run(String[] args, Function<Integer, DataflowPeer> starter) {
     runAndExit(() -> {
       try (DataflowPeer peer = starter.apply(Integer.parseInt(args[0]))) {
-        for (String name : List.of(args).subList(2, args.length)) {
+        var turns = TurnClient.connect();
+        for (int run = 2; run < args.length; run++) {
+          if (!args[run].equals(args[run - 1])) {
+            turns.awaitNextStage();
+          }
+          turns.awaitTurn();
           System.out.println(
-              measure(peer, DataflowWorkload.valueOf(name), Integer.parseInt(args[1])).toLine());
+              measure(peer, DataflowWorkload.valueOf(args[run]), Integer.parseInt(args[1]))
+                  .toLine());
         }
+        // Stopping would disturb the last turns of the other systems.
+        turns.awaitNextStage();
       }
     });
   }

@@ -2,6 +2,7 @@ package io.cusinart.benchmarks.harness;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The parameters of a driver. Immutable.
@@ -16,6 +17,11 @@ record DriverPlan(Duration length, long forkedMillis, int victim, List<Long> pid
   /** Makes a defensive copy of the list. */
   DriverPlan {
     pids = List.copyOf(pids);
+  }
+
+  /** Returns the process ids of the members and of this driver. */
+  List<Long> allPids() {
+    return Stream.concat(pids.stream(), Stream.of(ProcessHandle.current().pid())).toList();
   }
 
   Duration idle() {

@@ -1,7 +1,6 @@
 package io.cusinart.benchmarks.harness;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -11,9 +10,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the task execution of one system in one round. Single use; not thread-safe. */
+/**
+ * Measures the task execution of one system in one round. Steady loads are divided into short
+ * turns. Single use; not thread-safe.
+ */
 final class DriverRun {
 
   private static final int LARGE_BYTES = 1 << 20;
@@ -27,6 +30,7 @@ final class DriverRun {
   private final MemberAddress address;
   private final DriverPlan plan;
   private final ResultLog results;
+  private final TurnClient turns = TurnClient.connect();
   private @Nullable String stalled;
 
   DriverRun(Peer peer, MemberAddress address, DriverPlan plan, Consumer<DriverMessage> listener) {
@@ -45,31 +49,29 @@ final class DriverRun {
     PeerDriver driver = peer.drive(address);
     measureFormation(driver);
     results.describeSystem(peer.version(), peer.settings());
-    results.runStep(
-        "idle", this::measureIdle, Metric.IDLE_CPU, Metric.IDLE_MEMORY, Metric.IDLE_THREADS);
-    results.runStep(
+    runStage("idle", this::measureIdle, Metric.IDLE_CPU, Metric.IDLE_MEMORY, Metric.IDLE_THREADS);
+    runStage(
         "first load",
         () -> measureFirstLoad(driver),
         Metric.FIRST_BODIES_RATE,
         Metric.FIRST_BODIES_CPU,
         Metric.FIRST_NO_OPS);
-    results.runStep("warm-up", () -> warmUp(driver));
-    results.runStep("one at a time", () -> measureLatency(driver), Metric.ONE_P50, Metric.ONE_P99);
-    results.runStep(
+    runStage("warm-up", () -> warmUp(driver));
+    runStage("one at a time", () -> measureLatency(driver), Metric.ONE_P50, Metric.ONE_P99);
+    runStage(
         "64 in flight",
         () -> measureThroughput(driver, 64, Metric.RATE_64, Metric.CPU_64),
         Metric.RATE_64,
         Metric.CPU_64);
-    results.runStep(
+    runStage(
         "1,024 in flight",
         () -> measureThroughput(driver, 1_024, Metric.RATE_1024, Metric.CPU_1024),
         Metric.RATE_1024,
         Metric.CPU_1024);
-    results.runStep("1 MiB", () -> measureLargeValues(driver), Metric.BIG_RATE);
-    results.runStep(
-        "tasks of 1 ms", () -> measureBodies(driver), Metric.BODIES_RATE, Metric.BODIES_CPU);
-    results.runStep("bulk", () -> measureBulk(driver), Metric.BULK_RATE);
-    results.runStep(
+    runStage("1 MiB", () -> measureLargeValues(driver), Metric.BIG_RATE);
+    runStage("tasks of 1 ms", () -> measureBodies(driver), Metric.BODIES_RATE, Metric.BODIES_CPU);
+    runStage("bulk", () -> measureBulk(driver), Metric.BULK_RATE);
+    runStage(
         "kill",
         () -> measureKill(driver),
         Metric.KILL_DONE,
@@ -78,16 +80,21 @@ final class DriverRun {
         Metric.KILL_DUPLICATES);
   }
 
+  private void runStage(String what, ResultLog.Measurement measurement, Metric... metrics) {
+    turns.awaitNextStage();
+    results.runStep(what, measurement, metrics);
+  }
+
   private void measureFormation(PeerDriver driver) throws Exception {
     address.awaitMembers(driver::members);
     results.put(Metric.FORMED, (double) (System.currentTimeMillis() - plan.forkedMillis()));
   }
 
   private void measureIdle() throws InterruptedException {
-    sleep(plan.rest());
+    rest(plan.rest());
     CpuReading before = CpuReading.of(plan.pids());
     long fromNanos = System.nanoTime();
-    sleep(plan.idle());
+    rest(plan.idle());
     double seconds = (System.nanoTime() - fromNanos) / 1e9;
     double millis = CpuReading.of(plan.pids()).since(before).toNanos() / 1e6;
     List<ProcessSize> sizes = plan.pids().stream().map(ProcessSize::of).toList();
@@ -99,23 +106,27 @@ final class DriverRun {
         Metric.IDLE_THREADS, sizes.stream().mapToInt(ProcessSize::threads).average().orElseThrow());
   }
 
-  private static void sleep(Duration length) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(length.toNanos());
+  /** The time runs during the turns of the other systems, so all of them rest together. */
+  private void rest(Duration length) throws InterruptedException {
+    long endsNanos = System.nanoTime() + length.toNanos();
+    turns.awaitTurn();
+    TimeUnit.NANOSECONDS.sleep(endsNanos - System.nanoTime());
   }
 
   /** Alternates the loads, because a new kind of load invalidates code compiled for the others. */
   private void warmUp(PeerDriver driver) throws Exception {
     Duration each = plan.warmup().dividedBy((long) WARM_UP_ROUNDS * WARM_UP_LOADS);
     for (int round = 0; round < WARM_UP_ROUNDS; round++) {
+      turns.awaitTurn();
       noOps(driver, 1_024).run(each);
       noOps(driver, 64).run(each);
-      new LatencyLoop(driver).run(each);
+      new LatencyLoop(driver).run(each, new Samples());
       burns(driver).run(each);
       echoes(driver, largeValue()).run(each);
     }
   }
 
-  private static ClosedLoop<Long> noOps(PeerDriver driver, int inFlight) {
+  static ClosedLoop<Long> noOps(PeerDriver driver, int inFlight) {
     return new ClosedLoop<>(inFlight, (i, callback) -> driver.submit(TaskKind.NO_OP, i, callback));
   }
 
@@ -125,27 +136,33 @@ final class DriverRun {
   }
 
   private void measureLatency(PeerDriver driver) throws Exception {
-    new LatencyLoop(driver).run(plan.settle());
-    Samples each = new LatencyLoop(driver).run(plan.length());
+    var each = new Samples();
+    int count = TurnClient.turnsIn(plan.length());
+    for (int turn = 0; turn < count; turn++) {
+      turns.awaitTurn();
+      new LatencyLoop(driver).run(plan.settle().dividedBy(count), new Samples());
+      new LatencyLoop(driver).run(plan.length().dividedBy(count), each);
+    }
     results.put(Metric.ONE_P50, each.percentile(50) / 1e3);
     results.put(Metric.ONE_P99, each.percentile(99) / 1e3);
   }
 
   private void measureThroughput(PeerDriver driver, int inFlight, Metric rate, Metric cpu)
       throws Exception {
-    noOps(driver, inFlight).run(plan.settle());
-    CpuReading before = CpuReading.of(allPids());
-    ClosedLoop<Long> loop = noOps(driver, inFlight);
-    double perSecond = loop.run(plan.length());
-    double nanos = CpuReading.of(allPids()).since(before).toNanos();
-    results.put(rate, perSecond);
-    results.put(cpu, nanos / 1e3 / Math.max(1, loop.completed()));
+    LoadTotals totals = measureInTurns(() -> noOps(driver, inFlight));
+    results.put(rate, totals.perSecond());
+    results.put(cpu, totals.cpuMicros());
   }
 
-  private List<Long> allPids() {
-    var pids = new ArrayList<>(plan.pids());
-    pids.add(ProcessHandle.current().pid());
-    return pids;
+  private LoadTotals measureInTurns(Supplier<ClosedLoop<?>> load) throws Exception {
+    var totals = new LoadTotals(plan.allPids());
+    int count = TurnClient.turnsIn(plan.length());
+    for (int turn = 0; turn < count; turn++) {
+      turns.awaitTurn();
+      load.get().run(plan.settle().dividedBy(count));
+      totals.run(load.get(), plan.length().dividedBy(count));
+    }
+    return totals;
   }
 
   private static byte[] largeValue() {
@@ -156,8 +173,7 @@ final class DriverRun {
 
   private void measureLargeValues(PeerDriver driver) throws Exception {
     byte[] content = largeValue();
-    echoes(driver, content).run(plan.settle());
-    double perSecond = echoes(driver, content).run(plan.length());
+    double perSecond = measureInTurns(() -> echoes(driver, content)).perSecond();
     results.put(Metric.BIG_RATE, perSecond * 2 * LARGE_BYTES / 1e6);
   }
 
@@ -186,25 +202,21 @@ final class DriverRun {
   }
 
   private void measureBodies(PeerDriver driver) throws Exception {
-    burns(driver).run(plan.settle());
-    measureBodies(driver, plan.length(), Metric.BODIES_RATE, Metric.BODIES_CPU);
+    LoadTotals totals = measureInTurns(() -> burns(driver));
+    results.put(Metric.BODIES_RATE, totals.perSecond());
+    results.put(Metric.BODIES_CPU, totals.cpuMicrosOutsideTasks());
   }
 
+  /** Takes one turn, because the compilers would catch up during a pause. */
   private void measureFirstLoad(PeerDriver driver) throws Exception {
-    measureBodies(driver, plan.firstLoad(), Metric.FIRST_BODIES_RATE, Metric.FIRST_BODIES_CPU);
+    var totals = new LoadTotals(plan.allPids());
+    totals.run(burns(driver), plan.firstLoad());
+    results.put(Metric.FIRST_BODIES_RATE, totals.perSecond());
+    results.put(Metric.FIRST_BODIES_CPU, totals.cpuMicrosOutsideTasks());
     results.put(Metric.FIRST_NO_OPS, noOps(driver, 64).run(plan.firstLoad()));
   }
 
-  private void measureBodies(PeerDriver driver, Duration length, Metric rate, Metric cpu)
-      throws Exception {
-    CpuReading before = CpuReading.of(allPids());
-    ClosedLoop<Long> loop = burns(driver);
-    double perSecond = loop.run(length);
-    double nanos = CpuReading.of(allPids()).since(before).toNanos();
-    results.put(rate, perSecond);
-    results.put(cpu, (nanos - loop.sum()) / 1e3 / Math.max(1, loop.completed()));
-  }
-
+  /** Takes one turn, because some systems need much of a short one for their first collection. */
   private void measureBulk(PeerDriver driver) throws Exception {
     if (!driver.hasBulk()) {
       results.missing(Metric.BULK_RATE, DriverMessage.NONE, "the system has no bulk form");

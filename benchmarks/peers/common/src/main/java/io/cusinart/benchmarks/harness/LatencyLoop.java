@@ -30,11 +30,10 @@ final class LatencyLoop implements CompletionCallback<Long> {
   }
 
   /**
-   * Returns the times in nanoseconds from submitting a task until the calling thread has its
-   * result. Blocks.
+   * Adds the times in nanoseconds from submitting a task until the calling thread has its result.
+   * Blocks.
    */
-  Samples run(Duration length) throws Exception {
-    var samples = new Samples();
+  void run(Duration length, Samples samples) throws Exception {
     long endsNanos = System.nanoTime() + length.toNanos();
     for (long from = System.nanoTime(); from - endsNanos < 0; from = System.nanoTime()) {
       driver.submit(TaskKind.NO_OP, samples.count(), this);
@@ -47,6 +46,5 @@ final class LatencyLoop implements CompletionCallback<Long> {
         throw new MeasurementFailure("a task failed: " + cause);
       }
     }
-    return samples;
   }
 }

@@ -68,6 +68,25 @@ public enum Metric {
       "the longest time between two results in the second before and the five after the kill"),
   KILL_FAILED("  failed, submitted again", "tasks", "tasks that the system has failed"),
   KILL_DUPLICATES("  answered twice", "tasks", "second results of the same submission"),
+  COST_FIRST_CPU(
+      "first 100,000 no-ops: CPU time without the compilers",
+      "µs",
+      "user and system time of driver and members for each task, with 64 in flight, less that of the JIT compilers' threads"),
+  COST_FIRST_TOTAL(
+      "  with the compilers", "µs", "the same plus the compilers' time, also between the turns"),
+  COST_ROUND_TRIP(
+      "warm: round trip",
+      "µs",
+      "the median time of submitting one no-op and waiting with `join()` or `get()`"),
+  COST_RATE_64(
+      "warm: no-ops, 64 in flight",
+      "1/s",
+      "one thread submits tasks, whose callbacks release a semaphore; the mean of the turns"),
+  COST_RATE_1024("warm: no-ops, 1,024 in flight", "1/s", "the same with 1,024 in flight"),
+  COST_COMPILING(
+      "warm: the compilers' share of the CPU time",
+      "%",
+      "more than a few percent means that the warm-up was too short; raise `--seconds`"),
   HERE_1(
       "acknowledged here, one at a time",
       "1/s",

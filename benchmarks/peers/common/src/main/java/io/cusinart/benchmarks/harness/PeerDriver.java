@@ -28,6 +28,11 @@ public interface PeerDriver {
     return true;
   }
 
+  /** Runs a {@link TaskKind#NO_OP}, and waits with the system's own blocking method. Blocks. */
+  default long call(int number) throws Exception {
+    throw new MeasurementFailure("the system is not part of this benchmark");
+  }
+
   /** Runs {@link TaskKind#SPIN} this many times in one call, and returns the results. Blocks. */
   default List<Long> spinAll(int micros, int count) throws Exception {
     throw new MeasurementFailure("the system is not part of this benchmark");

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * LENGTH-NANOS SUBMITTER-PORTS VICTIM-PID}. A member that only reports its view of the cluster is
  * {@code scale INDEX PORTS DIRECTORY}. The driver {@code granularity} has the arguments of {@code
  * driver}. So has {@code state-client}, whose members are {@code state-member INDEX PORTS
- * DIRECTORY}. Lists are comma-separated.
+ * DIRECTORY}. The driver {@code task-cost} has them too, followed by {@code WARM-ROUNDS}. Lists are
+ * comma-separated.
  */
 public final class PeerMain {
 
@@ -41,7 +42,7 @@ public final class PeerMain {
           // Waits until it is killed, because some systems have no thread that keeps the JVM alive.
           new CountDownLatch(1).await();
         }
-        case "driver", "granularity" -> runDriver(loadService(Peer.class), args);
+        case "driver", "granularity", "task-cost" -> runDriver(loadService(Peer.class), args);
         case "counter" -> runCounter(loadService(CounterPeer.class), args);
         case "state-member" -> runStateMember(loadService(CounterPeer.class), args);
         case "state-client" -> {
@@ -98,10 +99,11 @@ public final class PeerMain {
             Long.parseLong(args[4]),
             Integer.parseInt(args[5]),
             splitList(args[6]).map(Long::valueOf).toList());
-    if (args[0].equals("granularity")) {
-      new GranularityRun(peer, address, plan, PeerMain::send).run();
-    } else {
-      new DriverRun(peer, address, plan, PeerMain::send).run();
+    switch (args[0]) {
+      case "granularity" -> new GranularityRun(peer, address, plan, PeerMain::send).run();
+      case "task-cost" ->
+          new TaskCostRun(peer, address, plan, PeerMain::send).run(Integer.parseInt(args[7]));
+      default -> new DriverRun(peer, address, plan, PeerMain::send).run();
     }
     finish();
   }

@@ -42,7 +42,7 @@ final class ResultLog {
 
   /** Runs one measurement, which reports these metrics. */
   void runStep(String what, Measurement measurement, Metric... metrics) {
-    listener.accept(new DriverMessage.Step(what));
+    announceStep(what);
     try {
       measurement.run();
     } catch (Exception failed) {
@@ -56,6 +56,10 @@ final class ResultLog {
         listener.accept(new DriverMessage.Step("failed: " + reason));
       }
     }
+  }
+
+  void announceStep(String what) {
+    listener.accept(new DriverMessage.Step(what));
   }
 
   void put(Metric metric, double value) {

@@ -1,16 +1,23 @@
 package io.cusinart.benchmarks.harness;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Measures elapsed time, and the CPU time of the system that a driver belongs to. These are all
- * descendants of the driver's parent, which runs one system at a time. Immutable.
+ * Measures elapsed time, and the CPU time of the system that a driver belongs to. These are the
+ * driver, the process in {@link DataflowDriver#CLUSTER_PID}, and their descendants. Immutable.
  */
 record SystemStopwatch(List<Long> pids, CpuReading cpuAtStart, long startNanos) {
 
   static SystemStopwatch start() {
-    ProcessHandle parent = ProcessHandle.current().parent().orElseThrow();
-    List<Long> pids = parent.descendants().map(ProcessHandle::pid).toList();
+    Stream<ProcessHandle> cluster =
+        Stream.ofNullable(Long.getLong(DataflowDriver.CLUSTER_PID))
+            .map(pid -> ProcessHandle.of(pid).orElseThrow());
+    List<Long> pids =
+        Stream.concat(Stream.of(ProcessHandle.current()), cluster)
+            .flatMap(root -> Stream.concat(Stream.of(root), root.descendants()))
+            .map(ProcessHandle::pid)
+            .toList();
     return new SystemStopwatch(pids, CpuReading.of(pids), System.nanoTime());
   }
 

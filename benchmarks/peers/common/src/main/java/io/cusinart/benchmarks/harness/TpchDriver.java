@@ -9,7 +9,7 @@ public final class TpchDriver {
   private TpchDriver() {}
 
   /**
-   * Runs the queries, and ends the JVM.
+   * Runs the queries, one in each turn, and ends the JVM.
    *
    * @param args the workers' heap in MiB, the place of the tables, and the number of passes
    * @param starter starts the system with this heap and these tables, and waits until it is ready
@@ -17,11 +17,15 @@ public final class TpchDriver {
   public static void run(String[] args, BiFunction<Integer, String, TpchPeer> starter) {
     DataflowDriver.runAndExit(() -> {
       try (TpchPeer peer = starter.apply(Integer.parseInt(args[0]), args[1])) {
+        var turns = TurnClient.connect();
         for (int pass = 0; pass < Integer.parseInt(args[2]); pass++) {
           for (TpchQuery query : TpchQuery.values()) {
+            turns.awaitTurn();
             System.out.println(measure(peer, query).toLine());
           }
         }
+        // Stopping would disturb the last turns of the other systems.
+        turns.awaitNextStage();
       }
     });
   }

@@ -118,7 +118,7 @@ public final class HazelcastPeer implements Peer {
     config
         .getCRDTReplicationConfig()
         .setReplicationPeriodMillis(REPLICATION_MILLIS)
-        .setMaxConcurrentReplicationTargets(address.members() - 1);
+        .setMaxConcurrentReplicationTargets(Math.max(1, address.members() - 1));
     HazelcastTasks.register(config.getSerializationConfig());
     return config;
   }
@@ -144,6 +144,11 @@ public final class HazelcastPeer implements Peer {
     @Override
     public void submit(TaskKind body, int number, CompletionCallback<Long> callback) {
       executor.submit(new HazelcastTasks.BodyTask(body, number), new Callback<>(callback));
+    }
+
+    @Override
+    public long call(int number) throws Exception {
+      return executor.submit(new HazelcastTasks.BodyTask(TaskKind.NO_OP, number)).get();
     }
 
     @Override
