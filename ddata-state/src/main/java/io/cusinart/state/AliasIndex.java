@@ -89,13 +89,15 @@ final class AliasIndex {
       dropRemoved(part, bucket);
     }
     int before = part.objectHashes.size();
-    long[] tags = bucket.tags();
-    for (int i = range.from(); i < range.to(); i++) {
-      if (ElementAlias.isPossible(tags[i]) && isNew(bucket.storeAt(i), part.checked)) {
-        addIfNeeded(
-            part, new Entry(index, new ElementAlias(bucket.keyAt(i).field(), tags[i])), values);
-      }
-    }
+    bucket.forEachWrittenIn(
+        bucket.context().minus(part.checked),
+        (key, store) -> {
+          if (key.hasSameNameAndKind(name)
+              && ElementAlias.isPossible(store.tag())
+              && isNew(store, part.checked)) {
+            addIfNeeded(part, new Entry(index, new ElementAlias(key.field(), store.tag())), values);
+          }
+        });
     part.checked = bucket.context();
     return part.objectHashes.size() > before;
   }

@@ -36,7 +36,7 @@ final class BucketLimit {
     if (upgraded
         && next.bytes() > LARGE_BYTES
         && name.isOfCollection()
-        && EntryRange.of(next, name).bytes() > HOME_BYTES) {
+        && next.bytesOfCollection(name) > HOME_BYTES) {
       checkLarge(name, next.bytes(), false);
     }
     if (next.bytes() > limit) {

@@ -128,7 +128,7 @@ record ElementKey(
         equal.add(key);
       }
     }
-    for (EntryKey each : EntryRange.of(bucket, name).candidates(tag)) {
+    for (EntryKey each : bucket.candidatesFor(name, tag)) {
       try {
         if (!equal.contains(each) && isEqual.test(each.field())) {
           equal.add(each);

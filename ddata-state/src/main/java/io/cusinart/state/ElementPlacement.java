@@ -112,9 +112,7 @@ final class ElementPlacement {
     Part atHome = part(home);
     Bucket bucket = buckets.apply(home);
     long room = BucketLimit.HOME_BYTES - atHome.bytes;
-    return atHome.bytes <= 0
-        || bucket.bytes() <= room
-        || EntryRange.of(bucket, name).bytes() <= room;
+    return atHome.bytes <= 0 || bucket.bytes() <= room || bucket.bytesOfCollection(name) <= room;
   }
 
   void remove(ElementChanges.Removal removal) {

@@ -110,13 +110,9 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
 
   /** Fails if a sample shows that an edit of the element's class has changed the hashes. */
   private void probe(ElementKey key, Bucket bucket) {
-    EntryRange.of(bucket, name)
-        .forEachEdited(
-            key.tag(),
-            PROBES,
-            (element, tag) -> {
-              var _ = key.isEqual().test(HashProbe.of(element, tag));
-            });
+    for (EntryKey each : bucket.sampleEdited(name, key.tag(), PROBES)) {
+      var _ = key.isEqual().test(HashProbe.of(each.field(), bucket.get(each).orElseThrow().tag()));
+    }
   }
 
   ElementCount count() {

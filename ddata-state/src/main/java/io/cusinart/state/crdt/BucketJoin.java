@@ -1,48 +1,93 @@
 package io.cusinart.state.crdt;
 
-import java.util.Arrays;
+import io.cusinart.state.crdt.SortedPairs.Cursor;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Merges and compares buckets by walking through the entries of both. Not thread-safe. */
+/** Merges and compares buckets. Not thread-safe. */
 // Versions of a bucket share their unchanged entries, which are recognized without reading them.
 @SuppressWarnings("ReferenceEquality")
 final class BucketJoin {
 
-  private final EntryKey[] keys;
-  private final DotStore[] stores;
-  private int count;
-  private boolean changed;
+  /** This many keys are changed one by one in a bucket of any size. */
+  private static final int FEW_KEYS = 8;
 
-  private BucketJoin(int capacity) {
-    keys = new EntryKey[capacity];
-    stores = new DotStore[capacity];
+  /** Changing one key costs about as much as walking through this many. */
+  private static final int CHANGE_COST = 16;
+
+  /** Receives a key with its writes in two buckets, of which one may be empty. */
+  private interface Visitor {
+    void visit(EntryKey key, DotStore own, DotStore theirs);
   }
 
-  /** See {@link Bucket#join}. */
-  static Bucket join(Bucket one, Bucket other) {
-    var joined = new BucketJoin(one.size() + other.size());
-    int i = 0;
-    int j = 0;
-    while (i < one.size() || j < other.size()) {
-      int order = order(one, i, other, j);
-      if (order < 0) {
-        joined.keep(one.keyAt(i), one.storeAt(i), one.storeAt(i).without(other.context()));
-      } else if (order > 0) {
-        joined.keep(other.keyAt(j), null, other.storeAt(j).without(one.context()));
-      } else {
-        DotStore own = one.storeAt(i);
-        DotStore theirs = other.storeAt(j);
-        joined.keep(
-            one.keyAt(i),
-            own,
-            own == theirs ? own : own.join(one.context(), theirs, other.context()));
-      }
-      i += order <= 0 ? 1 : 0;
-      j += order >= 0 ? 1 : 0;
+  private final List<EntryKey> keys = new ArrayList<>();
+  private final List<DotStore> stores = new ArrayList<>();
+  private boolean changed;
+
+  private BucketJoin() {}
+
+  /** Returns true if handling this many keys one by one is cheaper than reading all entries. */
+  static boolean areFew(int keys, Bucket bucket) {
+    return keys <= Math.max(FEW_KEYS, bucket.size() / CHANGE_COST);
+  }
+
+  /** Like {@link #join}, but reads only the entries that a small delta concerns. */
+  static Bucket joinDelta(Bucket one, Bucket delta) {
+    BucketEntries entries = one.entries();
+    long elsewhere = delta.context().countCommon(one.context());
+    for (int i = 0; i < delta.size(); i++) {
+      EntryKey key = delta.keyAt(i);
+      int at = entries.ceilingIndexOf(key);
+      DotStore own = entries.storeOf(key, at);
+      DotStore joined = joinStores(one, own, delta, delta.storeAt(i));
+      elsewhere -= own.countIn(delta.context());
+      entries = joined == own ? entries : entries.withChange(at, key, own, joined);
     }
-    CausalContext all = one.context().union(other.context());
-    return joined.changed || all != one.context() ? joined.bucket(all) : one;
+    // A dot that both contexts have, but not under the delta's keys, may remove another entry.
+    if (elsewhere > 0) {
+      List<EntryKey> holders = entries.keysOf(delta.context());
+      holders.removeIf(key -> delta.get(key).isPresent());
+      if (!areFew(holders.size(), one)) {
+        return join(one, delta);
+      }
+      for (EntryKey key : holders) {
+        int at = entries.ceilingIndexOf(key);
+        DotStore own = entries.storeOf(key, at);
+        DotStore left = own.without(delta.context());
+        entries = left == own ? entries : entries.withChange(at, key, own, left);
+      }
+    }
+    CausalContext all = one.context().union(delta.context());
+    return entries == one.entries() && all == one.context() ? one : new Bucket(entries, all);
+  }
+
+  /** See {@link Bucket#join}. Walks through the entries of both buckets. */
+  static Bucket join(Bucket one, Bucket other) {
+    var result = new BucketJoin();
+    visitKeys(
+        one,
+        other,
+        false,
+        (key, own, theirs) -> {
+          DotStore joined = joinStores(one, own, other, theirs);
+          result.changed |= joined != own;
+          result.keep(key, joined);
+        });
+    return result.changed
+        ? result.bucket(one.context().union(other.context()))
+        : one.withContext(other.context());
+  }
+
+  /** Returns {@code own} itself if the join does not change it. */
+  private static DotStore joinStores(Bucket one, DotStore own, Bucket other, DotStore theirs) {
+    if (own == DotStore.EMPTY) {
+      return theirs.without(one.context());
+    }
+    if (theirs == DotStore.EMPTY) {
+      return own.without(other.context());
+    }
+    return own == theirs ? own : own.join(one.context(), theirs, other.context());
   }
 
   /**
@@ -50,66 +95,78 @@ final class BucketJoin {
    * there, and a context with only their dots.
    */
   static Bucket minus(Bucket one, Bucket other) {
-    var left = new BucketJoin(one.size());
-    CausalContext dots = CausalContext.NONE;
-    int j = 0;
-    for (int i = 0; i < one.size(); i++) {
-      int order;
-      while ((order = order(one, i, other, j)) > 0) {
-        j++;
-      }
-      DotStore theirs = order == 0 ? other.storeAt(j++) : DotStore.EMPTY;
-      if (one.storeAt(i) != theirs) {
-        DotStore rest = order == 0 ? one.storeAt(i).minus(theirs) : one.storeAt(i);
-        left.keep(one.keyAt(i), null, rest);
-        for (DotStore.Write write : rest.writes()) {
-          dots = dots.with(write.dot());
-        }
-      }
-    }
-    return left.bucket(dots);
+    var left = new BucketJoin();
+    var dots = new ArrayList<Dot>();
+    visitKeys(
+        one,
+        other,
+        true,
+        (key, own, theirs) -> {
+          DotStore rest = own.isEmpty() || theirs.isEmpty() ? own : own.minus(theirs);
+          left.keep(key, rest);
+          rest.writes().forEach(each -> dots.add(each.dot()));
+        });
+    return left.bucket(CausalContext.ofDots(dots));
   }
 
   /** Passes a key of each name and kind whose entries are not the same objects in both buckets. */
   static void forEachChangedName(Bucket one, Bucket other, Consumer<EntryKey> each) {
-    EntryKey last = null;
-    int i = 0;
-    int j = 0;
-    while (i < one.size() || j < other.size()) {
-      int order = order(one, i, other, j);
-      if (order != 0 || one.storeAt(i) != other.storeAt(j)) {
-        EntryKey key = order <= 0 ? one.keyAt(i) : other.keyAt(j);
-        if (last == null || !last.hasSameNameAndKind(key)) {
-          each.accept(key);
-        }
-        last = key;
+    var last = new EntryKey[1];
+    visitKeys(
+        one,
+        other,
+        true,
+        (key, _, _) -> {
+          if (last[0] == null || !last[0].hasSameNameAndKind(key)) {
+            each.accept(key);
+          }
+          last[0] = key;
+        });
+  }
+
+  private static void visitKeys(Bucket one, Bucket other, boolean skipsShared, Visitor visitor) {
+    Cursor<EntryKey, DotStore> own = one.entries().pairs().cursorAt(0);
+    Cursor<EntryKey, DotStore> theirs = other.entries().pairs().cursorAt(0);
+    while (true) {
+      if (skipsShared) {
+        own.skipShared(theirs);
       }
-      i += order <= 0 ? 1 : 0;
-      j += order >= 0 ? 1 : 0;
+      if (!own.hasPair() && !theirs.hasPair()) {
+        return;
+      }
+      int order = order(own, theirs);
+      visitor.visit(
+          order <= 0 ? own.key() : theirs.key(),
+          order <= 0 ? own.value() : DotStore.EMPTY,
+          order >= 0 ? theirs.value() : DotStore.EMPTY);
+      if (order <= 0) {
+        own.advance();
+      }
+      if (order >= 0) {
+        theirs.advance();
+      }
     }
   }
 
   /** Compares a key of each bucket. The end of a bucket follows all keys. */
-  private static int order(Bucket one, int i, Bucket other, int j) {
-    if (i == one.size()) {
+  private static int order(Cursor<EntryKey, DotStore> own, Cursor<EntryKey, DotStore> theirs) {
+    if (!own.hasPair()) {
       return 1;
     }
-    if (j == other.size()) {
+    if (!theirs.hasPair()) {
       return -1;
     }
-    return one.keyAt(i) == other.keyAt(j) ? 0 : one.keyAt(i).compareTo(other.keyAt(j));
+    return own.key() == theirs.key() ? 0 : own.key().compareTo(theirs.key());
   }
 
-  private void keep(EntryKey key, @Nullable DotStore before, DotStore after) {
-    if (after == before || !after.isEmpty()) {
-      keys[count] = key;
-      stores[count] = after;
-      count++;
+  private void keep(EntryKey key, DotStore store) {
+    if (!store.isEmpty()) {
+      keys.add(key);
+      stores.add(store);
     }
-    changed |= before == null ? !after.isEmpty() : before != after;
   }
 
   private Bucket bucket(CausalContext context) {
-    return Bucket.of(Arrays.copyOf(keys, count), Arrays.copyOf(stores, count), context);
+    return Bucket.of(keys, stores, context);
   }
 }

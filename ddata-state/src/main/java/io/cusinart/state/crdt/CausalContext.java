@@ -18,11 +18,17 @@ public final class CausalContext {
    */
   public record Range(long replica, long first, long last) {}
 
+  /** The memory of a replica without its ranges: its id, a reference and the header of an array. */
+  private static final int REPLICA_BYTES = 28;
+
   /** The ids of the replicas, in ascending order. */
   private final long[] replicas;
 
   /** The sequence numbers for each replica, in the format of {@link IntervalSet}. */
   private final long[][] ranges;
+
+  /** Computed on first use; 0 until then. */
+  private int memoryBytes;
 
   private CausalContext(long[] replicas, long[][] ranges) {
     this.replicas = replicas;
@@ -86,6 +92,19 @@ public final class CausalContext {
     return at >= 0 && IntervalSet.contains(ranges[at], dot.number());
   }
 
+  /** Counts the dots that are in both sets, up to 2³¹ − 1 for each replica. */
+  long countCommon(CausalContext other) {
+    long count = 0;
+    for (int i = 0; i < replicas.length; i++) {
+      int there = Arrays.binarySearch(other.replicas, replicas[i]);
+      if (there >= 0) {
+        count +=
+            Math.min(Integer.MAX_VALUE, IntervalSet.countCommon(ranges[i], other.ranges[there]));
+      }
+    }
+    return count;
+  }
+
   /** Returns the highest sequence number of this replica, or 0 if it has no dots. */
   public long last(long replica) {
     int at = Arrays.binarySearch(replicas, replica);
@@ -95,6 +114,18 @@ public final class CausalContext {
   /** Returns the number of replicas that have dots in the set. */
   public int replicas() {
     return replicas.length;
+  }
+
+  /** Returns the approximate memory footprint. */
+  public int memoryBytes() {
+    int sum = memoryBytes;
+    if (sum == 0) {
+      for (long[] each : ranges) {
+        sum += REPLICA_BYTES + Long.BYTES * each.length;
+      }
+      memoryBytes = sum;
+    }
+    return sum;
   }
 
   /** Performs an action for each range, ascending by replica and number. */

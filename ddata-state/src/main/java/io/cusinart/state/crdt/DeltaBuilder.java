@@ -365,6 +365,6 @@ public final class DeltaBuilder {
         stores.add(new DotStore(writesOfKey));
       }
     });
-    return Bucket.of(keys.toArray(EntryKey[]::new), stores.toArray(DotStore[]::new), context);
+    return Bucket.of(keys, stores, context);
   }
 }

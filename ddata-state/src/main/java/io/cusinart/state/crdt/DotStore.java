@@ -68,14 +68,16 @@ public record DotStore(List<Write> writes) {
     return true;
   }
 
-  long tag() {
+  /** Returns the {@link ElementTag} of an entry of a set or map. */
+  public long tag() {
     return writes.getFirst().content() instanceof DotValue.Written written
         ? ElementTag.fromText(written.node())
         : ElementTag.NONE;
   }
 
-  int bytes() {
-    int bytes = 0;
+  /** Returns the approximate encoded size of an entry with these writes, without its name. */
+  int bytesUnder(EntryKey key) {
+    int bytes = isEmpty() ? 0 : key.field().size() + 8;
     for (Write write : writes) {
       bytes += write.content().bytes() + 16;
     }
@@ -89,8 +91,12 @@ public record DotStore(List<Write> writes) {
    *     there
    */
   DotStore without(CausalContext otherContext) {
-    return countIn(otherContext) == 0
-        ? this
+    int removed = countIn(otherContext);
+    if (removed == 0) {
+      return this;
+    }
+    return removed == writes.size()
+        ? EMPTY
         : new DotStore(writes.stream().filter(each -> !otherContext.contains(each.dot())).toList());
   }
 
@@ -130,7 +136,8 @@ public record DotStore(List<Write> writes) {
     return joined.equals(writes) ? this : new DotStore(joined);
   }
 
-  private int order(int i, DotStore other, int j) {
+  /** Compares the dot of a write of each store. The end of a store follows all dots. */
+  int order(int i, DotStore other, int j) {
     if (i == writes.size()) {
       return 1;
     }

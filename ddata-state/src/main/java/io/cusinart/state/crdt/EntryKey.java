@@ -61,10 +61,11 @@ public record EntryKey(String name, int kind, EncodedValue field) implements Com
 
   @Override
   public int compareTo(EntryKey other) {
-    int byName = name.equals(other.name) ? 0 : name.compareTo(other.name);
-    if (byName != 0) {
-      return byName;
-    }
-    return kind != other.kind ? Integer.compare(kind, other.kind) : field.compareTo(other.field);
+    int order = compareNameAndKind(other);
+    return order != 0 ? order : field.compareTo(other.field);
+  }
+
+  int compareNameAndKind(EntryKey other) {
+    return name.equals(other.name) ? Integer.compare(kind, other.kind) : name.compareTo(other.name);
   }
 }

@@ -81,6 +81,22 @@ final class IntervalSet {
     return Arrays.copyOf(rest, length);
   }
 
+  /** Returns the size of the intersection. */
+  static long countCommon(long[] some, long[] others) {
+    long count = 0;
+    int i = 0;
+    int j = 0;
+    while (i < some.length && j < others.length) {
+      count += Math.max(0, Math.min(some[i + 1], others[j + 1]) - Math.max(some[i], others[j]) + 1);
+      if (some[i + 1] < others[j + 1]) {
+        i += 2;
+      } else {
+        j += 2;
+      }
+    }
+    return count;
+  }
+
   private static boolean covers(long[] some, long[] others) {
     int i = 0;
     for (int j = 0; j < others.length; j += 2) {

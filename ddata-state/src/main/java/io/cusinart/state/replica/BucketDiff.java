@@ -26,45 +26,47 @@ record BucketDiff(Bucket delta, boolean partial) {
    * that a write is never removed before its replacement has arrived.
    */
   static BucketDiff of(Bucket bucket, CausalContext seen, int maxBytes) {
-    var known = new ArrayList<Dot>();
+    CausalContext unseen = bucket.context().minus(seen);
     var fitting = new ArrayList<Dot>();
     long[] bytes = {0};
-    bucket.forEach((key, store) -> {
-      for (Write write : store.writes()) {
-        if (write.content() instanceof Written) {
-          if (seen.contains(write.dot())) {
-            known.add(write.dot());
-          } else if (bytes[0] <= maxBytes) {
-            fitting.add(write.dot());
-            bytes[0] +=
-                WRITE_BYTES + key.name().length() + key.field().size() + write.content().bytes();
+    bucket.forEachWrittenIn(
+        unseen,
+        (key, store) -> {
+          for (Write write : store.writes()) {
+            if (bytes[0] <= maxBytes
+                && write.content() instanceof Written
+                && unseen.contains(write.dot())) {
+              fitting.add(write.dot());
+              bytes[0] +=
+                  WRITE_BYTES + key.name().length() + key.field().size() + write.content().bytes();
+            }
           }
-        }
-      }
-    });
-    boolean partial = bytes[0] > maxBytes;
-    CausalContext dots =
-        partial
-            ? CausalContext.ofDots(fitting)
-            : bucket.context().minus(CausalContext.ofDots(known));
-    return new BucketDiff(select(bucket, dots), partial);
+        });
+    if (bytes[0] > maxBytes) {
+      return new BucketDiff(select(bucket, CausalContext.ofDots(fitting)), true);
+    }
+    if (unseen.equals(bucket.context())) {
+      return new BucketDiff(bucket, false);
+    }
+    CausalContext known = bucket.valueDots().minus(unseen);
+    return new BucketDiff(select(bucket, bucket.context().minus(known)), false);
   }
 
   private static Bucket select(Bucket bucket, CausalContext dots) {
     var keys = new ArrayList<EntryKey>();
     var stores = new ArrayList<DotStore>();
-    bucket.forEach((key, store) -> {
-      var writes = new ArrayList<Write>();
-      for (Write write : store.writes()) {
-        if (dots.contains(write.dot())) {
-          writes.add(write);
-        }
-      }
-      if (!writes.isEmpty()) {
-        keys.add(key);
-        stores.add(new DotStore(writes));
-      }
-    });
+    bucket.forEachWrittenIn(
+        dots,
+        (key, store) -> {
+          var writes = new ArrayList<Write>();
+          for (Write write : store.writes()) {
+            if (dots.contains(write.dot())) {
+              writes.add(write);
+            }
+          }
+          keys.add(key);
+          stores.add(new DotStore(writes));
+        });
     return Bucket.checked(keys, stores, dots);
   }
 }

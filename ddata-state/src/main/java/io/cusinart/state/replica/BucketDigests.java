@@ -2,9 +2,8 @@ package io.cusinart.state.replica;
 
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.CausalContext;
-import io.cusinart.state.crdt.DotStore.Write;
-import io.cusinart.state.crdt.DotValue.Count;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.internal.HashStep;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,39 +17,13 @@ import java.util.stream.IntStream;
 final class BucketDigests {
 
   /** The digest of an empty bucket. Not 0, which is the absence of a digest. */
-  private static final long EMPTY = 1;
+  static final long EMPTY = 1;
 
   private BucketDigests() {}
 
   /** Returns the digest of a bucket. Must never change. */
   static long of(Bucket bucket) {
-    long[] hash = {EMPTY};
-    bucket
-        .context()
-        .forEach(range ->
-            hash[0] = mix(mix(mix(hash[0], range.replica()), range.first()), range.last()));
-    bucket.forEach((_, store) -> {
-      for (Write write : store.writes()) {
-        hash[0] = mixWrite(hash[0], write);
-      }
-    });
-    return hash[0];
-  }
-
-  private static long mixWrite(long before, Write write) {
-    long hash = mix(mix(before, write.dot().replica()), write.dot().number());
-    if (write.content() instanceof Count count) {
-      hash = mix(mix(hash, count.increments()), count.decrements());
-      hash = mix(mix(hash, count.deletedIncrements()), count.deletedDecrements());
-      hash = mix(hash, count.expiresAtMillis());
-    }
-    return hash;
-  }
-
-  private static long mix(long hash, long value) {
-    long product = (hash + value + 1) * 0x9e3779b97f4a7c15L;
-    product = (product ^ (product >>> 32)) * 0x9e3779b97f4a7c15L;
-    return product ^ (product >>> 32);
+    return bucket.digest();
   }
 
   private static long[] digestsOf(List<BucketSlot> slots) {
@@ -58,7 +31,7 @@ final class BucketDigests {
   }
 
   private static long rootOf(long[] digests) {
-    return Arrays.stream(digests).reduce(0, BucketDigests::mix);
+    return Arrays.stream(digests).reduce(0, HashStep::mix);
   }
 
   /** Creates the request for the digests of another replica. */

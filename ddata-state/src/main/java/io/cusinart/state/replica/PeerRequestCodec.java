@@ -24,6 +24,7 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
   private static final int UP_TO = 9;
   private static final int STABLE = 10;
   private static final int DELTA = 11;
+  private static final int CHECKSUM = 12;
 
   // The values of KIND.
   private static final int BUCKET = 0;
@@ -61,6 +62,7 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
             .flag(LISTS_EMPTY, bucket.listsEmpty())
             .fixed(DIGEST, bucket.digest());
         writeDots(bucket.seen(), target);
+        target.fixed(CHECKSUM, bucket.checksum());
       }
       case PeerRequest.Changes changes -> {
         target
@@ -121,6 +123,7 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
     private EncodedValue news = EncodedValue.EMPTY;
     private boolean listsEmpty;
     private long digest;
+    private long checksum;
     private CausalContext dots = CausalContext.NONE;
     private int kind;
     private long sender;
@@ -140,12 +143,13 @@ enum PeerRequestCodec implements MessageCodec<PeerRequest> {
         case AFTER -> after = source.number();
         case UP_TO -> upTo = source.number();
         case STABLE -> stable = source.number();
+        case CHECKSUM -> checksum = source.fixed();
         default -> source.skip();
       }
     }
 
     ReplicaRequest toBucketRequest() {
-      return new ReplicaRequest(ordinal, news, listsEmpty, digest, dots);
+      return new ReplicaRequest(ordinal, news, listsEmpty, digest, dots, checksum);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.cusinart.state.replica;
 
+import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.CausalContext;
 import io.cusinart.state.crdt.EncodedValue;
 
@@ -12,25 +13,49 @@ import io.cusinart.state.crdt.EncodedValue;
  * @param listsEmpty whether the request asks for {@link ReplicaReply#empty} instead
  * @param digest in a read, the {@linkplain BucketDigests digest} of the sender's bucket or buckets
  * @param seen in a read, the causal context of the sender's bucket
+ * @param checksum in a read, the {@linkplain Bucket#checksum checksum} of the sender's bucket, or 0
  */
 record ReplicaRequest(
-    int ordinal, EncodedValue news, boolean listsEmpty, long digest, CausalContext seen)
+    int ordinal,
+    EncodedValue news,
+    boolean listsEmpty,
+    long digest,
+    CausalContext seen,
+    long checksum)
     implements PeerRequest {
 
   ReplicaRequest(int ordinal, EncodedValue news) {
     this(ordinal, news, false, 0, CausalContext.NONE);
   }
 
+  ReplicaRequest(
+      int ordinal, EncodedValue news, boolean listsEmpty, long digest, CausalContext seen) {
+    this(ordinal, news, listsEmpty, digest, seen, 0);
+  }
+
   /** Creates a request for the part of a bucket that this slot lacks. */
   static ReplicaRequest read(BucketSlot slot) {
+    Bucket bucket = slot.bucket();
+    // A release without checksums needs a digest to reply in parts. That of the empty bucket hides
+    // nothing.
     return new ReplicaRequest(
-        slot.id().ordinal(), EncodedValue.EMPTY, false, slot.digest(), slot.bucket().context());
+        slot.id().ordinal(),
+        EncodedValue.EMPTY,
+        false,
+        BucketDigests.EMPTY,
+        bucket.context(),
+        bucket.checksum());
   }
 
   /** Returns the read that follows a partial reply. */
   ReplicaRequest after(ReplicaReply partial) {
     CausalContext arrived = BucketWire.read(partial.bucket().array()).context();
-    return new ReplicaRequest(ordinal, news, false, digest, seen.union(arrived));
+    return new ReplicaRequest(ordinal, news, false, digest, seen.union(arrived), checksum);
+  }
+
+  /** Returns true if the sender of this read has the same bucket as a slot. */
+  boolean hasBucketOf(BucketSlot slot) {
+    return checksum == 0 ? slot.digest() == digest : slot.bucket().checksum() == checksum;
   }
 
   boolean asksForAll() {

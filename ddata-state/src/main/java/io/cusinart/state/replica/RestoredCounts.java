@@ -3,6 +3,7 @@ package io.cusinart.state.replica;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.CausalContext;
 import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.DotStore.Write;
 import io.cusinart.state.crdt.EntryKey;
 import java.util.HashMap;
@@ -22,20 +23,23 @@ final class RestoredCounts {
   /** Restores the own counts that a merge has dropped from an earlier version of the bucket. */
   void restore(DeltaBuilder builder, Bucket earlier) {
     formerDots.keySet().removeIf(key -> earlier.get(key).isEmpty());
-    earlier.forEach((key, store) -> {
-      if (!DeltaBuilder.isCounter(key)) {
-        return;
-      }
-      List<Write> merged = builder.writesAt(key);
-      builder.restoreDroppedCounts(key, store);
-      if (builder.writesAt(key).size() > merged.size()) {
-        formerDots.merge(
-            key,
-            CausalContext.ofDots(
-                store.writes().stream().map(Write::dot).filter(builder::isOwn).toList()),
-            CausalContext::union);
-      }
-    });
+    earlier
+        .deltaSince(builder.before())
+        .forEach((key, _) -> {
+          if (!DeltaBuilder.isCounter(key)) {
+            return;
+          }
+          DotStore store = earlier.get(key).orElseThrow();
+          List<Write> merged = builder.writesAt(key);
+          builder.restoreDroppedCounts(key, store);
+          if (builder.writesAt(key).size() > merged.size()) {
+            formerDots.merge(
+                key,
+                CausalContext.ofDots(
+                    store.writes().stream().map(Write::dot).filter(builder::isOwn).toList()),
+                CausalContext::union);
+          }
+        });
   }
 
   /** Returns a delta that also removes the former dots of its counts. */

@@ -68,6 +68,8 @@ final class PeerWireTest {
         REPLIES,
         ReplicaReply.listing(BitSet.valueOf(new long[] {0x105}), EncodedValue.EMPTY, 0));
     check("Read", REQUESTS, READ);
+    check(
+        "ReadByChecksum", REQUESTS, new ReplicaRequest(7, EncodedValue.EMPTY, false, 1, DOTS, -3));
     check("Changes", REQUESTS, CHANGES);
     check("Flush", REQUESTS, new PeerRequest.Flush(-2));
     check("Pull", REQUESTS, new PeerRequest.Pull(-2, 7));
