@@ -45,7 +45,7 @@ final class ClientState extends StateContext {
   ClientState(KernelServices node, StateSettings settings) {
     super(node, settings);
     this.workers = new ClientWorkers(node);
-    this.subscriptions = new ClientSubscriptions(workers, this::nowMillis);
+    this.subscriptions = new ClientSubscriptions(workers, subscriberThreads(), node.scheduler());
   }
 
   AliasIndexes aliases() {

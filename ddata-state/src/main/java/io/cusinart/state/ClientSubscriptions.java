@@ -1,6 +1,7 @@
 package io.cusinart.state;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Scheduler;
 import io.cusinart.state.StateClientProtocol.Descriptor;
 import io.cusinart.state.StateClientProtocol.Level;
 import io.cusinart.state.StateClientProtocol.Result;
@@ -22,12 +23,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,8 @@ final class ClientSubscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(ClientSubscriptions.class);
 
   private final ClientWorkers workers;
-  private final LongSupplier clock;
+  private final Executor threads;
+  private final Scheduler scheduler;
   private final Map<Long, ClientSubscription> active = new ConcurrentHashMap<>();
 
   // The following fields are guarded by this object.
@@ -57,22 +59,20 @@ final class ClientSubscriptions {
   /** The polls to one worker until the first failure. */
   private record PollStream(ClientWorker worker, long id, Semaphore wakeUps) {}
 
-  /**
-   * Creates a registry without subscribers.
-   *
-   * @param clock returns the milliseconds since the epoch
-   */
-  ClientSubscriptions(ClientWorkers workers, LongSupplier clock) {
+  ClientSubscriptions(ClientWorkers workers, Executor threads, Scheduler scheduler) {
     this.workers = workers;
-    this.clock = clock;
+    this.threads = threads;
+    this.scheduler = scheduler;
   }
 
   <R> Flow.Publisher<R> publisherOf(Descriptor handle, Function<Map<Integer, Bucket>, R> reader) {
     return subscriber -> {
       var copy = new ClientSubscription(handle.at(Level.LOCAL));
       new LatestPublisher<R>(
+              threads,
+              scheduler,
               listener -> add(copy, listener),
-              () -> reader.apply(copy.read(clock.getAsLong())),
+              () -> reader.apply(copy.read(scheduler.currentTimeMillis())),
               copy.ready())
           .subscribe(subscriber);
     };
@@ -127,7 +127,7 @@ final class ClientSubscriptions {
         LOG.debug("A poll for changes of the state has failed: [{}]", failed.getMessage());
         LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
       }
-      long now = clock.getAsLong();
+      long now = scheduler.currentTimeMillis();
       if (Math.abs(now - checkedMillis) >= RETRY_INTERVAL.toMillis()) {
         checkedMillis = now;
         active.values().forEach(each -> each.checkExpiry(now));

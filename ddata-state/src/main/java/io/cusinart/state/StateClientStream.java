@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -116,7 +117,14 @@ final class StateClientStream {
     Optional.ofNullable(watched.remove(subscription)).ifPresent(each -> each.stop.run());
   }
 
-  private synchronized void collect(List<Change> changes) {
+  /** Encoding the parts of a large value would occupy a carrier of virtual threads for too long. */
+  private void collect(List<Change> changes) {
+    if (!changed.isEmpty()) {
+      Stages.join(CompletableFuture.runAsync(() -> fillPage(changes), state.subscriberThreads()));
+    }
+  }
+
+  private synchronized void fillPage(List<Change> changes) {
     pageBytes = 0;
     for (int left = changed.size(); left > 0 && pageBytes < StateOperations.PAGE_BYTES; left--) {
       Watched next = changed.remove();

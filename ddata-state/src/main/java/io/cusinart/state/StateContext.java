@@ -12,6 +12,7 @@ import io.cusinart.state.replica.StateSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /** The settings, codec and access to the replicas that all handles of a node share. Thread-safe. */
 abstract class StateContext {
@@ -22,6 +23,7 @@ abstract class StateContext {
   final KernelServices node;
   private final StateSettings settings;
   private final SchemaStore schemas;
+  private final Executor subscriberThreads = new SubscriberThreads();
 
   StateContext(KernelServices node, StateSettings settings) {
     this.node = node;
@@ -34,6 +36,10 @@ abstract class StateContext {
 
   StateSettings settings() {
     return settings;
+  }
+
+  Executor subscriberThreads() {
+    return subscriberThreads;
   }
 
   long nowMillis() {

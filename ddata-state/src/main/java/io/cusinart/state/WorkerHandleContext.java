@@ -330,6 +330,8 @@ record WorkerHandleContext(
 
   private <R> Flow.Publisher<R> publisherOf(Supplier<R> reader) {
     return new LatestPublisher<>(
+        state.subscriberThreads(),
+        state.node.scheduler(),
         listener -> state.replica().listen(location(), listener),
         reader,
         state.replica().opened(name()));
