@@ -24,6 +24,9 @@ final class MemoryLimit {
   /** Percentage of the limit from which the node reports a health issue. */
   private static final int WARNING_PERCENT = 80;
 
+  /** The memory of the causal contexts from which the warning names them. */
+  private static final long NOTABLE_CONTEXT_BYTES = 1 << 20;
+
   private static final long CACHED_FOR_NANOS = Duration.ofMillis(200).toNanos();
 
   private final LongSupplier used;
@@ -35,7 +38,7 @@ final class MemoryLimit {
   /**
    * Creates a limit.
    *
-   * @param used returns the current memory of all state, in bytes
+   * @param used returns the current memory of all entries, in bytes
    * @param smallestHeap returns the smallest maximum heap size of all workers, in bytes
    * @param allowance returns the least memory that a worker has left for the state
    */
@@ -89,12 +92,24 @@ final class MemoryLimit {
         limit() >> 20);
   }
 
-  /** Returns a warning if little memory is left. */
-  Optional<HealthIssue> issue() {
-    long now = used.getAsLong();
-    return now * 100 < limit() * WARNING_PERCENT
-        ? Optional.empty()
-        : Optional.of(
-            HealthIssue.warns("state", described(now) + "; writes that need more are refused"));
+  /**
+   * Returns a warning if little memory is left.
+   *
+   * @param contextBytes the memory of the causal contexts. It causes no refusal, because no
+   *     deletion frees it
+   */
+  Optional<HealthIssue> issue(long contextBytes) {
+    long now = used.getAsLong() + contextBytes;
+    if (now * 100 < limit() * WARNING_PERCENT) {
+      return Optional.empty();
+    }
+    String effect =
+        contextBytes < NOTABLE_CONTEXT_BYTES
+            ? "writes that need more are refused"
+            : String.format(
+                Locale.ROOT,
+                "%,d MiB of the state are the ids of past workers, so give workers data directories; writes that need more are refused when the rest reaches the limit",
+                contextBytes >> 20);
+    return Optional.of(HealthIssue.warns("state", described(now) + "; " + effect));
   }
 }

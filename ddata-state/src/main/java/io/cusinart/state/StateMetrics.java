@@ -23,6 +23,13 @@ record StateMetrics(Metrics registry) {
     return registry.gauge("cusinart_state_bytes", "Memory of replicated state", bytes);
   }
 
+  Registration registerContextBytes(DoubleSupplier bytes) {
+    return registry.gauge(
+        "cusinart_state_context_bytes",
+        "The part of the memory of replicated state that its causal contexts take",
+        bytes);
+  }
+
   Registration registerNames(DoubleSupplier names) {
     return registry.gauge("cusinart_state_names", "Names of replicated state", names);
   }
@@ -32,6 +39,7 @@ record StateMetrics(Metrics registry) {
     var _ = registerUpdates();
     var _ = registerSessionMisses();
     var _ = registerBytes(() -> 0);
+    var _ = registerContextBytes(() -> 0);
     var _ = registerNames(() -> 0);
     JournalMetrics.registerZeros(registry);
   }

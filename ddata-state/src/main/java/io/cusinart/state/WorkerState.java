@@ -102,9 +102,20 @@ final class WorkerState extends StateContext {
     var metrics = new StateMetrics(node.metrics());
     return List.of(
         NodeMemory.of(node).trackSelfLimited(SERVICE, () -> List.of(replica.memoryBytes())),
-        node.addHealthCheck("state", memory::issue),
-        metrics.registerBytes(replica::memoryBytes),
+        node.addHealthCheck("state", () -> memory.issue(contextBytes())),
+        metrics.registerBytes(() -> replica.memoryBytes() + contextBytes()),
+        metrics.registerContextBytes(this::contextBytes),
         metrics.registerNames(() -> names().filter(name -> usageOf(name).isPresent()).count()));
+  }
+
+  /** Includes the buckets without entries, which keep their causal contexts. */
+  private long contextBytes() {
+    long sum = 0;
+    for (int index = 0; index < SpreadLayout.PARTS; index++) {
+      sum += replica.bucketOf(new BucketAddress.Indexed("", false, index)).context().memoryBytes();
+      sum += replica.bucketOf(new BucketAddress.Indexed("", true, index)).context().memoryBytes();
+    }
+    return sum;
   }
 
   private Stream<String> names() {

@@ -31,9 +31,9 @@ final class MemoryLimitTest {
   @Test
   void stateNearItsMemoryLimitIsAHealthWarning() {
     used = 25 * MIB;
-    assertThat(limit.issue()).isEmpty();
+    assertThat(limit.issue(0)).isEmpty();
     used = 26 * MIB;
-    assertThat(limit.issue()).get().extracting(HealthIssue::blocking).isEqualTo(false);
+    assertThat(limit.issue(0)).get().extracting(HealthIssue::blocking).isEqualTo(false);
   }
 
   @Test
@@ -41,9 +41,21 @@ final class MemoryLimitTest {
     allowance = new Allowance("b", 10 * MIB, 10 * MIB);
     used = 9 * MIB;
 
-    assertThat(limit.issue()).isPresent();
+    assertThat(limit.issue(0)).isPresent();
     assertThat(limit.refusal("photo", MIB)).isEmpty();
     assertThat(limit.refusal("photo", MIB + 1).orElseThrow())
         .hasMessageContaining("the memory budget of node b leaves 10,240 KiB");
+  }
+
+  @Test
+  void causalContextsCauseAWarningButNoRefusal() {
+    used = 10 * MIB;
+
+    assertThat(limit.issue(15 * MIB)).isEmpty();
+    assertThat(limit.issue(30 * MIB))
+        .get()
+        .asString()
+        .contains("takes 40 MiB", "30 MiB of the state are the ids");
+    assertThat(limit.refusal("photo", 22 * MIB)).isEmpty();
   }
 }

@@ -98,6 +98,10 @@ final class ReplacedWorkersTest {
         .getAsDouble();
   }
 
+  private double entryBytes() {
+    return gauge("bytes") - gauge("context_bytes");
+  }
+
   private Stream<PNCounter> counters() {
     StateManager state = workers.getLast().services().service(StateManager.class);
     return IntStream.range(0, COUNTERS).mapToObj(i -> state.pnCounter("visits/" + i));
@@ -125,9 +129,12 @@ final class ReplacedWorkersTest {
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() ->
-            assertThat(gauge("bytes") / COUNTERS).isLessThan(KEY_BYTES + COUNT_BYTES * (size + 1)));
+            assertThat(entryBytes() / COUNTERS).isLessThan(KEY_BYTES + COUNT_BYTES * (size + 1)));
     counters().forEach(each -> each.blocking().delete());
-    await().atMost(TIMEOUT).until(() -> gauge("bytes") == 0);
+    await().atMost(TIMEOUT).until(() -> entryBytes() == 0);
+    assertThat(gauge("bytes") / (size + replacements))
+        .as("what a run leaves")
+        .isBetween(30e3, 50e3);
   }
 
   @Test
@@ -162,7 +169,7 @@ final class ReplacedWorkersTest {
       PNCounter first = returned.services().service(StateManager.class).pnCounter("visits/0");
       await().atMost(TIMEOUT).until(() -> first.blocking().get() == 1);
       counters().forEach(each -> each.blocking().delete());
-      await().atMost(TIMEOUT).until(() -> gauge("bytes") == 0);
+      await().atMost(TIMEOUT).until(() -> entryBytes() == 0);
     }
   }
 

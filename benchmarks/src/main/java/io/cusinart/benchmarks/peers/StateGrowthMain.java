@@ -223,8 +223,9 @@ public final class StateGrowthMain {
     int port = worker.probes().orElseThrow().getPort();
     try (InputStream page =
         URI.create("http://" + MemberAddress.HOST + ":" + port + "/metrics").toURL().openStream()) {
-      return numberAfter(
-          "cusinart_state_bytes", new String(page.readAllBytes(), StandardCharsets.UTF_8));
+      String metrics = new String(page.readAllBytes(), StandardCharsets.UTF_8);
+      return numberAfter("cusinart_state_bytes", metrics)
+          - numberAfter("cusinart_state_context_bytes", metrics);
     }
   }
 
