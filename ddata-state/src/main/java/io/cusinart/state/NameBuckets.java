@@ -156,8 +156,7 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
     var _ =
         replica
             .update(locationOf(part), ALL_WORKERS, Optional.empty(), _ -> true, _ -> {})
-            .thenComposeAsync(
-                _ -> local.write(edits, Optional.empty()), Thread::startVirtualThread);
+            .thenComposeAsync(_ -> local.write(edits, Optional.empty()), replica.executor());
   }
 
   /**

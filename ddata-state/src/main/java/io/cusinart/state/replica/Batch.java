@@ -14,11 +14,6 @@ import java.util.concurrent.CompletableFuture;
  */
 record Batch(Bucket delta, Consistency level, CompletableFuture<Void> done) {
 
-  /** Creates a batch with a first change. */
-  static Batch of(Bucket delta, Consistency level) {
-    return new Batch(delta, level, ConsistencyTimeouts.newResult(level));
-  }
-
   Batch with(Bucket more) {
     return new Batch(delta.join(more), level, done);
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -18,9 +19,11 @@ final class BucketFetcher {
 
   private final Function<BatchKey, CompletionStage<Void>> fetcher;
   private final SequencedMap<BatchKey, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
+  private final Executor executor;
   private int inFlight;
 
-  BucketFetcher(Function<BatchKey, CompletionStage<Void>> fetcher) {
+  BucketFetcher(Executor executor, Function<BatchKey, CompletionStage<Void>> fetcher) {
+    this.executor = executor;
     this.fetcher = fetcher;
   }
 
@@ -49,7 +52,7 @@ final class BucketFetcher {
                     releaseSlot();
                     // Starts the next request on a new thread, because requests that fail
                     // immediately would otherwise lead to deep recursion.
-                    Thread.ofVirtual().start(this::startNext);
+                    executor.execute(this::startNext);
                     if (failed == null) {
                       result.complete(null);
                     } else {

@@ -313,7 +313,10 @@ final class BucketSlot {
     // are in the bucket.
     Optional<Batch> before =
         Optional.ofNullable(waiting.get(level)).filter(each -> !each.done().isDone());
-    Batch batch = before.map(each -> each.with(delta)).orElseGet(() -> Batch.of(delta, level));
+    Batch batch =
+        before
+            .map(each -> each.with(delta))
+            .orElseGet(() -> new Batch(delta, level, replica.deadlines().newResult(level)));
     waiting.put(level, batch);
     return new QueuedUpdate<>(result, Optional.of(batch), before.isEmpty());
   }
@@ -347,5 +350,16 @@ final class BucketSlot {
   /** Removes and returns the waiting batch with this consistency, to be sent. */
   Optional<Batch> takeBatch(Consistency level) {
     return locked(() -> Optional.ofNullable(waiting.remove(level)));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return this == other;
+  }
+
+  /** Gives sets of slots the same order in each JVM, so that a simulation repeats. */
+  @Override
+  public int hashCode() {
+    return id.ordinal();
   }
 }

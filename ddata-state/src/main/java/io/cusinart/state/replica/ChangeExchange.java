@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.Scheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,11 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 
 /**
  * The links to all other workers during one incarnation. Decides when changes are sent and when
@@ -45,8 +45,10 @@ final class ChangeExchange {
   private final long self;
   private final Function<PeerId, PeerReplica> peers;
   private final Map<Long, ReplicaLink> links = new ConcurrentHashMap<>();
-  private final Semaphore transfers = new Semaphore(1, true);
-  private final CoarseTimer silence = new CoarseTimer(MAX_SILENCE.dividedBy(4));
+  private final Scheduler scheduler;
+  private final RandomGenerator random;
+  private final TransferTurns transfers;
+  private final CoarseTimer silence;
   private final AtomicBoolean sendPlanned = new AtomicBoolean();
   private final AtomicBoolean announcementPlanned = new AtomicBoolean();
   private volatile List<ReplicaLink> trusted = List.of();
@@ -63,6 +65,10 @@ final class ChangeExchange {
     this.log = replica.log();
     this.self = self;
     this.peers = peers;
+    this.scheduler = replica.scheduler();
+    this.random = scheduler.newRandom();
+    this.transfers = new TransferTurns(replica);
+    this.silence = new CoarseTimer(scheduler, MAX_SILENCE.dividedBy(4));
   }
 
   /** Begins to send the changes of the replica. */
@@ -86,7 +92,7 @@ final class ChangeExchange {
     trusted =
         view.trustedOthers().stream().flatMap(each -> link(each.incarnation()).stream()).toList();
     replica.numbers().prune(links.keySet());
-    if (!gone.isEmpty() && !StateSynchronizer.fitsGossip(replica)) {
+    if (!gone.isEmpty() && !BucketStore.fitsGossip(replica)) {
       // The last changes of a worker that was killed may have reached only some of the others.
       trusted.stream()
           .filter(each -> each.peer().upgraded())
@@ -128,7 +134,7 @@ final class ChangeExchange {
 
   private void planSend() {
     if (!closed && !sendPlanned.getAndSet(true)) {
-      CoarseTimer.after(BATCH_DELAY, this::send);
+      var _ = scheduler.after(BATCH_DELAY, this::send);
     }
   }
 
@@ -150,7 +156,7 @@ final class ChangeExchange {
 
   private void planAnnouncement() {
     if (!closed && !announcementPlanned.getAndSet(true)) {
-      CoarseTimer.after(STABLE_DELAY, this::announceStable);
+      var _ = scheduler.after(STABLE_DELAY, this::announceStable);
     }
   }
 
@@ -181,7 +187,7 @@ final class ChangeExchange {
               } else {
                 var _ = link.peer().call(new PeerRequest.Flush(self));
               }
-              long now = System.nanoTime();
+              long now = scheduler.nanoTime();
               watchCatchUp(result, giveUp, now, now, replies());
             })
         .minimalCompletionStage();
@@ -191,7 +197,7 @@ final class ChangeExchange {
       Future<?> result, Runnable giveUp, long startNanos, long heardNanos, long heard) {
     silence.run(() -> {
       if (!result.isDone()) {
-        long now = System.nanoTime();
+        long now = scheduler.nanoTime();
         long replies = replies();
         long latest = replies == heard ? heardNanos : now;
         if (now - latest >= MAX_SILENCE.toNanos()
@@ -227,26 +233,28 @@ final class ChangeExchange {
       return;
     }
     List<ReplicaLink> candidates = trusted.stream().filter(each -> each.peer().upgraded()).toList();
-    if (candidates.isEmpty() || StateSynchronizer.fitsGossip(replica)) {
-      CoarseTimer.after(interval, () -> compareAtIntervals(interval));
+    if (candidates.isEmpty() || BucketStore.fitsGossip(replica)) {
+      var _ = scheduler.after(interval, () -> compareAtIntervals(interval));
       return;
     }
-    long startNanos = System.nanoTime();
-    ReplicaLink link = candidates.get(ThreadLocalRandom.current().nextInt(candidates.size()));
+    long startNanos = scheduler.nanoTime();
+    ReplicaLink link = candidates.get(random.nextInt(candidates.size()));
     var _ =
         link.repair()
             .loop()
             .request()
             .thenAccept(succeeded -> {
-              long pause = succeeded ? PAUSE_FACTOR * (System.nanoTime() - startNanos) : 0;
-              CoarseTimer.after(
-                  Duration.ofNanos(Math.clamp(pause, interval.toNanos(), MAX_PAUSE.toNanos())),
-                  () -> compareAtIntervals(interval));
+              long pause = succeeded ? PAUSE_FACTOR * (scheduler.nanoTime() - startNanos) : 0;
+              var _ =
+                  scheduler.after(
+                      Duration.ofNanos(Math.clamp(pause, interval.toNanos(), MAX_PAUSE.toNanos())),
+                      () -> compareAtIntervals(interval));
             });
   }
 
   /** Describes a trusted worker that is behind this one, or ahead of it, for too long. */
-  Optional<String> findLag(long nowNanos) {
+  Optional<String> findLag() {
+    long nowNanos = scheduler.nanoTime();
     List<String> lags =
         trusted.stream()
             .flatMap(each -> each.findLag(log.lastChange(), nowNanos).stream())

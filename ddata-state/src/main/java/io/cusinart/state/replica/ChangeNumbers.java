@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The numbers of a replica's own and received changes, through all incarnations. Thread-safe. */
@@ -15,13 +16,15 @@ final class ChangeNumbers implements ChangeTracker {
   private static final int MAX_WRITERS = 2_000;
 
   private final ChangeLog log;
+  private final Executor executor;
   private final Set<Long> incarnations = ConcurrentHashMap.newKeySet();
   private final Map<Long, ReceivedChanges> received = new ConcurrentHashMap<>();
   private volatile long writer;
   private volatile @Nullable ChangeExchange exchange;
 
-  ChangeNumbers(ChangeLog log) {
+  ChangeNumbers(ChangeLog log, Executor executor) {
     this.log = log;
+    this.executor = executor;
   }
 
   /** Begins an incarnation. */
@@ -32,7 +35,7 @@ final class ChangeNumbers implements ChangeTracker {
   }
 
   ReceivedChanges from(long sender) {
-    return received.computeIfAbsent(sender, _ -> new ReceivedChanges());
+    return received.computeIfAbsent(sender, _ -> new ReceivedChanges(executor));
   }
 
   /** Forgets the writers that are not members, if there are too many. */

@@ -1,6 +1,6 @@
 package io.cusinart.state.replica;
 
-import io.cusinart.api.Stages;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -14,7 +14,7 @@ final class ChangeSender {
   private final long self;
   private final PeerReplica peer;
   private final LongSupplier stable;
-  private final RetryLoop loop = new RetryLoop(this::send);
+  private final RetryLoop loop;
 
   private volatile long sent;
   private volatile long confirmed;
@@ -31,6 +31,7 @@ final class ChangeSender {
     this.self = self;
     this.peer = peer;
     this.stable = stable;
+    this.loop = new RetryLoop(replica.scheduler(), this::send);
   }
 
   RetryLoop loop() {
@@ -54,43 +55,52 @@ final class ChangeSender {
     }
   }
 
-  /** Sends the sealed changes, and returns whether the worker now has them all. Blocks. */
-  boolean send() {
+  /** Sends the sealed changes, and completes with whether the worker now has them all. */
+  CompletionStage<Boolean> send() {
     ChangeLog.Span span = replica.log().since(sent);
     long stableNumber = stable.getAsLong();
-    confirmed = peer.upgraded() ? sendNumbered(span, stableNumber) : sendToEarlierRelease(span);
-    sent = span.upTo();
-    announced = stableNumber;
-    return confirmed >= sent;
+    return (peer.upgraded() ? sendNumbered(span, stableNumber) : sendToEarlierRelease(span))
+        .thenApply(number -> {
+          confirmed = number;
+          sent = span.upTo();
+          announced = stableNumber;
+          return number >= span.upTo();
+        });
   }
 
-  private long sendNumbered(ChangeLog.Span span, long stableNumber) {
+  private CompletionStage<Long> sendNumbered(ChangeLog.Span span, long stableNumber) {
+    var messages = new ArrayDeque<PeerRequest>();
     var part = new ArrayList<ReplicaRequest>();
     int bytes = 0;
     for (ReplicaRequest delta : span.deltas()) {
       if (bytes > PeerWire.PART_BYTES) {
-        Stages.join(peer.call(new PeerRequest.Changes(self, 0, 0, 0, part)));
+        messages.add(new PeerRequest.Changes(self, 0, 0, 0, part));
         part = new ArrayList<>();
         bytes = 0;
       }
       part.add(delta);
       bytes += delta.news().size();
     }
-    var last = new PeerRequest.Changes(self, span.after(), span.upTo(), stableNumber, part);
-    return Stages.join(peer.call(last)).number();
+    messages.add(new PeerRequest.Changes(self, span.after(), span.upTo(), stableNumber, part));
+    CompletionStage<ReplicaReply> reply = peer.call(messages.remove());
+    for (PeerRequest next : messages) {
+      reply = reply.thenComposeAsync(_ -> peer.call(next), replica.executor());
+    }
+    return reply.thenApply(ReplicaReply::number);
   }
 
   /** Such a worker cannot close a gap itself, so it is sent all buckets. */
-  private long sendToEarlierRelease(ChangeLog.Span span) {
-    if (span.after() <= sent) {
-      PeerReplica.callForEach(span.deltas(), this::sendDelta);
-    } else {
-      PeerReplica.callForEach(
-          replica.slots().stream().filter(each -> !each.isEmpty()).toList(),
-          slot ->
-              sendDelta(new ReplicaRequest(slot.id().ordinal(), BucketWire.bytes(slot.bucket()))));
-    }
-    return span.upTo();
+  private CompletionStage<Long> sendToEarlierRelease(ChangeLog.Span span) {
+    CompletionStage<Void> merged =
+        span.after() <= sent
+            ? PeerReplica.callForEach(span.deltas(), this::sendDelta, replica.executor())
+            : PeerReplica.callForEach(
+                replica.slots().stream().filter(each -> !each.isEmpty()).toList(),
+                slot ->
+                    sendDelta(
+                        new ReplicaRequest(slot.id().ordinal(), BucketWire.bytes(slot.bucket()))),
+                replica.executor());
+    return merged.thenApply(_ -> span.upTo());
   }
 
   /**

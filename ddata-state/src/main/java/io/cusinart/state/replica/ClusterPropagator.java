@@ -2,8 +2,10 @@ package io.cusinart.state.replica;
 
 import io.cusinart.api.state.Consistency;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +18,8 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Obtains the confirmations that calls wait for during one incarnation: from the disk through an
- * actor, and from other workers directly. Thread-safe.
+ * Obtains the confirmations that calls wait for during one incarnation: from the disk through the
+ * store, and from other workers directly. Thread-safe.
  */
 final class ClusterPropagator implements ChangePropagator {
 
@@ -36,13 +38,19 @@ final class ClusterPropagator implements ChangePropagator {
         IntUnaryOperator needed,
         Duration patience,
         Consumer<ReplicaReply> heard);
+
+    /** Completes when enough workers have merged a delta, and stored it if it is durable. */
+    default CompletionStage<Void> write(
+        int ordinal, Bucket delta, IntUnaryOperator needed, Duration patience) {
+      return ask(new ReplicaRequest(ordinal, BucketWire.bytes(delta)), needed, patience, _ -> {});
+    }
   }
 
   private final Replica replica;
-  private final Consumer<StateSynchronizer.Command> actor;
+  private final BucketStore store;
   private final PeerRequester peers;
   private final Supplier<Quorum> quorum;
-  private final BucketFetcher fetches = new BucketFetcher(this::ask);
+  private final BucketFetcher fetches;
 
   /** Keys with a batch in flight. Later changes are collected and sent together. */
   private final Set<BatchKey> inFlight = ConcurrentHashMap.newKeySet();
@@ -52,21 +60,22 @@ final class ClusterPropagator implements ChangePropagator {
 
   ClusterPropagator(
       Replica replica,
-      Consumer<StateSynchronizer.Command> actor,
+      BucketStore store,
       PeerRequester peers,
       Supplier<Quorum> quorum,
       Set<CompletableFuture<Void>> pending) {
     this.replica = replica;
-    this.actor = actor;
+    this.store = store;
     this.peers = peers;
     this.quorum = quorum;
     this.pending = pending;
+    this.fetches = new BucketFetcher(replica.executor(), this::ask);
   }
 
   @Override
   public void propagate(BucketSlot slot, Consistency level) {
     if (level instanceof Consistency.Local) {
-      actor.accept(new StateSynchronizer.Propagate(slot));
+      store.write(slot);
     } else {
       var key = new BatchKey(slot, level);
       takeNextBatch(key).ifPresent(batch -> confirm(key, batch));
@@ -122,14 +131,19 @@ final class ClusterPropagator implements ChangePropagator {
   private void confirm(BatchKey key, Batch batch) {
     BucketSlot slot = key.slot();
     CompletionStage<Void> here = replica.store(slot);
-    var request = new ReplicaRequest(slot.id().ordinal(), BucketWire.bytes(batch.delta()));
+
     // Continues on another thread than the event loop that has read the reply, because a user's
     // update may hold the bucket's lock.
     CompletionStage<Void> confirmed =
-        ask(request, batch.level(), _ -> {})
+        peers
+            .write(
+                slot.id().ordinal(),
+                batch.delta(),
+                reachOf(batch.level()),
+                ConsistencyTimeouts.timeoutOf(batch.level()))
             .whenCompleteAsync(
                 (_, _) -> takeBatchAfter(key).ifPresent(next -> confirm(key, next)),
-                CoarseTimer.ON_VIRTUAL_THREADS)
+                replica.executor())
             .thenCompose(_ -> here);
     completeWhenDone(
         batch.done(),
@@ -159,20 +173,16 @@ final class ClusterPropagator implements ChangePropagator {
   }
 
   private CompletionStage<Void> ask(BatchKey key) {
-    return ask(
+    return peers.ask(
         ReplicaRequest.read(key.slot()),
-        key.level(),
+        reachOf(key.level()),
+        ConsistencyTimeouts.timeoutOf(key.level()),
         answer -> {
           if (answer.spread()) {
             replica.spread().onReported(key.slot().id().ordinal());
           }
           replica.merge(key.slot(), BucketWire.read(answer.bucket().array()));
         });
-  }
-
-  private CompletionStage<Void> ask(
-      ReplicaRequest request, Consistency level, Consumer<ReplicaReply> heard) {
-    return peers.ask(request, reachOf(level), ConsistencyTimeouts.timeoutOf(level), heard);
   }
 
   private IntUnaryOperator reachOf(Consistency level) {
@@ -206,10 +216,10 @@ final class ClusterPropagator implements ChangePropagator {
     return "no reply in time";
   }
 
-  /** Stops the actor and fails all waiting calls. */
+  /** Stops the store and fails all waiting calls. */
   void close() {
-    actor.accept(StateSynchronizer.Stop.INSTANCE);
+    store.close();
     var why = ConsistencyTimeouts.indeterminate("this node is no longer a member of its cluster");
-    pending.forEach(each -> each.completeExceptionally(why));
+    List.copyOf(pending).forEach(each -> each.completeExceptionally(why));
   }
 }

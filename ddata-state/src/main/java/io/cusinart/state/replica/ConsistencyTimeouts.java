@@ -17,13 +17,6 @@ final class ConsistencyTimeouts {
   /** Time for the disk to confirm a change. */
   private static final Duration DISK_TIMEOUT = Duration.ofSeconds(10);
 
-  /**
-   * Additional time after the peers' deadline. A call whose outcome is still unknown then fails.
-   */
-  private static final Duration GRACE = Duration.ofSeconds(1);
-
-  private static final CoarseTimer CHECKS = new CoarseTimer(GRACE);
-
   private ConsistencyTimeouts() {}
 
   /** Returns the time that peers have to reply. */
@@ -33,32 +26,6 @@ final class ConsistencyTimeouts {
       case Consistency.Majority(Duration timeout) -> timeout;
       case Consistency.All(Duration timeout) -> timeout;
     };
-  }
-
-  /**
-   * Creates a future that fails with a {@link TimeoutException} if a call of this consistency does
-   * not complete in time for any reason.
-   */
-  static CompletableFuture<Void> newResult(Consistency level) {
-    var result = new CompletableFuture<Void>();
-    failAfterDeadline(result, System.nanoTime() + timeoutOf(level).plus(GRACE).toNanos());
-    return result;
-  }
-
-  private static void failAfterDeadline(CompletableFuture<Void> result, long deadlineNanos) {
-    CHECKS.run(() -> {
-      if (result.isDone()) {
-        return;
-      }
-      if (deadlineNanos - System.nanoTime() <= 0) {
-        // Stages that depend on this future run user code, which must not delay other tasks of the
-        // timer.
-        CoarseTimer.ON_VIRTUAL_THREADS.execute(
-            () -> result.completeExceptionally(new TimeoutException()));
-      } else {
-        failAfterDeadline(result, deadlineNanos);
-      }
-    });
   }
 
   /** Returns a stage that replaces a {@link TimeoutException} by the failure for the user. */

@@ -24,9 +24,10 @@ final class DurableNameMerger {
    * Delay between the arrival of a change and the merge. Deleting a name on disk and creating it
    * again in memory changes two buckets, and the second change may still be on its way.
    */
-  private static final CoarseTimer TIMER = new CoarseTimer(Duration.ofMillis(200));
+  private static final Duration DELAY = Duration.ofMillis(200);
 
   private final Replica replica;
+  private final CoarseTimer timer;
   private final Set<EntryKey> planned = ConcurrentHashMap.newKeySet();
 
   /** The last merge of each bucket, so that not every call copies a large collection again. */
@@ -40,6 +41,7 @@ final class DurableNameMerger {
 
   DurableNameMerger(Replica replica) {
     this.replica = replica;
+    this.timer = new CoarseTimer(replica.scheduler(), DELAY);
   }
 
   /** Merges the values that a name has in memory. Idempotent. */
@@ -94,7 +96,7 @@ final class DurableNameMerger {
     }
     news.forEachName(name -> {
       if (other.containsName(name) && planned.add(name)) {
-        TIMER.run(() -> CoarseTimer.ON_VIRTUAL_THREADS.execute(() -> mergePlanned(name)));
+        timer.run(() -> replica.executor().execute(() -> mergePlanned(name)));
       }
     });
   }

@@ -59,7 +59,7 @@ final class InitialFetch {
 
   void start(ChangeExchange first, Consistency enough) {
     var all = new StateTransfer(replica, enough, replica::open, replica::isClosed);
-    replica.setPriorityFetcher(all::fetchNow);
+    replica.opening().setPriorityFetcher(all::fetchNow);
     var _ = repaired.thenCompose(_ -> all.start(replica.slots())).thenRun(() -> onLearned(enough));
     var _ = stalled.thenRun(() -> replica.slots().forEach(replica::open));
     // Reads the disk first, so that only the changes since the last run are transferred.
@@ -71,7 +71,7 @@ final class InitialFetch {
                 replica.log().addGap();
               }
               var _ = first.repairAll().thenRun(() -> repaired.complete(null));
-              poll(0, System.nanoTime());
+              poll(0, replica.scheduler().nanoTime());
             });
   }
 
@@ -90,13 +90,13 @@ final class InitialFetch {
 
   /** A short run would end before the next sweep. */
   private void foldCounts() {
-    CoarseTimer.ON_VIRTUAL_THREADS.execute(replica.retired()::fold);
+    replica.executor().execute(replica.retired()::fold);
   }
 
   private void poll(long heard, long heardNanos) {
     checkFetched();
     long replies = exchange.get().map(ChangeExchange::replies).orElse(0L);
-    long now = System.nanoTime();
+    long now = replica.scheduler().nanoTime();
     long latest = replies == heard || fetched ? heardNanos : now;
     if (now - latest >= REPAIR_TIMEOUT.toNanos()) {
       repaired.complete(null);
@@ -105,7 +105,7 @@ final class InitialFetch {
       stalled.complete(null);
     }
     if (!replica.isClosed() && !(fetched && (learned.isDone() || stalled.isDone()))) {
-      CoarseTimer.after(POLL_INTERVAL, () -> poll(replies, latest));
+      var _ = replica.scheduler().after(POLL_INTERVAL, () -> poll(replies, latest));
     }
   }
 

@@ -5,6 +5,7 @@ import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.ProtocolFailure;
+import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,30 +13,35 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the replicas on other workers. Thread-safe; never blocks. */
-final class PeerReplicaClient {
+final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
 
   /** The size from which a worker is asked to read a bucket, of which it may have nearly all. */
   private static final int PULL_BYTES = 32 * 1_024;
 
+  private final Replica replica;
   private final Predicate<PeerId> upgraded;
   private final Membership membership;
   private final PeerClient<PeerRequest, ReplicaReply> peers;
 
   /** Delays the requests to further nodes until the first ones count as slow. */
-  private final CoarseTimer slow = new CoarseTimer(Duration.ofMillis(20));
+  private final CoarseTimer slow;
 
   PeerReplicaClient(
+      Replica replica,
       Membership membership,
       PeerClient<PeerRequest, ReplicaReply> peers,
       Predicate<PeerId> upgraded) {
     this.upgraded = upgraded;
     this.membership = membership;
     this.peers = peers;
+    this.replica = replica;
+    this.slow = new CoarseTimer(replica.scheduler(), Duration.ofMillis(20));
   }
 
   /**
@@ -49,19 +55,47 @@ final class PeerReplicaClient {
    * @return completes when enough nodes have confirmed, and fails as soon as that is impossible.
    *     May complete on an event loop, which must not run user code.
    */
-  CompletionStage<Void> ask(
+  @Override
+  public CompletionStage<Void> ask(
       ReplicaRequest question,
       IntUnaryOperator needed,
       Duration patience,
       Consumer<ReplicaReply> heard) {
-    List<PeerId> others = inOrder(question.ordinal());
+    Executor counting = question.asksForAll() ? replica.executor() : Runnable::run;
+    return gather(
+        inOrder(question.ordinal()),
+        needed,
+        each -> call(each, question, patience, heard),
+        heard,
+        counting);
+  }
+
+  /** Does not encode a large delta, which is usually a whole bucket, if all workers can pull it. */
+  @Override
+  public CompletionStage<Void> write(
+      int ordinal, Bucket delta, IntUnaryOperator needed, Duration patience) {
+    if (delta.bytes() > PULL_BYTES) {
+      List<PeerId> others = inOrder(ordinal);
+      if (others.stream().allMatch(upgraded)) {
+        return gather(
+            others, needed, each -> pull(each, ordinal, patience), _ -> {}, Runnable::run);
+      }
+    }
+    return ClusterPropagator.PeerRequester.super.write(ordinal, delta, needed, patience);
+  }
+
+  private CompletionStage<Void> gather(
+      List<PeerId> others,
+      IntUnaryOperator needed,
+      Function<PeerId, CompletionStage<ReplicaReply>> call,
+      Consumer<ReplicaReply> heard,
+      Executor counting) {
     int enough = needed.applyAsInt(others.size());
     var votes = new QuorumTracker(enough, others.size());
-    Executor counting = question.asksForAll() ? CoarseTimer.ON_VIRTUAL_THREADS : Runnable::run;
     Consumer<PeerId> ask =
         each -> {
           var _ =
-              call(each, question, patience, heard)
+              call.apply(each)
                   .whenCompleteAsync(
                       (answer, failed) -> count(votes, answer, failed, heard), counting);
         };
@@ -80,14 +114,17 @@ final class PeerReplicaClient {
   private CompletionStage<ReplicaReply> call(
       PeerId peer, ReplicaRequest request, Duration patience, Consumer<ReplicaReply> heard) {
     if (request.asksForAll()) {
-      return PeerReplica.readInParts(each -> peers.call(peer, each, patience), request, heard);
+      return PeerReplica.readInParts(
+          each -> peers.call(peer, each, patience), request, heard, replica.executor());
     }
     return request.news().size() > PULL_BYTES && upgraded.test(peer)
-        ? peers.call(
-            peer,
-            new PeerRequest.Pull(membership.now().self().incarnation(), request.ordinal()),
-            patience)
+        ? pull(peer, request.ordinal(), patience)
         : peers.call(peer, request, patience);
+  }
+
+  private CompletionStage<ReplicaReply> pull(PeerId peer, int ordinal, Duration patience) {
+    return peers.call(
+        peer, new PeerRequest.Pull(membership.now().self().incarnation(), ordinal), patience);
   }
 
   /**

@@ -6,12 +6,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Merges buckets from as many nodes as a consistency requires, within its deadline. Immutable. */
-record QuorumReader(ChangePropagator propagator) {
+record QuorumReader(ChangePropagator propagator, Deadlines deadlines, Executor executor) {
 
   CompletionStage<Void> fetch(BucketSlot slot, Consistency level) {
     return withDeadline(level, done -> propagator.fetch(slot, level, done));
@@ -27,10 +27,11 @@ record QuorumReader(ChangePropagator propagator) {
 
   /** Finds the indexes of the other buckets. Never completes on an event loop or a timer. */
   CompletionStage<List<Integer>> findDiffering(boolean onDisk, Consistency level) {
-    return CompletableFuture.completedFuture(level)
-        .thenComposeAsync(this::findUnchanged, CoarseTimer.ON_VIRTUAL_THREADS)
-        .orTimeout(ConsistencyTimeouts.timeoutOf(level).toMillis(), TimeUnit.MILLISECONDS)
-        .whenCompleteAsync((_, _) -> {}, CoarseTimer.ON_VIRTUAL_THREADS)
+    CompletionStage<BitSet> unchanged =
+        CompletableFuture.completedFuture(level).thenComposeAsync(this::findUnchanged, executor);
+    return deadlines
+        .within(ConsistencyTimeouts.timeoutOf(level), unchanged)
+        .whenCompleteAsync((_, _) -> {}, executor)
         .thenApply(same ->
             IntStream.range(0, BucketId.COUNT)
                 .filter(i -> !same.get(new BucketId(onDisk, i).ordinal()))
@@ -46,7 +47,7 @@ record QuorumReader(ChangePropagator propagator) {
           // Computing the digests of a large state takes too long for the caller's thread.
           var _ =
               CompletableFuture.completedStage(level)
-                  .thenComposeAsync(propagator::findUnchanged, CoarseTimer.ON_VIRTUAL_THREADS)
+                  .thenComposeAsync(propagator::findUnchanged, executor)
                   .exceptionally(failed -> {
                     throw ConsistencyTimeouts.unavailable(
                         level, String.valueOf(PeerClient.causeOf(failed).getMessage()));
@@ -77,7 +78,7 @@ record QuorumReader(ChangePropagator propagator) {
         .rejection(level)
         .<CompletionStage<Void>>map(CompletableFuture::failedStage)
         .orElseGet(() -> {
-          CompletableFuture<Void> done = ConsistencyTimeouts.newResult(level);
+          CompletableFuture<Void> done = deadlines.newResult(level);
           read.accept(done);
           return ConsistencyTimeouts.onTimeout(
               done, () -> ConsistencyTimeouts.unavailable(level, "too few replies in time"));

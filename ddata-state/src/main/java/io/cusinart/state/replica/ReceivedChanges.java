@@ -4,10 +4,12 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** The numbers of the changes that this replica has received from one writer. Thread-safe. */
 final class ReceivedChanges {
+  private final Executor executor;
   private final NavigableMap<Long, CompletableFuture<Boolean>> waiting = new TreeMap<>();
 
   /** The number up to which nothing is missing. */
@@ -18,6 +20,10 @@ final class ReceivedChanges {
   // The latest changes that have arrived without a gap between them.
   private long latestAfter;
   private long latestUpTo;
+
+  ReceivedChanges(Executor executor) {
+    this.executor = executor;
+  }
 
   long complete() {
     return complete;
@@ -71,10 +77,8 @@ final class ReceivedChanges {
     endWaits(waiting.subMap(number, true, number, true), false);
   }
 
-  private static void endWaits(Map<Long, CompletableFuture<Boolean>> ended, boolean arrived) {
-    ended
-        .values()
-        .forEach(each -> CoarseTimer.ON_VIRTUAL_THREADS.execute(() -> each.complete(arrived)));
+  private void endWaits(Map<Long, CompletableFuture<Boolean>> ended, boolean arrived) {
+    ended.values().forEach(each -> executor.execute(() -> each.complete(arrived)));
     ended.clear();
   }
 }

@@ -1,12 +1,11 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
-import io.cusinart.api.Stages;
+import io.cusinart.core.services.PeerClient;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -17,29 +16,22 @@ import java.util.function.Consumer;
  */
 final class ReplicaRepair {
 
-  /** Limits the wait for another repair, whose worker may hang. */
-  private static final long MAX_WAIT_SECONDS = 5;
-
   /** A trusted worker that refuses this many calls, in about 4 s, does not run replicated state. */
   private static final int MAX_REFUSALS = 10;
 
   private final Replica replica;
   private final PeerReplica peer;
-  private final Semaphore transfers;
-  private final RetryLoop loop = new RetryLoop(this::repair);
+  private final TransferTurns transfers;
+  private final RetryLoop loop;
   private final AtomicInteger refusals = new AtomicInteger();
   private final AtomicLong replies = new AtomicLong();
   private final AtomicLong rounds = new AtomicLong();
 
-  /**
-   * Creates an idle repair.
-   *
-   * @param transfers lets one repair read at a time, so that a bucket is not read from each worker
-   */
-  ReplicaRepair(Replica replica, PeerReplica peer, Semaphore transfers) {
+  ReplicaRepair(Replica replica, PeerReplica peer, TransferTurns transfers) {
     this.replica = replica;
     this.peer = peer;
     this.transfers = transfers;
+    this.loop = new RetryLoop(replica.scheduler(), this::repair);
   }
 
   RetryLoop loop() {
@@ -68,32 +60,35 @@ final class ReplicaRepair {
     }
   }
 
-  /** Compares and reads the buckets, and returns whether no gap is left. Blocks. */
-  boolean repair() {
-    ReplicaReply listing = list();
-    if (!differing(listing).isEmpty()) {
-      boolean acquired = awaitTurn();
-      try {
-        PeerReplica.callForEach(differing(listing), this::read);
-      } finally {
-        if (acquired) {
-          transfers.release();
-        }
-      }
-    }
+  /** Compares and reads the buckets, and completes with whether no gap is left. */
+  CompletionStage<Boolean> repair() {
+    return list()
+        .thenComposeAsync(
+            listing -> readDiffering(listing).thenApply(_ -> finishRound(listing)),
+            replica.executor());
+  }
+
+  private CompletionStage<Void> readDiffering(ReplicaReply listing) {
+    return differing(listing).isEmpty()
+        ? CompletableFuture.completedStage(null)
+        : transfers.run(
+            () -> PeerReplica.callForEach(differing(listing), this::read, replica.executor()));
+  }
+
+  private boolean finishRound(ReplicaReply listing) {
     ReceivedChanges received = replica.numbers().from(peer.id().incarnation());
     received.record(0, listing.number());
     rounds.incrementAndGet();
     return !received.hasGap();
   }
 
-  private ReplicaReply list() {
-    try {
-      return Stages.join(peer.call(BucketDigests.request(replica.slots())));
-    } catch (RuntimeFailure.Unavailable refused) {
-      refusals.incrementAndGet();
-      throw refused;
-    }
+  private CompletionStage<ReplicaReply> list() {
+    return peer.call(BucketDigests.request(replica.slots()))
+        .whenComplete((_, failed) -> {
+          if (failed != null && PeerClient.causeOf(failed) instanceof RuntimeFailure.Unavailable) {
+            refusals.incrementAndGet();
+          }
+        });
   }
 
   private List<BucketSlot> differing(ReplicaReply listing) {
@@ -108,15 +103,6 @@ final class ReplicaRepair {
         .toList();
   }
 
-  private boolean awaitTurn() {
-    try {
-      return transfers.tryAcquire(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
-  }
-
   /** Merges the worker's version of one bucket. */
   CompletionStage<Void> read(BucketSlot slot) {
     Consumer<ReplicaReply> merge =
@@ -126,7 +112,10 @@ final class ReplicaRepair {
         };
     boolean mayLackDisk = !peer.upgraded() && slot.id().durable();
     return PeerReplica.readInParts(
-            mayLackDisk ? peer.transport() : peer::call, ReplicaRequest.read(slot), merge)
+            mayLackDisk ? peer.transport() : peer::call,
+            ReplicaRequest.read(slot),
+            merge,
+            replica.executor())
         .thenAccept(merge);
   }
 }

@@ -87,7 +87,7 @@ final class ReplicaSweeper {
     if (replica.isClosed()) {
       return;
     }
-    long startNanos = System.nanoTime();
+    long startNanos = node.scheduler().nanoTime();
     boolean needsComparison = node.scheduler().clockSkew(margin).isEmpty() && sweep();
     MembershipView view = node.membership().now();
     int workers = view.trustedOthers().size() + 1;
@@ -100,7 +100,8 @@ final class ReplicaSweeper {
         exchange.get().ifPresent(each -> compare(each, complete && view.expectedWorkers() > 0));
       }
     }
-    long pause = PAUSE_FACTOR * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    long pause =
+        PAUSE_FACTOR * TimeUnit.NANOSECONDS.toMillis(node.scheduler().nanoTime() - startNanos);
     var _ =
         node.scheduler()
             .after(

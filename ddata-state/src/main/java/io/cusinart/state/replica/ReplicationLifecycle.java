@@ -1,9 +1,6 @@
 package io.cusinart.state.replica;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.cusinart.api.NodeInfo;
-import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.state.Consistency;
 import io.cusinart.core.node.ActorAccess;
 import io.cusinart.core.node.IncarnationListener;
@@ -11,29 +8,26 @@ import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
-import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
 import io.cusinart.core.services.Peers;
 import io.cusinart.core.services.Registration;
 import io.cusinart.state.internal.UpgradeGate;
-import io.cusinart.state.journal.JournalMetrics;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Map;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Props;
-import org.apache.pekko.cluster.ddata.ReplicatorSettings;
 
 /**
  * Starts and stops replication with each incarnation of the node. Changes made between incarnations
@@ -41,15 +35,15 @@ import org.apache.pekko.cluster.ddata.ReplicatorSettings;
  */
 public final class ReplicationLifecycle implements IncarnationListener, AutoCloseable {
 
-  private static final String WORKERS = "cusinart-worker";
-
   private static final String HEALTH_CHECK = "replication";
-  private static final String REPLICATOR = "pekko.cluster.distributed-data";
+
+  /** Ends the wait for a handover even if busy threads delay its own deadline. */
+  private static final long MAX_CLOSE_MILLIS = StateHandover.TIMEOUT.toMillis() + 200;
 
   private final Replica replica;
   private final ActorAccess node;
   private final Membership membership;
-  private final Metrics metrics;
+
   private final PeerClient<PeerRequest, ReplicaReply> peers;
   private final BooleanSupplier isNodeClosed;
   private final StateSettings settings;
@@ -106,7 +100,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     this.replica = replica;
     this.node = ActorAccess.of(node);
     this.membership = node.membership();
-    this.metrics = node.metrics();
+
     this.isNodeClosed = isNodeClosed;
     this.settings = settings;
     this.folder = folder;
@@ -125,8 +119,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   }
 
   private boolean hasCaughtUp() {
-    return initialFetch.isDone()
-        && exchange().flatMap(each -> each.findLag(System.nanoTime())).isEmpty();
+    return initialFetch.isDone() && exchange().flatMap(ChangeExchange::findLag).isEmpty();
   }
 
   /** Returns the protocol between the replicas. */
@@ -142,35 +135,25 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   @Override
   public void began(NodeInfo self) {
     try {
-      startReplication();
+      startReplication(new ReplicatorStoreFactory(replica, services, settings, folder));
     } catch (RuntimeException failed) {
       startFailure = Optional.of(failed);
       throw failed;
     }
   }
 
-  private void startReplication() {
-    JournalMetrics journal = JournalMetrics.of(node.actors());
-    journal.reportTo(metrics);
-    replica.setDiskRejection(() -> findDiskRejection(journal));
-    Set<CompletableFuture<Void>> pending = ConcurrentHashMap.newKeySet();
-    ActorRef<StateSynchronizer.Command> actor =
-        node.actors()
-            .systemActorOf(
-                StateSynchronizer.create(
-                    new StateSynchronizer.Parameters(
-                        replica, replicatorSettings(), pending, this::mayGossip)),
-                StateSynchronizer.NAME,
-                Props.empty());
-    var replicas = new PeerReplicaClient(membership, peers, versions::supports);
-    var propagator =
-        new ClusterPropagator(replica, actor::tell, replicas::ask, this::quorum, pending);
+  /** Begins an incarnation. */
+  void startReplication(BucketStore.Factory stores) {
+    Set<CompletableFuture<Void>> pending = Collections.synchronizedSet(new LinkedHashSet<>());
+    BucketStore store = stores.start(pending, this::mayGossip);
+    var replicas = new PeerReplicaClient(replica, membership, peers, versions::supports);
+    var propagator = new ClusterPropagator(replica, store, replicas, this::quorum, pending);
     var exchange =
         new ChangeExchange(replica, membership.now().self().incarnation(), this::replicaOf);
     Registration listening =
         membership.onChange(view -> {
           exchange.onMembershipChanged(view);
-          Thread.ofVirtual().start(propagator::onMembershipChanged);
+          replica.executor().execute(propagator::onMembershipChanged);
         });
     current.set(Optional.of(new Participation(propagator, exchange, listening)));
     replica.attachPropagator(propagator);
@@ -187,17 +170,6 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     }
   }
 
-  /** Clients and tasks turn to another worker after this failure. */
-  private Optional<RuntimeException> findDiskRejection(JournalMetrics journal) {
-    return journal
-        .findRefusal(() -> !membership.now().trustedOthers().isEmpty())
-        .map(why ->
-            new RuntimeFailure.Unavailable(
-                "node %s cannot store durable state, and nothing was changed: %s"
-                    .formatted(membership.now().self().id(), why),
-                Duration.ofSeconds(1)));
-  }
-
   private PeerReplica replicaOf(PeerId peer) {
     return new PeerReplica(
         peer,
@@ -205,14 +177,14 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
         request -> peers.call(peer, request, ClusterPropagator.LISTING_TIMEOUT));
   }
 
-  private Optional<ChangeExchange> exchange() {
+  Optional<ChangeExchange> exchange() {
     return current.get().map(Participation::exchange);
   }
 
   /** Workers of an earlier release send large changes only by gossip. */
   private boolean mayGossip() {
     return !membership.now().others().stream().allMatch(versions::supports)
-        || (initialFetch.isDone() && StateSynchronizer.fitsGossip(replica));
+        || (initialFetch.isDone() && BucketStore.fitsGossip(replica));
   }
 
   private Consistency enough() {
@@ -228,7 +200,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     return services.addHealthCheck(
         HEALTH_CHECK,
         () -> {
-          Optional<String> lag = exchange().flatMap(each -> each.findLag(System.nanoTime()));
+          Optional<String> lag = exchange().flatMap(ChangeExchange::findLag);
           return delaysReadiness && !initialFetch.isDone()
               ? Optional.of(
                   HealthIssue.blocks(
@@ -254,8 +226,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     BooleanSupplier futile =
         () -> closed.get() || membership.now().others().size() + 1 < quorum().majority();
     return CompletableFuture.supplyAsync(
-            () -> new StateTransfer(replica, enough, _ -> {}, futile),
-            CoarseTimer.ON_VIRTUAL_THREADS)
+            () -> new StateTransfer(replica, enough, _ -> {}, futile), replica.executor())
         .thenCompose(transfer -> transfer.start(replica.slots()));
   }
 
@@ -276,34 +247,6 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     return view.trustedOthers().size() + (view.joined() ? 1 : 0);
   }
 
-  private ReplicatorSettings replicatorSettings() {
-    Config pekkoConfig = node.actors().settings().config().getConfig(REPLICATOR);
-    Map<String, Object> durability =
-        settings.store().isEmpty()
-            ? Map.of("durable.keys", Set.of())
-            : Map.of(
-                "durable.keys", Set.of(BucketId.DURABLE_PREFIX + "*"),
-                "durable.store-actor-class", settings.store(),
-                "durable.folder", folder.map(Path::toString).orElse(""));
-    return ReplicatorSettings.apply(
-        ConfigFactory.parseMap(
-                Map.of(
-                    "role",
-                    WORKERS,
-                    "gossip-interval",
-                    settings.gossipInterval(),
-                    "notify-subscribers-interval",
-                    "200ms",
-                    "max-delta-elements",
-                    2 * BucketId.COUNT,
-                    "delta-crdt.enabled",
-                    true,
-                    "log-data-size-exceeding",
-                    "off"))
-            .withFallback(ConfigFactory.parseMap(durability))
-            .withFallback(pekkoConfig));
-  }
-
   @Override
   public void ended(NodeInfo self) {
     stopReplication();
@@ -312,7 +255,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
     }
   }
 
-  private void stopReplication() {
+  void stopReplication() {
     current
         .getAndSet(Optional.empty())
         .ifPresent(participation -> {
@@ -327,17 +270,35 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
    */
   @Override
   public void close() {
-    if (!closed.getAndSet(true)) {
-      replica.close();
-      if (folder.isEmpty() || (removal.isGiven() && ReplicaId.forget(folder.get()))) {
-        replica.retired().includeOwn();
-      }
-      exchange()
-          .ifPresent(each -> new StateHandover(replica, each.trusted(), each::isStarting).run());
+    try {
+      handOver().toCompletableFuture().get(MAX_CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (TimeoutException _) {
+      // The handover ends when its links close, and then logs what may be lost.
+    } catch (ExecutionException failed) {
+      throw new IllegalStateException("the handover of replicated state has failed", failed);
+    } finally {
+      removalRegistration.close();
+      restartRegistration.close();
+      stopReplication();
+      peers.close();
     }
-    removalRegistration.close();
-    restartRegistration.close();
-    stopReplication();
-    peers.close();
+  }
+
+  /** Takes the first two steps of {@link #close}. Later calls complete at once. */
+  CompletionStage<Void> handOver() {
+    if (closed.getAndSet(true)) {
+      return CompletableFuture.completedStage(null);
+    }
+    replica.close();
+    if (folder.isEmpty()
+        || (removal.isGiven()
+            && ReplicaId.forget(folder.get(), replica.scheduler().newRandom()::nextLong))) {
+      replica.retired().includeOwn();
+    }
+    return exchange()
+        .map(each -> new StateHandover(replica, each.trusted(), each::isStarting).start())
+        .orElseGet(() -> CompletableFuture.completedStage(null));
   }
 }

@@ -1,44 +1,49 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.services.ProtocolFailure;
+import io.cusinart.core.services.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
- * Runs a blocking step on a virtual thread when it is requested, one run at a time, and repeats it
- * with exponential backoff until it has finished its work. Thread-safe.
+ * Starts an asynchronous step on a virtual thread when it is requested, one run at a time, and
+ * repeats it with exponential backoff until it has finished its work. Thread-safe.
  */
 final class RetryLoop {
-  private static final long MIN_DELAY_MILLIS = 20;
-  private static final long MAX_DELAY_MILLIS = 1_000;
+  private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1));
 
-  private final BooleanSupplier step;
+  private final Scheduler scheduler;
+  private final Supplier<CompletionStage<Boolean>> step;
   private CompletableFuture<Boolean> next = new CompletableFuture<>();
   private boolean requested;
   private boolean running;
   private boolean retrying;
   private boolean closed;
-  private long delayMillis = MIN_DELAY_MILLIS;
+  private Duration delay = BACKOFF.first();
   private volatile Optional<RuntimeException> failure = Optional.empty();
 
   /**
    * Creates an idle loop.
    *
-   * @param step returns false or throws if it must be repeated
+   * @param step completes with false or fails if it must be repeated
    */
-  RetryLoop(BooleanSupplier step) {
+  RetryLoop(Scheduler scheduler, Supplier<CompletionStage<Boolean>> step) {
+    this.scheduler = scheduler;
     this.step = step;
   }
 
-  /** Requests a run that begins after this call. Completes with false if that run throws. */
+  /** Requests a run that begins after this call. Completes with false if that run fails. */
   synchronized CompletableFuture<Boolean> request() {
     requested = true;
     if (!running && !closed) {
       running = true;
-      CoarseTimer.ON_VIRTUAL_THREADS.execute(this::run);
+      scheduler.execute(this::run);
     }
     return next;
   }
@@ -70,10 +75,16 @@ final class RetryLoop {
 
   private void run() {
     CompletableFuture<Boolean> current = begin();
+    CompletableFuture<Boolean> outcome =
+        CompletableFuture.completedFuture(step).thenCompose(Supplier::get);
+    var _ = outcome.whenComplete((_, _) -> scheduler.execute(() -> onStepEnded(outcome, current)));
+  }
+
+  private void onStepEnded(CompletableFuture<Boolean> outcome, CompletableFuture<Boolean> current) {
     boolean finished = false;
     boolean returned = false;
     try {
-      finished = step.getAsBoolean();
+      finished = Stages.join(outcome);
       returned = true;
       recover();
     } catch (RuntimeFailure | ProtocolFailure failed) {
@@ -95,14 +106,14 @@ final class RetryLoop {
   private synchronized void end(boolean finished) {
     running = false;
     if (finished) {
-      delayMillis = MIN_DELAY_MILLIS;
+      delay = BACKOFF.first();
     }
     if (requested) {
       var _ = request();
     } else if (!finished && !retrying) {
       retrying = true;
-      CoarseTimer.after(Duration.ofMillis(delayMillis), this::retry);
-      delayMillis = Math.min(2 * delayMillis, MAX_DELAY_MILLIS);
+      var _ = scheduler.after(delay, this::retry);
+      delay = BACKOFF.next(delay);
     }
   }
 
@@ -114,6 +125,6 @@ final class RetryLoop {
   /** Starts no further run. */
   synchronized void close() {
     closed = true;
-    var _ = next.completeAsync(() -> false, CoarseTimer.ON_VIRTUAL_THREADS);
+    var _ = next.completeAsync(() -> false, scheduler::execute);
   }
 }

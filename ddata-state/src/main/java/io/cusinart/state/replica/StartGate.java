@@ -1,6 +1,7 @@
 package io.cusinart.state.replica;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,8 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -28,7 +27,8 @@ final class StartGate {
 
   private final int maxHeldCalls;
   private final Duration timeout;
-  private final Executor timer;
+  private final Scheduler scheduler;
+  private final Deadlines deadlines;
 
   /**
    * For each bucket index, a future that completes when the last held call has been made. Guarded
@@ -49,12 +49,11 @@ final class StartGate {
    *
    * @param timeout longest time that a call is held
    */
-  StartGate(int maxHeldCalls, Duration timeout) {
+  StartGate(Scheduler scheduler, int maxHeldCalls, Duration timeout) {
     this.maxHeldCalls = maxHeldCalls;
     this.timeout = timeout;
-    this.timer =
-        CompletableFuture.delayedExecutor(
-            timeout.toMillis(), TimeUnit.MILLISECONDS, CoarseTimer.ON_VIRTUAL_THREADS);
+    this.scheduler = scheduler;
+    this.deadlines = new Deadlines(scheduler);
   }
 
   /** Returns whether calls are made immediately. */
@@ -125,7 +124,7 @@ final class StartGate {
   private <R> CompletionStage<R> hold(
       int bucket, CompletableFuture<Void> before, HeldCall<R> next) {
     var _ = next.result.whenComplete((_, _) -> held.remove(next.result));
-    timer.execute(() -> next.refuse(starting("it took more than " + timeout)));
+    var _ = scheduler.after(timeout, () -> next.refuse(starting("it took more than " + timeout)));
     var _ =
         before.whenCompleteAsync(
             (_, _) -> {
@@ -133,7 +132,7 @@ final class StartGate {
               removeCall(bucket, next.made);
               next.made.complete(null);
             },
-            CoarseTimer.ON_VIRTUAL_THREADS);
+            scheduler::execute);
     return next.result;
   }
 
@@ -168,7 +167,7 @@ final class StartGate {
   private void await(CompletableFuture<Void> before) {
     if (!before.isDone()) {
       try {
-        before.copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+        deadlines.within(timeout, before).join();
       } catch (CompletionException _) {
         throw closed.orElseGet(() -> starting("it took more than " + timeout));
       }
@@ -180,11 +179,9 @@ final class StartGate {
 
   /** Waits for all held calls, but not longer than {@code maxWait}. Blocks. */
   void awaitHeldCalls(Duration maxWait) {
-    var _ =
-        CompletableFuture.allOf(held.toArray(CompletableFuture<?>[]::new))
-            .completeOnTimeout(null, maxWait.toMillis(), TimeUnit.MILLISECONDS)
-            .exceptionally(_ -> null)
-            .join();
+    deadlines
+        .whenEnded(maxWait, CompletableFuture.allOf(held.toArray(CompletableFuture<?>[]::new)))
+        .join();
   }
 
   private static RuntimeFailure.Unavailable starting(String why) {

@@ -7,7 +7,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -97,7 +96,7 @@ final class StateTransfer {
     if (level.equals(ALL)) {
       retryDelay = BACKOFF.next(delay);
     }
-    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(step);
+    var _ = replica.scheduler().after(delay, step);
   }
 
   private void fetchNext(List<BucketSlot> left) {

@@ -8,6 +8,9 @@
  * gossips a small state. The replicator's copy of a bucket is backed by this replica, so everything
  * that it merges is immediately visible here. Calls that require a majority bypass the replicator:
  * {@code PeerReplicaClient} asks the other replicas directly.
+ *
+ * <p>Time, threads and random numbers come from the node's scheduler, and the replicator is behind
+ * {@code BucketStore}, so all other classes also run in a simulation.
  */
 @NullMarked
 package io.cusinart.state.replica;

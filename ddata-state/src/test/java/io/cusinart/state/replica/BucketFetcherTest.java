@@ -20,11 +20,13 @@ final class BucketFetcherTest {
 
   private final Queue<CompletableFuture<Void>> requests = new ConcurrentLinkedQueue<>();
   private final BucketFetcher fetches =
-      new BucketFetcher(_ -> {
-        var reply = new CompletableFuture<Void>();
-        requests.add(reply);
-        return reply;
-      });
+      new BucketFetcher(
+          Thread::startVirtualThread,
+          _ -> {
+            var reply = new CompletableFuture<Void>();
+            requests.add(reply);
+            return reply;
+          });
 
   private final List<BucketSlot> slots =
       new Replica(true, Optional.empty(), "a", InstantSource.system()).slots().subList(0, 2);

@@ -2,6 +2,7 @@ package io.cusinart.state.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cusinart.api.Stages;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.EncodedValue;
@@ -116,10 +117,10 @@ final class ChangeStreamTest {
             .sender();
     writer.increment("before", 1);
     writer.replica.log().discard();
-    sender.send();
+    Stages.join(sender.send());
     writer.increment("after", 2);
     writer.replica.log().seal();
-    sender.send();
+    Stages.join(sender.send());
 
     assertThat(reader.sum("before") + reader.sum("after")).isEqualTo(3);
     assertThat(requests).hasSize(2).hasOnlyElementsOfType(ReplicaRequest.class);
@@ -156,7 +157,7 @@ final class ChangeStreamTest {
     ReplicaLink link = writer.linkTo(new PeerReplica(reader.id, true, starting));
 
     writer.replica.close();
-    new StateHandover(writer.replica, List.of(link), _ -> true).run();
+    Stages.join(new StateHandover(writer.replica, List.of(link), _ -> true).start());
     link.close();
 
     assertThat(reader.sum("visits")).isOne();

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Scheduler;
+import io.cusinart.state.internal.SystemScheduler;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests calls that arrive while a node starts. */
 final class StartGateTest {
 
+  private static final Scheduler SCHEDULER = new SystemScheduler(InstantSource.system());
   private static final Duration LONG = Duration.ofSeconds(20);
 
   private final CompletableFuture<Void> known = new CompletableFuture<>();
@@ -33,7 +37,7 @@ final class StartGateTest {
   /** Turns red when each held call is made on its own thread. */
   @Test
   void heldCallsAreMadeInOrderOfArrival() {
-    var gate = new StartGate(1_000, LONG);
+    var gate = new StartGate(SCHEDULER, 1_000, LONG);
     List<Integer> numbers = IntStream.range(0, 1_000).boxed().toList();
     List<CompletableFuture<Integer>> calls =
         numbers.stream().map(each -> call(gate, each)).toList();
@@ -47,7 +51,7 @@ final class StartGateTest {
 
   @Test
   void callAboveTheLimitIsRejectedAndNeverMade() {
-    var gate = new StartGate(1, LONG);
+    var gate = new StartGate(SCHEDULER, 1, LONG);
     CompletableFuture<Integer> first = call(gate, 1);
 
     assertThat(call(gate, 2))
@@ -63,7 +67,7 @@ final class StartGateTest {
   /** Turns red when a call is made after it was reported as not made. */
   @Test
   void callHeldForTooLongIsRejectedAndNeverMade() {
-    var gate = new StartGate(10, Duration.ofMillis(10));
+    var gate = new StartGate(SCHEDULER, 10, Duration.ofMillis(10));
 
     assertThat(call(gate, 1))
         .failsWithin(LONG)
@@ -80,7 +84,7 @@ final class StartGateTest {
 
   @Test
   void closedGateRejectsHeldAndNewCalls() {
-    var gate = new StartGate(10, LONG);
+    var gate = new StartGate(SCHEDULER, 10, LONG);
     CompletableFuture<Integer> held = call(gate, 1);
 
     gate.close(new RuntimeFailure.Unavailable("it is closed", Duration.ZERO));

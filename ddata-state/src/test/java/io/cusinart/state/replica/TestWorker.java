@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -74,7 +73,7 @@ final class TestWorker {
     return new ReplicaLink(
         peer,
         new ChangeSender(replica, id.incarnation(), peer, () -> 0),
-        new ReplicaRepair(replica, peer, new Semaphore(1)));
+        new ReplicaRepair(replica, peer, new TransferTurns(replica)));
   }
 
   ReplicaLink linkTo(TestWorker other) {
@@ -84,11 +83,11 @@ final class TestWorker {
   /** Sends the deltas, and returns false if they leave a gap. */
   boolean sendTo(TestWorker other) {
     replica.log().seal();
-    return linkTo(other).sender().send();
+    return Stages.join(linkTo(other).sender().send());
   }
 
   void repairFrom(TestWorker other) {
-    linkTo(other).repair().repair();
+    Stages.join(linkTo(other).repair().repair());
   }
 
   /** Sends the deltas, and lets the other worker close a gap. */

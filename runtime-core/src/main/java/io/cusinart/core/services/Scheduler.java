@@ -1,7 +1,9 @@
 package io.cusinart.core.services;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /**
  * The time and the timers of a node. A service asks it instead of the system, so that a simulation
@@ -21,6 +23,11 @@ public interface Scheduler {
   /** Runs an action soon, on a virtual thread. */
   default void execute(Runnable action) {
     var _ = after(Duration.ZERO, action);
+  }
+
+  /** Creates a thread-safe source of random numbers, which in a simulation follow its seed. */
+  default RandomGenerator newRandom() {
+    return new SecureRandom();
   }
 
   /**

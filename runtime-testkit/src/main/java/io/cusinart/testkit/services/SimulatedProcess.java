@@ -47,7 +47,7 @@ final class SimulatedProcess implements KernelServices {
     this.simulation = simulation;
     this.membership = new SimulatedMembership(this);
     this.peers = new SimulatedPeers(this, simulation, network);
-    this.scheduler = new SimulatedScheduler(this, node.clock());
+    this.scheduler = new SimulatedScheduler(this, node.clock(), simulation.random());
   }
 
   NodeHandover handover() {

@@ -4,16 +4,20 @@ import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Random;
+import java.util.random.RandomGenerator;
 
 /** The timers of one process. Not thread-safe. */
 final class SimulatedScheduler implements Scheduler {
 
   private final SimulatedProcess process;
   private final SimulatedClock clock;
+  private final Random seeds;
 
-  SimulatedScheduler(SimulatedProcess process, SimulatedClock clock) {
+  SimulatedScheduler(SimulatedProcess process, SimulatedClock clock, Random seeds) {
     this.process = process;
     this.clock = clock;
+    this.seeds = seeds;
   }
 
   @Override
@@ -32,6 +36,11 @@ final class SimulatedScheduler implements Scheduler {
     var timer = new Timer(action);
     process.executeAfter(delay.toNanos(), true, timer);
     return timer;
+  }
+
+  @Override
+  public RandomGenerator newRandom() {
+    return new Random(seeds.nextLong());
   }
 
   @Override
