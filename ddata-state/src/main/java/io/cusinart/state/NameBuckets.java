@@ -6,15 +6,18 @@ import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.crdt.internal.SpreadLayout;
 import io.cusinart.state.internal.BucketAddress;
 import io.cusinart.state.internal.SpreadCollections;
 import io.cusinart.state.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -164,6 +167,9 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
    * also those that a fetch brings. Writes that this node makes in between stay, so that calls take
    * effect in their order.
    *
+   * <p>The second step has whole buckets confirmed. A delta would name only the latest writes, so a
+   * worker that lacks those would keep the values that they have replaced.
+   *
    * @param parts the buckets that may have such writes
    */
   CompletionStage<Void> remove(
@@ -193,8 +199,18 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
                           builder, dot -> !builder.isOwn(dot) || earlier.context().contains(dot)));
             }
           });
-          return write(edits, Optional.empty());
+          // Of a collection that is deleted, confirmRemovals finds the other parts.
+          var confirmed =
+              new TreeSet<>(before.size() < SpreadLayout.PARTS ? before.keySet() : edits.keySet());
+          confirmed.add(home.index());
+          var local = new NameBuckets(replica, home, Consistency.local());
+          return allOf(List.of(local.write(edits, Optional.empty()), confirmWhole(confirmed)));
         });
+  }
+
+  private CompletionStage<Void> confirmWhole(Collection<Integer> parts) {
+    return allOf(
+        parts.stream().map(part -> write(locationOf(part), _ -> {}, Optional.empty())).toList());
   }
 
   /** Has the consistency confirm what earlier calls have removed from any part on this node. */
@@ -203,11 +219,7 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
       return CompletableFuture.completedStage(null);
     }
     return indeterminateIfFailed(replica.findDiffering(home.durable(), level))
-        .thenCompose(parts ->
-            allOf(
-                parts.stream()
-                    .map(part -> write(locationOf(part), _ -> {}, Optional.empty()))
-                    .toList()));
+        .thenCompose(this::confirmWhole);
   }
 
   private static boolean changes(Bucket bucket, Remover remover) {
