@@ -5,7 +5,7 @@ import io.cusinart.core.services.PeerClient;
 import io.cusinart.state.crdt.CausalContext;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -131,16 +131,16 @@ final class StateHandover {
    */
   private CompletionStage<Void> passCounts(List<ReplicaLink> candidates) {
     CausalContext dots = replica.retired().release();
-    var byAge = new TreeMap<Long, PeerReplica>();
-    for (ReplicaLink each : candidates) {
-      long number = replica.numbers().from(each.peer().id().incarnation()).complete();
-      if (each.peer().upgraded()) {
-        // A worker whose number is unknown has joined later than this one.
-        byAge.put(number == 0 ? Long.MAX_VALUE - byAge.size() : number, each.peer());
-      }
-    }
+    List<PeerReplica> byAge =
+        candidates.stream()
+            .map(ReplicaLink::peer)
+            .filter(PeerReplica::upgraded)
+            .map(each -> Map.entry(numberOf(each), each))
+            .sorted(Map.Entry.comparingByKey())
+            .map(Map.Entry::getValue)
+            .toList();
     CompletionStage<Boolean> unowned = CompletableFuture.completedStage(dots.replicas() > 0);
-    for (PeerReplica heir : byAge.values()) {
+    for (PeerReplica heir : byAge) {
       unowned =
           unowned.thenCompose(offer ->
               offer
@@ -148,6 +148,12 @@ final class StateHandover {
                   : CompletableFuture.completedStage(false));
     }
     return unowned.thenAccept(_ -> {});
+  }
+
+  /** A worker whose number is unknown has joined later than this one. */
+  private long numberOf(PeerReplica peer) {
+    long number = replica.numbers().from(peer.id().incarnation()).complete();
+    return number == 0 ? Long.MAX_VALUE : number;
   }
 
   private CompletionStage<Boolean> refuses(PeerReplica heir, PeerRequest.Retire request) {
