@@ -3,8 +3,10 @@ package io.cusinart.core;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.lang.ArchRule;
 import io.cusinart.mutant.crdt.Impure;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,6 +16,39 @@ import org.junit.jupiter.api.Test;
 final class StateArchitectureTest {
 
   private static final String STATE = "io.cusinart.state";
+
+  /**
+   * The methods that read the system's clock, wait for it, start threads or draw random numbers.
+   */
+  private static final Pattern SYSTEM_CALL =
+      Pattern.compile(
+          """
+          java\\.lang\\.(System\\.(nanoTime|currentTimeMillis)|Math\\.random).*
+          | java\\.time\\.\\w+\\.(now|system).*
+          | java\\.lang\\.Thread\\.(<init>|of|start|sleep).*
+          | java\\..*\\.(\\w*Random|Timer|Executors|ForkJoinPool|LockSupport|Semaphore)\\..*
+          | java\\..*\\.(randomUUID|delayedExecutor|orTimeout|completeOnTimeout)\\(.*
+          | java\\..*Async\\((?!.*Executor).*
+          """,
+          Pattern.COMMENTS);
+
+  private static ArchRule usesOnlyItsScheduler(String name) {
+    return noClasses()
+        .that()
+        .resideInAPackage(name)
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "it bypasses the scheduler",
+                access -> SYSTEM_CALL.matcher(access.getTarget().getFullName()).matches()));
+  }
+
+  @Test
+  void replicationTakesTimeThreadsAndRandomnessFromItsScheduler() {
+    usesOnlyItsScheduler(STATE + ".replica").check(Code.MAIN);
+
+    Code.assertFires(usesOnlyItsScheduler("io.cusinart.mutant.crdt"), Impure.class);
+  }
 
   private static ArchRule pure(String root) {
     return classes().that().resideInAPackage(root + ".crdt").should(PureCode.bePure());

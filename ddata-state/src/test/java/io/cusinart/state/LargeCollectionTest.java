@@ -203,7 +203,7 @@ final class LargeCollectionTest {
   void durableNameGetsAllThatAnotherNodeWroteInMemory() {
     fill();
     var durable = workers.at(1).with(StateOptions.DEFAULT.onDisk()).<Page>orSet("pages").blocking();
-    durable.add(new Page(-1));
+    workers.withBlockingCalls(() -> durable.add(new Page(-1)));
 
     workers.replicas.converge();
 

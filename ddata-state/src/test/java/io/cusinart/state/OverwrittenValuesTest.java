@@ -11,6 +11,8 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.TestSeed;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.state.crdt.internal.SpreadLayout;
+import io.cusinart.state.internal.BucketAddress;
 import io.cusinart.state.replica.BucketWire;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +64,7 @@ final class OverwrittenValuesTest {
     workers.replicas.advance(60_000);
     for (int round = 0; round < 3; round++) {
       assertSize(2, left);
-      workers.replicas.sweep(2);
+      workers.replicas.cluster.advance(Duration.ofMillis(250));
     }
     workers.replicas.converge();
     assertSize(0, left);
@@ -71,7 +73,11 @@ final class OverwrittenValuesTest {
   @Test
   void valueAtHomeStaysGoneAfterItsSuccessorHasExpired() {
     fill(mapAt(0, StateOptions.DEFAULT), OLD);
+    workers.isolate(0);
     fill(mapAt(0, BRIEF), LONGER);
+    // The old entries stay, because no other worker confirms the new ones.
+    workers.settle();
+    workers.isolate(-1);
 
     expireAndSweep(0);
   }
@@ -89,9 +95,20 @@ final class OverwrittenValuesTest {
   void keyIsPresentWhicheverBucketsArrive() {
     fill(mapAt(0, StateOptions.DEFAULT), OLD);
     workers.replicas.converge();
-    fill(mapAt(0, BRIEF), LONGER);
+    fill(mapAt(0, StateOptions.DEFAULT), LONGER);
+    workers.isolate(2);
     for (int round = 0; round < 10; round++) {
-      workers.replicas.send(0, 1, 0.3);
+      workers
+          .replicas
+          .cluster
+          .random()
+          .ints(300, 0, SpreadLayout.PARTS)
+          .forEach(part ->
+              workers
+                  .replicas
+                  .get(1)
+                  .fetch(new BucketAddress.Indexed("map", false, part), SimulatedWorkers.MAJORITY));
+      workers.settle();
       assertSize(1, KEYS);
     }
   }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests calls at a majority on the one worker that has missed the earlier writes. */
@@ -39,7 +40,7 @@ final class StaleWorkerTest {
 
   @AutoClose private static final LocalCluster HOST = Cusinart.local(1);
 
-  private final SimulatedWorkers workers;
+  @RegisterExtension private final SimulatedWorkers workers;
   private final StateManager stale;
 
   StaleWorkerTest(@TempDir Path folder) {
@@ -48,9 +49,9 @@ final class StaleWorkerTest {
   }
 
   private void missed(Consumer<StateManager> writes) {
-    workers.replicas.isolate(STALE);
+    workers.isolate(STALE);
     writes.accept(workers.at(0));
-    workers.replicas.isolate(-1);
+    workers.isolate(-1);
   }
 
   @Test
@@ -62,28 +63,36 @@ final class StaleWorkerTest {
     var set = stale.orSet("set").at(MAJORITY);
     set.blocking().add("known");
 
-    workers.replicas.withDelayedFetches(() -> {
-      List.of("again", "missed", "known").forEach(set::remove);
-      set.add("again");
-      stale.delete("count", MAJORITY);
-      stale.pnCounter("count").at(MAJORITY).increment(5);
-      assertThat(stale.orSet("set").blocking().get()).containsExactly("again");
-    });
+    List.of("again", "missed", "known").forEach(set::remove);
+    set.add("again");
+    stale.delete("count", MAJORITY);
+    stale.pnCounter("count").at(MAJORITY).increment(5);
+    assertThat(stale.orSet("set").blocking().get()).containsExactly("again");
+    workers.settle();
 
     assertThat(workers.at(0).orSet("set").at(MAJORITY).blocking().get()).containsExactly("again");
     assertThat(workers.at(0).pnCounter("count").at(MAJORITY).blocking().get()).isEqualTo(5);
   }
 
   @Test
-  void removalWhoseFetchFailsIsIndeterminate() {
-    var removed = new ArrayList<CompletionStage<Void>>();
-    workers.replicas.withDelayedFetches(() -> {
-      removed.add(stale.orSet("set").at(MAJORITY).remove("x"));
-      workers.replicas.isolate(STALE);
-    });
+  void removalAlsoRemovesWhatALocalWriteHasReplaced() {
+    var map = workers.at(0).orMap("map");
+    map.blocking().put("key", "first");
+    workers.replicas.converge();
+    map.blocking().put("key", "second");
 
-    assertThatThrownBy(() -> Stages.join(removed.getFirst()))
-        .isInstanceOf(RuntimeFailure.Indeterminate.class);
+    map.at(MAJORITY).blocking().remove("key");
+    workers.isolate(0);
+
+    assertThat(stale.orMap("map").at(MAJORITY).blocking().get()).isEmpty();
+  }
+
+  @Test
+  void removalWhoseFetchFailsIsIndeterminate() {
+    CompletionStage<Void> removed = stale.orSet("set").at(MAJORITY).remove("x");
+    workers.isolate(STALE);
+
+    assertThatThrownBy(() -> Stages.join(removed)).isInstanceOf(RuntimeFailure.Indeterminate.class);
   }
 
   @Test
@@ -136,7 +145,7 @@ final class StaleWorkerTest {
     var set = stale.orSet("set");
     set.blocking().update(_ -> Set.copyOf(IntStream.range(0, 6_000).boxed().toList()));
     workers.replicas.converge();
-    workers.replicas.isolate(0);
+    workers.isolate(0);
 
     set.blocking().delete();
     set.at(MAJORITY).blocking().delete();
@@ -172,7 +181,7 @@ final class StaleWorkerTest {
           .update(_ -> Set.copyOf(IntStream.range(0, 6_000).boxed().toList()));
       state.orSet("set").at(MAJORITY).blocking().add("safe");
     });
-    workers.replicas.isolate(0);
+    workers.isolate(0);
 
     assertThat(stale.orSet("set").at(MAJORITY).blocking().get()).contains("safe");
   }

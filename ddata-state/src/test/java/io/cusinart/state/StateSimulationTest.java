@@ -1,6 +1,6 @@
 package io.cusinart.state;
 
-import static io.cusinart.state.replica.SimulatedReplicas.SIZE;
+import static io.cusinart.state.SimulatedWorkers.SIZE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,7 +34,7 @@ final class StateSimulationTest {
   private static final int STEPS = 600;
 
   /** The clock jumps by this time. Counters expire with each jump, and values with the second. */
-  private static final Duration JUMP = Duration.ofMinutes(10);
+  private static final Duration JUMP = Duration.ofDays(1);
 
   @TempDir private Path folder;
 
@@ -55,7 +55,7 @@ final class StateSimulationTest {
       for (long seed = TestSeed.get(); seed < TestSeed.get() + runs; seed++) {
         var run = new Run(host.nodes().getFirst(), folder.resolve("run" + seed), seed);
         try {
-          run.execute();
+          run.workers.withBlockingCalls(run::execute);
         } catch (RuntimeException | AssertionError failed) {
           throw new AssertionError("with cusinart.test.seed=" + seed, failed);
         }
@@ -72,6 +72,7 @@ final class StateSimulationTest {
     private final StateOptions options;
     private final List<StateModel> models;
     private int crossings;
+    private int removed = -1;
 
     Run(Cusinart host, Path folder, long seed) {
       random = new Random(seed);
@@ -85,13 +86,14 @@ final class StateSimulationTest {
     }
 
     void execute() {
+      disconnect();
       for (int step = 0; step < STEPS; step++) {
         int node = random.nextInt(SIZE);
         switch (random.nextInt(100)) {
           case 0 -> restart(node);
-          case 1 -> jump(node);
-          case 2, 3, 4 -> workers.replicas.isolate(random.nextInt(-1, SIZE));
-          case 5, 6, 7, 8, 9, 10, 11, 12 -> send(node, (node + random.nextInt(1, SIZE)) % SIZE);
+          case 1 -> jump();
+          case 2, 3, 4 -> remove(majority ? random.nextInt(-1, SIZE) : -1);
+          case 5, 6, 7, 8, 9, 10, 11, 12 -> exchange(node, (node + random.nextInt(1, SIZE)) % SIZE);
           default -> call(node);
         }
       }
@@ -125,7 +127,7 @@ final class StateSimulationTest {
               : List.of(StateKind.OR_SET, StateKind.OR_MAP);
       ModelledName name =
           nameAt(node, kinds.get(random.nextInt(kinds.size())), random.nextBoolean());
-      if (majority && workers.replicas.isIsolated(node)) {
+      if (node == removed) {
         assertThatThrownBy(() -> name.change(random))
             .isInstanceOf(RuntimeFailure.Unavailable.class);
       } else if (random.nextInt(3) == 0) {
@@ -138,35 +140,58 @@ final class StateSimulationTest {
       }
     }
 
-    /** Calls at a majority must be right whichever buckets arrive. */
-    private void send(int from, int to) {
-      if (!workers.replicas.isIsolated(from) && !workers.replicas.isIsolated(to)) {
-        workers.replicas.send(from, to, majority ? 0.3 : 1);
-        models.get(to).learn(models.get(from));
+    /** At the local consistency, changes move only when the models learn them too. */
+    private void disconnect() {
+      workers.replicas.withholdChanges((_, _) -> majority);
+    }
+
+    /** Lets the removed node rejoin, and removes another; none if it is -1. */
+    private void remove(int node) {
+      if (removed >= 0) {
+        workers.replicas.node(removed).rejoin();
+        workers.replicas.cluster.advance(Duration.ofSeconds(1));
+      }
+      removed = node;
+      if (removed >= 0) {
+        workers.replicas.node(removed).remove();
+        workers.replicas.cluster.advance(Duration.ofSeconds(1));
       }
     }
 
+    private void exchange(int one, int other) {
+      workers.isolate(SIZE - one - other);
+      workers.replicas.repair(one);
+      workers.replicas.repair(other);
+      models.get(one).learn(models.get(other));
+      models.get(other).learn(models.get(one));
+      disconnect();
+      workers.settle();
+    }
+
     private void converge() {
-      workers.replicas.isolate(-1);
+      remove(-1);
+      workers.isolate(-1);
+      workers.settle();
       workers.replicas.converge();
       models.forEach(one -> models.forEach(one::learn));
+      disconnect();
+      workers.settle();
     }
 
-    private void jump(int node) {
+    private void jump() {
       converge();
       workers.replicas.advance(JUMP.toMillis());
-      workers.replicas.sweep(node);
     }
 
-    /** A node with durable state may crash at any time; any other hands its state over. */
+    /** A node with durable state may crash at any time, and start without the others. */
     private void restart(int node) {
+      remove(-1);
       if (!options.durable()) {
         converge();
       }
       workers.restart(node);
-      if (!options.durable() || random.nextBoolean()) {
-        converge();
-        workers.replicas.adoptEarlierRuns(node);
+      workers.replicas.cluster.advance(Duration.ofSeconds(6));
+      if (majority || !options.durable() || random.nextBoolean()) {
         converge();
       }
     }

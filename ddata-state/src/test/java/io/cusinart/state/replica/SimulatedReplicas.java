@@ -1,183 +1,297 @@
 package io.cusinart.state.replica;
 
-import io.cusinart.api.state.Consistency;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.Peers;
 import io.cusinart.state.crdt.Bucket;
+import io.cusinart.testkit.services.SimulatedCluster;
+import io.cusinart.testkit.services.SimulatedNode;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
- * Three replicas with one manual clock. A change leaves its replica only as far as its consistency
- * requires, or when a test moves it. Not thread-safe.
+ * The real replication of several workers on a {@link SimulatedCluster}, which are counted from 0.
+ * Only the identities of the replicas are in real files. Not thread-safe.
  */
 public final class SimulatedReplicas {
+  private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
-  public static final int SIZE = 3;
+  /** A request that has reached a worker. */
+  record Arrival(
+      int from, int to, PeerRequest request, Supplier<CompletionStage<ReplicaReply>> service) {
+    CompletionStage<ReplicaReply> serve() {
+      return service.get();
+    }
 
-  private final Path folder;
-  private final Random random;
-  private final List<Replica> replicas = new ArrayList<>();
-  private final List<Runnable> heldFetches = new ArrayList<>();
-  private boolean holding;
-  private int isolated = -1;
-  private long nowMillis = 1_800_000_000_000L;
+    CompletionStage<ReplicaReply> refuseIf(boolean refused) {
+      return refused
+          ? CompletableFuture.completedStage(ReplicaReply.refused("a test refuses it"))
+          : serve();
+    }
+  }
 
-  public SimulatedReplicas(Path folder, Random random) {
+  private record Run(KernelServices services, Replica replica, ReplicationLifecycle lifecycle) {}
+
+  public final SimulatedCluster cluster;
+  public final StateSettings settings;
+  private final Optional<Path> folder;
+  private final Map<Integer, Run> runs = new TreeMap<>();
+  private final Map<Integer, Map<BucketId, Bucket>> disks = new HashMap<>();
+  private Function<Arrival, CompletionStage<ReplicaReply>> interceptor = Arrival::serve;
+  private Duration maxThreadDelay = Duration.ZERO;
+  private Duration maxDiskDelay = Duration.ZERO;
+  private Duration clocksAhead = Duration.ZERO;
+  private long served;
+
+  /**
+   * Starts the replicas.
+   *
+   * @param folder empty if the workers have no data directories
+   */
+  public SimulatedReplicas(
+      SimulatedCluster cluster,
+      Optional<Path> folder,
+      Duration gossipInterval,
+      Duration maxClockSkew) {
+    this.cluster = cluster;
     this.folder = folder;
-    this.random = random;
-    for (int node = 0; node < SIZE; node++) {
-      replicas.add(create(node));
-      open(node);
-    }
+    this.settings =
+        new StateSettings(
+            gossipInterval,
+            maxClockSkew,
+            10,
+            folder.isEmpty() ? "" : SimulatedStore.class.getName());
+    IntStream.range(0, cluster.nodes().size()).forEach(this::start);
   }
 
-  private Replica create(int node) {
-    Path own = folder.resolve("node-" + node);
-    var _ = own.toFile().mkdirs();
+  public SimulatedNode node(int worker) {
+    return cluster.node(worker + 1);
+  }
+
+  private Run run(int worker) {
+    return Objects.requireNonNull(runs.get(worker), "the worker is not running");
+  }
+
+  public Replica get(int worker) {
+    return run(worker).replica();
+  }
+
+  public KernelServices services(int worker) {
+    return run(worker).services();
+  }
+
+  ReplicationLifecycle lifecycle(int worker) {
+    return run(worker).lifecycle();
+  }
+
+  Map<BucketId, Bucket> disk(int worker) {
+    return disks.computeIfAbsent(worker, _ -> new LinkedHashMap<>());
+  }
+
+  public List<Integer> running() {
+    return List.copyOf(runs.keySet());
+  }
+
+  /** Sets the longest times that a thread takes to start, and a disk to read or write. */
+  public void setDelays(Duration thread, Duration disk) {
+    maxThreadDelay = thread;
+    maxDiskDelay = disk;
+  }
+
+  private Duration upTo(Duration max) {
+    return Duration.ofNanos(cluster.random().nextLong(max.toNanos() + 1));
+  }
+
+  /** Starts the next run of a worker, which has only its disk. */
+  public void start(int worker) {
+    SimulatedNode node = node(worker);
+    var services = new SimulatedServices(node.isRunning() ? node.services() : node.start());
+    Optional<Path> own = folder.map(each -> each.resolve(node.id().value()));
+    own.ifPresent(each -> each.toFile().mkdirs());
     var replica =
-        new Replica(true, Optional.of(own), "n" + node, () -> Instant.ofEpochMilli(nowMillis));
-    replica.attachPropagator(new Link(node));
-    return replica;
+        new Replica(
+            own.isPresent(),
+            own,
+            node.id().value(),
+            new JitteringScheduler(services.scheduler(), () -> upTo(maxThreadDelay)));
+    var lifecycle =
+        new ReplicationLifecycle(
+            replica, services, new InterceptedPeers(worker), () -> false, settings, own);
+    runs.put(worker, new Run(services, replica, lifecycle));
+    var _ = lifecycle.addHealthCheck(true);
+    var _ =
+        services
+            .membership()
+            .onChange(view -> {
+              boolean isNew = view.self().incarnation() != replica.changes().writer();
+              if (isNew || !view.joined()) {
+                lifecycle.stopReplication();
+              }
+              if (isNew && view.joined()) {
+                lifecycle.startReplication((pending, _) ->
+                    new SimulatedStore(replica, disk(worker), () -> upTo(maxDiskDelay), pending));
+              }
+            });
   }
 
-  private void open(int node) {
-    get(node).slots().forEach(get(node)::open);
+  /** Starts another worker, and returns its number. */
+  public int add() {
+    int worker = cluster.nodes().size();
+    cluster.addWorker().setClockAhead(clocksAhead);
+    start(worker);
+    return worker;
   }
 
-  public Replica get(int node) {
-    return replicas.get(node);
+  public void kill(int worker) {
+    runs.remove(worker);
+    node(worker).kill();
   }
 
-  /** Advances the clock, and returns the new time. */
+  /** Lets a worker hand its state over, and completes when it has left. */
+  public CompletableFuture<Void> stop(int worker) {
+    Run run = run(worker);
+    return run.lifecycle()
+        .handOver()
+        .thenRunAsync(
+            () -> {
+              run.lifecycle().close();
+              runs.remove(worker);
+              node(worker).shutDown();
+            },
+            run.replica().executor())
+        .toCompletableFuture();
+  }
+
+  /** Moves all clocks forward without running a timer, and returns the new time. */
   public long advance(long millis) {
-    nowMillis += millis;
-    return nowMillis;
+    clocksAhead = clocksAhead.plusMillis(millis);
+    cluster.nodes().forEach(each -> each.setClockAhead(clocksAhead));
+    return get(running().getFirst()).nowMillis();
   }
 
-  /** Cuts one node off from the others; none if it is -1. */
-  public void isolate(int node) {
-    isolated = node;
-  }
-
-  public boolean isIsolated(int node) {
-    return node == isolated;
-  }
-
-  /** Makes calls, and answers their fetches only afterwards. */
-  public void withDelayedFetches(Runnable calls) {
-    holding = true;
-    calls.run();
-    holding = false;
-    heldFetches.forEach(Runnable::run);
-    heldFetches.clear();
-  }
-
-  /** Merges each bucket of one node into that of another, with this probability. */
-  public void send(int from, int to, double share) {
-    for (BucketSlot slot : get(from).slots()) {
-      if (random.nextDouble() < share) {
-        slotAt(to, slot).join(slot.bucket());
-      }
+  /** Lets time pass until a condition holds, and fails after three minutes. */
+  public void await(String what, BooleanSupplier condition) {
+    Duration deadline = cluster.now().plus(MAX_WAIT);
+    while (!condition.getAsBoolean()) {
+      assertThat(cluster.now()).as("the time until " + what).isLessThan(deadline);
+      cluster.advance(Duration.ofMillis(200));
     }
   }
 
-  /** Gives all nodes all changes. */
+  /** Lets time pass until no request has been served for 100 ms. */
+  public void settle() {
+    long before;
+    do {
+      before = served;
+      cluster.advance(Duration.ofMillis(100));
+    } while (served != before);
+  }
+
+  /** Tests if all running workers have started, and have the same entries. */
+  public boolean haveConverged() {
+    List<BucketSlot> first = get(running().getFirst()).slots();
+    return runs.values().stream()
+        .allMatch(run ->
+            run.lifecycle().learned().toCompletableFuture().isDone()
+                && run.replica().slots().stream()
+                    .allMatch(slot ->
+                        haveSameEntries(slot.bucket(), first.get(slot.id().ordinal()).bucket())));
+  }
+
+  /** Contexts may differ in the unused dots of earlier runs, which no delta carries. */
+  private static boolean haveSameEntries(Bucket one, Bucket other) {
+    return one.equals(other)
+        || one.withContext(other.context()).equals(other.withContext(one.context()));
+  }
+
+  /** Tests if a real worker would leave its repairs to Pekko's gossip. */
+  public boolean fitsGossip(int worker) {
+    return BucketStore.fitsGossip(get(worker));
+  }
+
+  /** Makes a worker repair its replica from all others. */
+  public void repair(int worker) {
+    lifecycle(worker).exchange().ifPresent(each -> cluster.await(each.repairAll()));
+  }
+
+  /** Repairs all replicas until they are equal. */
   public void converge() {
-    for (int i = 0; i <= SIZE; i++) {
-      send(i % SIZE, (i + 1) % SIZE, 1);
-    }
+    await(
+        "the replicas are equal",
+        () -> {
+          running().forEach(this::repair);
+          return haveConverged();
+        });
   }
 
-  /** Replaces a replica by its next run, which has only the durable buckets. */
-  public void restart(int node) {
-    Replica old = replicas.set(node, create(node));
-    old.slots().stream()
-        .filter(slot -> slot.id().durable() && !slot.bucket().equals(Bucket.EMPTY))
-        .forEach(slot -> slotAt(node, slot).join(BucketWire.read(BucketWire.write(slot.bucket()))));
-    open(node);
+  /**
+   * Refuses the stream of changes, so that a change spreads only by its consistency or by a repair.
+   *
+   * @param connected tests if the other requests of one worker to another are served
+   */
+  public void withholdChanges(BiPredicate<Integer, Integer> connected) {
+    intercept(each ->
+        each.refuseIf(
+            each.request() instanceof PeerRequest.Changes
+                || !connected.test(each.from(), each.to())));
   }
 
-  /** Takes the step that follows a restart once the node has heard from all others. */
-  public void adoptEarlierRuns(int node) {
-    get(node).slotsOfEarlierRuns().forEach(get(node)::adoptEarlierRuns);
-    get(node).retired().fold();
+  void intercept(Function<Arrival, CompletionStage<ReplicaReply>> next) {
+    interceptor = next;
   }
 
-  /** Removes what has expired on a node. */
-  public void sweep(int node) {
-    new ReplicaSweeper(get(node), Duration.ofSeconds(10)).sweep();
-  }
+  /** Passes the requests to one worker through the interceptor. */
+  private final class InterceptedPeers implements Peers {
+    private final int worker;
 
-  private BucketSlot slotAt(int node, BucketSlot like) {
-    return get(node).slots().get(like.id().ordinal());
-  }
-
-  /** Reaches a majority through one other node, which it chooses again for each request. */
-  private final class Link implements ChangePropagator {
-    private final int node;
-
-    Link(int node) {
-      this.node = node;
-    }
-
-    private int peer() {
-      int peer = (node + random.nextInt(1, SIZE)) % SIZE;
-      return isIsolated(peer) ? SIZE - node - peer : peer;
+    InterceptedPeers(int worker) {
+      this.worker = worker;
     }
 
     @Override
-    public void propagate(BucketSlot slot, Consistency level) {
-      slot.takeBatch(level)
-          .ifPresent(batch -> {
-            if (!(level instanceof Consistency.Local)) {
-              slotAt(peer(), slot).join(batch.delta());
-            }
-            batch.done().complete(null);
-          });
+    @SuppressWarnings("unchecked") // The only protocol is that of PeerService.
+    public <Q, R> PeerClient<Q, R> register(
+        PeerProtocol<Q, R> protocol, PeerHandler<Q, R> handler) {
+      var service = (PeerService) handler;
+      return (PeerClient<Q, R>)
+          node(worker)
+              .services()
+              .peers()
+              .register(
+                  PeerWire.PROTOCOL,
+                  (from, request) ->
+                      interceptor.apply(
+                          new Arrival(
+                              numberOf(from),
+                              worker,
+                              request,
+                              () -> {
+                                served++;
+                                return service.onRequest(from, request);
+                              })));
     }
 
-    @Override
-    public void fetch(BucketSlot slot, Consistency level, CompletableFuture<Void> done) {
-      if (holding) {
-        heldFetches.add(() -> fetch(slot, level, done));
-      } else if (isIsolated(node)) {
-        done.completeExceptionally(ConsistencyTimeouts.unavailable(level, "cut off"));
-      } else {
-        int peer = peer();
-        slot.join(slotAt(peer, slot).bucket());
-        if (get(peer).spread().hasHome(slot.id().ordinal())) {
-          get(node).spread().onReported(slot.id().ordinal());
-        }
-        done.complete(null);
-      }
-    }
-
-    @Override
-    public CompletionStage<BitSet> findUnchanged(Consistency level) {
-      int peer = peer();
-      var equal = new BitSet();
-      get(node)
-          .slots()
-          .forEach(slot ->
-              equal.set(slot.id().ordinal(), slot.bucket().equals(slotAt(peer, slot).bucket())));
-      return CompletableFuture.completedStage(equal);
-    }
-
-    @Override
-    public Optional<RuntimeException> rejection(Consistency level) {
-      return new Quorum(SIZE, isIsolated(node) ? 1 : 2).rejection(level);
-    }
-
-    @Override
-    public String timeoutReason() {
-      return "no reply";
+    private int numberOf(PeerId peer) {
+      return cluster.nodes().stream().map(SimulatedNode::id).toList().indexOf(peer.id());
     }
   }
 }

@@ -1,0 +1,156 @@
+package io.cusinart.state.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests each rule by which a starting worker gets the state, and passes on that of its disk. */
+final class StartRulesTest extends LargeStateFixture {
+
+  StartRulesTest(@TempDir Path folder) {
+    super(folder);
+  }
+
+  private void restart(int worker) {
+    replicas.kill(worker);
+    pass(5_000);
+    replicas.start(worker);
+  }
+
+  private boolean isReady(int worker) {
+    return replicas.node(worker).healthIssues().isEmpty();
+  }
+
+  private CompletableFuture<Void> learned(int worker) {
+    return replicas.lifecycle(worker).learned().toCompletableFuture();
+  }
+
+  @Test
+  void writeThatOnlyTheDiskHasReachesTheOthers() {
+    increment(0, ON_DISK);
+
+    restart(0);
+    assertThat(counts(2, ON_DISK)).isEmpty();
+    pass(2_000);
+
+    assertThat(counts(2, ON_DISK)).containsExactly(1L);
+  }
+
+  @Test
+  void eachBucketIsReadOnceAndWithoutDelay() {
+    var reads = new AtomicInteger();
+    replicas.intercept(each -> {
+      reads.addAndGet(isRead(each) ? 1 : 0);
+      return each.serve();
+    });
+    cluster.setLatency(Duration.ofMillis(2), Duration.ofMillis(2));
+
+    int added = replicas.add();
+    pass(500);
+
+    assertThat(learned(added)).isCompleted();
+    assertThat(reads).hasValue(1);
+  }
+
+  @Test
+  void repairDoesNotWaitLongForOneThatHangs() {
+    increment(0, IN_MEMORY);
+    pass(1_000);
+    replicas.kill(2);
+    replicas.node(1).suspect();
+    ignore(each -> each.to() == 0 && isRead(each));
+    replicas.start(2);
+    pass(500);
+
+    replicas.node(1).trust();
+    pass(7_000);
+
+    ChangeExchange exchange = replicas.lifecycle(2).exchange().orElseThrow();
+    assertThat(exchange.link(replicas.node(1).peer().incarnation()).orElseThrow().repair().rounds())
+        .isPositive();
+  }
+
+  @Test
+  void workerLearnsFromAMajorityButIsNotReadyWhileAnotherHangs() {
+    ignore(each -> each.to() == 0);
+
+    restart(2);
+    pass(4_000);
+
+    assertThat(learned(2)).isCompleted();
+    assertThat(isReady(2)).isFalse();
+  }
+
+  @Test
+  void bucketThatACallWaitsForIsFetchedFirst() {
+    ignore(each -> !isRead(each));
+    restart(2);
+
+    CompletionStage<Void> opened = replicas.get(2).opened(IN_MEMORY.name());
+    pass(500);
+
+    assertThat(opened).isCompleted();
+  }
+
+  @Test
+  void workerWithoutAMajorityServesItsOwnStateAfterFiveSeconds() {
+    ignore(_ -> true);
+    restart(2);
+
+    CompletionStage<Void> opened = replicas.get(2).opened(IN_MEMORY.name());
+    pass(4_000);
+    assertThat(opened).isNotDone();
+    pass(2_000);
+
+    assertThat(opened).isCompleted();
+  }
+
+  @Test
+  void workerThatRunsNoStateDoesNotPreventReadiness() {
+    refuse(each -> each.to() == 1);
+
+    restart(2);
+    pass(10_000);
+
+    assertThat(isReady(2)).isTrue();
+  }
+
+  @Test
+  void workerThatWasSuspectedAtTheStartIsAskedLater() {
+    replicas.node(0).suspect();
+    replicas.node(1).suspect();
+    restart(2);
+    pass(1_000);
+    assertThat(isReady(2)).isFalse();
+
+    replicas.node(1).trust();
+    pass(1_000);
+
+    assertThat(isReady(2)).isTrue();
+  }
+
+  @Test
+  void countsOfEarlierRunsAreFoldedOnlyWhenAllWorkersHaveReplied() {
+    increment(1, IN_MEMORY);
+    pass(1_000);
+    restart(1);
+    pass(1_000);
+    increment(1, IN_MEMORY);
+    pass(1_000);
+
+    refuse(each -> each.to() == 0);
+    restart(1);
+    pass(3_000);
+    assertThat(counts(1, IN_MEMORY)).containsExactly(1L, 1L);
+    refuse(_ -> false);
+    pass(10_000);
+
+    assertThat(counts(2, IN_MEMORY)).containsExactly(2L);
+  }
+}
