@@ -3,6 +3,8 @@ package io.cusinart.state.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.state.Consistency;
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.DeltaBuilder;
 import io.cusinart.state.internal.ChangeTracker;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,30 +46,38 @@ final class RepairRulesTest extends LargeStateFixture {
 
   @Test
   void workerThatRejoinsPassesOnWhatOnlyItHas() {
-    incrementUnseenByWorker2();
+    receiveFromAKilledWorker(1, IN_MEMORY);
+    replicas.node(1).remove();
+    pass(1_000);
 
-    missTheDeathOfWorker0(1);
+    replicas.node(1).rejoin();
+    pass(2_000);
 
     assertThat(counts(2, IN_MEMORY)).containsExactly(1L);
   }
 
   @Test
-  void workerThatRejoinsFetchesWhatItHasMissed() {
-    incrementUnseenByWorker2();
+  void workerThatRejoinsFetchesWhatItHasMissedFromEachWorker() {
+    int added = replicas.add();
+    pass(1_000);
+    receiveFromAKilledWorker(1, IN_MEMORY);
+    receiveFromAKilledWorker(added, ON_DISK);
+    refuse(_ -> true);
+    replicas.node(2).remove();
+    pass(1_000);
 
-    missTheDeathOfWorker0(2);
+    refuse(each -> each.from() != 2);
+    replicas.node(2).rejoin();
+    pass(2_000);
 
     assertThat(counts(2, IN_MEMORY)).containsExactly(1L);
+    assertThat(counts(2, ON_DISK)).containsExactly(1L);
   }
 
-  private void missTheDeathOfWorker0(int worker) {
-    replicas.node(worker).remove();
-    refuse(_ -> true);
-    replicas.kill(0);
-    pass(5_000);
-    refuse(_ -> false);
-    replicas.node(worker).rejoin();
-    pass(2_000);
+  private void receiveFromAKilledWorker(int worker, Replica.Location name) {
+    var builder = new DeltaBuilder(Bucket.EMPTY, new DeltaBuilder.Author(7, 0, "killed", 0, 0));
+    builder.increment(counter(name), 1);
+    replicas.get(worker).slotOf(name.name(), name.durable()).join(builder.delta());
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 
 /** Makes random calls on the handles of all kinds, without waiting for them. Not thread-safe. */
 final class Workload {
@@ -31,6 +32,11 @@ final class Workload {
   /** The elements in use. A counter that has no digit left is replaced by a new one. */
   private final List<Element> elements = new ArrayList<>();
 
+  /**
+   * The kind that gets most calls, because races within a kind are rare if all get the same share.
+   */
+  private final StateKind favorite;
+
   private int lastIndex;
 
   /** Creates a workload. If it is large, its map is spread, and far above the limit of gossip. */
@@ -43,6 +49,10 @@ final class Workload {
     this.options = durable ? StateOptions.DEFAULT.onDisk() : StateOptions.DEFAULT;
     this.timeToLive = random.nextInt(3) == 0 ? RecordedWrite.NEVER : random.nextInt(1_000, 15_000);
     this.removalPercent = 10 * random.nextInt(4);
+    this.favorite =
+        random.nextBoolean()
+            ? StateKind.values()[random.nextInt(StateKind.values().length)]
+            : large ? StateKind.OR_MAP : StateKind.PN_COUNTER;
     for (StateKind kind : StateKind.values()) {
       for (int i = 0; i < (large && kind == StateKind.OR_MAP ? 40 : 4); i++) {
         elements.add(new Element(kind, isCollection(kind) ? kind.word() : kind.word() + i, i));
@@ -82,14 +92,21 @@ final class Workload {
     callers().forEach(run -> elements.forEach(each -> read(run, Consistency.local(), each)));
   }
 
-  /** Makes one call. Half of all calls use the element of the previous one, so that they race. */
+  /**
+   * Makes one call. Half of all calls use the element of the previous one, so that they race. New
+   * workers make more calls than others.
+   */
   void call() {
     List<WorkerRun> callers = callers();
     if (callers.isEmpty()) {
       return;
     }
-    WorkerRun run = callers.get(random.nextInt(callers.size()));
-    lastIndex = random.nextBoolean() ? lastIndex : random.nextInt(elements.size());
+    WorkerRun run =
+        callers.stream()
+            .filter(each -> !each.established && random.nextInt(3) == 0)
+            .findFirst()
+            .orElseGet(() -> callers.get(random.nextInt(callers.size())));
+    lastIndex = random.nextBoolean() ? lastIndex : anyIndex();
     Element element = elements.get(lastIndex);
     if (isCounter(element.kind()) && history.writesTo(element).size() == MAX_COUNTER_WRITES) {
       elements.set(lastIndex, new Element(element.kind(), element.name() + "+", element.key()));
@@ -102,6 +119,15 @@ final class Workload {
               : put(run, anyLevel(), element);
       var _ = written.thenRun(() -> readBack(element));
     }
+  }
+
+  private int anyIndex() {
+    boolean anyKind = random.nextInt(3) == 0;
+    int[] indexes =
+        IntStream.range(0, elements.size())
+            .filter(i -> anyKind || elements.get(i).kind() == favorite)
+            .toArray();
+    return indexes[random.nextInt(indexes.length)];
   }
 
   /** Most of these reads are local, because the others repair what they find. */
