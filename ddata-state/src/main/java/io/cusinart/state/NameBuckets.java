@@ -167,8 +167,8 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
    * also those that a fetch brings. Writes that this node makes in between stay, so that calls take
    * effect in their order.
    *
-   * <p>The second step has whole buckets confirmed. A delta would name only the latest writes, so a
-   * worker that lacks those would keep the values that they have replaced.
+   * <p>The second step has all these buckets confirmed, because earlier changes may have removed
+   * such writes from them on too few workers.
    *
    * @param parts the buckets that may have such writes
    */
@@ -208,7 +208,8 @@ record NameBuckets(Replica replica, BucketAddress home, Consistency level) {
         });
   }
 
-  private CompletionStage<Void> confirmWhole(Collection<Integer> parts) {
+  /** Has the consistency confirm all that this node has in some parts. */
+  CompletionStage<Void> confirmWhole(Collection<Integer> parts) {
     return allOf(
         parts.stream().map(part -> write(locationOf(part), _ -> {}, Optional.empty())).toList());
   }

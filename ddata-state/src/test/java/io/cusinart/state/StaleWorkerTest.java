@@ -18,6 +18,7 @@ import io.cusinart.state.crdt.EncodedValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -85,6 +86,19 @@ final class StaleWorkerTest {
     workers.isolate(0);
 
     assertThat(stale.orMap("map").at(MAJORITY).blocking().get()).isEmpty();
+  }
+
+  @Test
+  void updateThatRemovesAValueAlsoRemovesWhatThatHasReplaced() {
+    var register = workers.at(0).lwwRegister("register");
+    register.blocking().set("first");
+    workers.replicas.converge();
+    register.blocking().set("second");
+
+    register.at(MAJORITY).blocking().update(_ -> Optional.empty());
+    workers.isolate(0);
+
+    assertThat(stale.lwwRegister("register").at(MAJORITY).blocking().get()).isEmpty();
   }
 
   @Test

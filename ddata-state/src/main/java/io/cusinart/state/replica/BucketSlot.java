@@ -288,6 +288,7 @@ final class BucketSlot {
     if (next.bytes() > bucket.bytes()) {
       check.accept(next);
     }
+    Bucket toConfirm = level instanceof Consistency.Local ? Bucket.EMPTY : toConfirm(delta, next);
     synchronized (commits) {
       if (closed != null) {
         throw closed;
@@ -298,8 +299,20 @@ final class BucketSlot {
     delta.forEach(planSweep);
     replica.onChanged(this, delta);
     return needsConfirmation(level)
-        ? queue(result, level instanceof Consistency.Local ? Bucket.EMPTY : delta, level)
+        ? queue(result, toConfirm, level)
         : new QueuedUpdate<>(result, Optional.empty(), false);
+  }
+
+  /**
+   * Returns the whole next bucket if a delta removes an entry. The delta names only the latest
+   * writes, so a worker that lacks those would keep the values that they have replaced.
+   */
+  private Bucket toConfirm(Bucket delta, Bucket next) {
+    int sizeWithoutRemovals = bucket.size();
+    for (int i = 0; i < delta.size(); i++) {
+      sizeWithoutRemovals += bucket.get(delta.keyAt(i)).isEmpty() ? 1 : 0;
+    }
+    return next.size() < sizeWithoutRemovals ? next : delta;
   }
 
   /** Queues the whole bucket to be confirmed with this consistency. */

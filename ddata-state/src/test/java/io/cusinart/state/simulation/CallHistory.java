@@ -69,8 +69,13 @@ final class CallHistory {
 
   /** Records the call that has just begun a write to some elements. Completes when it has ended. */
   CompletionStage<?> write(RecordedWrite write, List<Element> elements, CompletionStage<?> call) {
-    Supplier<Knowledge> known =
-        guarantees.beginRead(write.run, write.removal ? write.level : Consistency.local());
+    return write(write, write.removal ? write.level : Consistency.local(), elements, call);
+  }
+
+  /** Records a write that first reads at another level than its own. */
+  CompletionStage<?> write(
+      RecordedWrite write, Consistency readLevel, List<Element> elements, CompletionStage<?> call) {
+    Supplier<Knowledge> known = guarantees.beginRead(write.run, readLevel);
     elements.forEach(each -> writesTo(each).add(write));
     return follow(
         write.run,

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Makes random calls on the handles of all kinds, without waiting for them. Not thread-safe. */
@@ -20,6 +22,8 @@ final class Workload {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final List<Consistency> LEVELS =
       List.of(Consistency.local(), Consistency.majority(TIMEOUT), Consistency.all(TIMEOUT));
+  private static final Set<StateKind> UPDATED =
+      Set.of(StateKind.OR_SET, StateKind.FLAG, StateKind.LWW_REGISTER);
 
   private final Random random;
   private final Guarantees guarantees;
@@ -179,6 +183,13 @@ final class Workload {
     if (random.nextInt(40) == 0) {
       return history.write(write, allOf(name), state.delete(name, level));
     }
+    // An update neither reads from other workers, nor removes values that have expired.
+    if (timeToLive == RecordedWrite.NEVER
+        && UPDATED.contains(element.kind())
+        && random.nextBoolean()) {
+      return history.write(
+          write, Consistency.local(), List.of(element), removeByUpdate(state, level, element));
+    }
     return history.write(
         write,
         List.of(element),
@@ -188,6 +199,20 @@ final class Workload {
           case FLAG -> state.flag(name).at(level).disable();
           case G_COUNTER, PN_COUNTER, LWW_REGISTER, VERSIONED -> state.delete(name, level);
         });
+  }
+
+  private static CompletionStage<?> removeByUpdate(
+      StateManager state, Consistency level, Element element) {
+    return switch (element.kind()) {
+      case OR_SET ->
+          state
+              .<Integer>orSet(element.name())
+              .at(level)
+              .update(set ->
+                  set.stream().filter(each -> each != element.key()).collect(Collectors.toSet()));
+      case FLAG -> state.flag(element.name()).at(level).update(_ -> false);
+      default -> state.lwwRegister(element.name()).at(level).update(_ -> Optional.empty());
+    };
   }
 
   private void readWhole(WorkerRun run, Consistency level, Element element) {
