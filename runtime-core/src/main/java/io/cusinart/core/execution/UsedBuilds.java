@@ -1,8 +1,7 @@
 package io.cusinart.core.execution;
 
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -11,18 +10,24 @@ import java.util.function.BooleanSupplier;
  */
 final class UsedBuilds {
 
-  private final Set<BooleanSupplier> unloaded = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final List<BooleanSupplier> unloaded = new ArrayList<>();
 
   /** Records an attempt that has ended. {@code wake} is run when its build is unloaded. */
   void add(TaskAttempt attempt, Runnable wake) {
     TaskScope.Build build = attempt.body().build();
-    if (build != null && unloaded.add(build.unloaded())) {
+    if (build != null && !unloaded.contains(build.unloaded())) {
+      unloaded.add(build.unloaded());
       build.onUnload(wake);
     }
   }
 
   /** Tests if the thread must end. */
   boolean hasUnloaded() {
-    return !unloaded.isEmpty() && unloaded.stream().anyMatch(BooleanSupplier::getAsBoolean);
+    for (BooleanSupplier build : unloaded) {
+      if (build.getAsBoolean()) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -225,6 +225,13 @@ public final class ProtobufReader {
 
   /** Reads a varint of 1 to 10 bytes, each of which has seven bits of the value. */
   public long varint() {
+    if (position < end && source[position] >= 0) {
+      return source[position++];
+    }
+    return longVarint();
+  }
+
+  private long longVarint() {
     long value = 0;
     for (int i = 0; i < MAX_VARINT_BYTES; i++) {
       byte next = source[advance(1)];

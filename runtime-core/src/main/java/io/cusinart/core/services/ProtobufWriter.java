@@ -37,8 +37,7 @@ public final class ProtobufWriter {
   /** Writes a non-negative number as a varint, which is short for small values. */
   public ProtobufWriter number(int field, long value) {
     if (value != 0) {
-      tag(field, VARINT);
-      varint(value);
+      tagAndVarint(field, VARINT, value);
     }
     return this;
   }
@@ -70,8 +69,7 @@ public final class ProtobufWriter {
   /** Writes a part of a byte array. */
   public ProtobufWriter bytes(int field, byte[] array, int offset, int length) {
     if (length > 0) {
-      tag(field, BYTES);
-      varint(length);
+      tagAndVarint(field, BYTES, length);
       if (length >= MIN_SPLICED_BYTES && target instanceof CompositeByteBuf whole) {
         splice(Unpooled.wrappedBuffer(array, offset, length), whole);
       } else {
@@ -90,8 +88,7 @@ public final class ProtobufWriter {
   /** Writes a string in UTF-8. */
   public ProtobufWriter text(int field, String value) {
     if (!value.isEmpty()) {
-      tag(field, BYTES);
-      varint(ByteBufUtil.utf8Bytes(value));
+      tagAndVarint(field, BYTES, ByteBufUtil.utf8Bytes(value));
       target.writeCharSequence(value, StandardCharsets.UTF_8);
     }
     return this;
@@ -110,8 +107,7 @@ public final class ProtobufWriter {
     ByteBuf inner = target.alloc().heapBuffer();
     try {
       content.accept(new ProtobufWriter(inner));
-      tag(field, BYTES);
-      varint(inner.readableBytes());
+      tagAndVarint(field, BYTES, inner.readableBytes());
       target.writeBytes(inner);
     } finally {
       inner.release();
@@ -121,6 +117,38 @@ public final class ProtobufWriter {
 
   private void tag(int field, int type) {
     varint((long) field << TYPE_BITS | type);
+  }
+
+  /** Collects the bytes first, because each write to a buffer checks its state and capacity. */
+  private void tagAndVarint(int field, int type, long value) {
+    long tag = (long) field << TYPE_BITS | type;
+    if (tag >>> 14 != 0 || value >>> 35 != 0) { // more than two and five bytes
+      varint(tag);
+      varint(value);
+      return;
+    }
+    long bytes = tag > 0x7F ? ((tag & 0x7F) | 0x80) << Byte.SIZE | tag >>> 7 : tag;
+    int length = tag > 0x7F ? 3 : 2;
+    long rest = value;
+    for (; rest > 0x7F; rest >>>= 7) {
+      bytes = bytes << Byte.SIZE | (rest & 0x7F) | 0x80;
+      length++;
+    }
+    writeLowBytes(bytes << Byte.SIZE | rest, length);
+  }
+
+  /** Writes the lowest 1 to 8 bytes of a number, in big-endian order. */
+  private void writeLowBytes(long bytes, int length) {
+    switch (length) {
+      case 1 -> target.writeByte((int) bytes);
+      case 2 -> target.writeShort((int) bytes);
+      case 3 -> target.writeMedium((int) bytes);
+      case 4 -> target.writeInt((int) bytes);
+      default -> {
+        writeLowBytes(bytes >>> Integer.SIZE, length - Integer.BYTES);
+        target.writeInt((int) bytes);
+      }
+    }
   }
 
   private void varint(long value) {
