@@ -21,6 +21,12 @@ final class ClusterTaskHandle<O> implements TaskHandle<O> {
   private final CompletableFuture<O> result = new TaskFuture<>();
   private volatile @Nullable PendingTask entry;
 
+  /**
+   * True once a stage was handed out, which may have callbacks. Set under {@link #outcome}'s
+   * monitor.
+   */
+  private volatile boolean observed;
+
   ClusterTaskHandle(PendingTasks pendingTasks) {
     this.pendingTasks = pendingTasks;
   }
@@ -36,6 +42,28 @@ final class ClusterTaskHandle<O> implements TaskHandle<O> {
     } else {
       result.completeExceptionally(exceptionOf(ended));
     }
+  }
+
+  /** Tests if a completion would neither run callbacks nor wait for the task's writes to state. */
+  boolean needsNoThread() {
+    return !observed && pendingTasks.session().whenVisible().isDone();
+  }
+
+  /** Completes the task if that only wakes the threads in {@link #join}. Returns true if so. */
+  boolean completeUnlessObserved(Outcome<O> ended) {
+    synchronized (outcome) {
+      if (!observed) {
+        complete(ended);
+      }
+      return !observed;
+    }
+  }
+
+  private <T> CompletionStage<T> observe(CompletableFuture<T> stage) {
+    synchronized (outcome) {
+      observed = true;
+    }
+    return stage.copy();
   }
 
   private static RuntimeException exceptionOf(Outcome<?> ended) {
@@ -54,12 +82,12 @@ final class ClusterTaskHandle<O> implements TaskHandle<O> {
 
   @Override
   public CompletionStage<O> result() {
-    return result.copy();
+    return observe(result);
   }
 
   @Override
   public CompletionStage<Outcome<O>> outcome() {
-    return outcome.copy();
+    return observe(outcome);
   }
 
   @Override

@@ -242,6 +242,11 @@ public final class UserObjectCodec {
     }
   }
 
+  /** Tests if a value is null, a primitive or a string, whose decoding runs no application code. */
+  public static boolean isScalar(Payload value) {
+    return value.size() > 0 && WireClasses.isCodeOfPrimitive(value.array()[value.offset()]);
+  }
+
   /** Decodes a stored value, and skips its unknown components. Blocks if the registry does. */
   public @Nullable Object decodeStored(byte[] bytes, SchemaRegistry schemas) {
     return decodeStored(bytes, schemas, (_, _) -> {});
