@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,6 @@ public final class BuildLoader {
       Optional<Path> directory) {}
 
   private final Worker worker;
-  private final OwnJars ownJars;
   private final CodeStore store;
   private final LoadedBuilds builds = new LoadedBuilds();
   private final BuildRemains remains = new BuildRemains(builds);
@@ -61,13 +61,12 @@ public final class BuildLoader {
   /** Creates a loader without builds, for a worker with this class path. */
   public BuildLoader(Worker worker, CodeSettings settings, ClassPath classPath) {
     this.worker = worker;
-    this.ownJars = new OwnJars(classPath.entries());
     this.store =
         new CodeStore(
             worker.directory(),
             settings.maxStoreBytes(),
             ServiceReserve.from(worker.kernel().config(), worker.directory().map(Path::getParent)),
-            ownJars);
+            new OwnJars(classPath.entries()));
   }
 
   /** Tests if the worker's own class path has a file of this name. */
@@ -75,9 +74,9 @@ public final class BuildLoader {
     return worker.loader().getResource(name) != null;
   }
 
-  /** Returns the hashes of the worker's own jars that earlier builds had, by their checksums. */
-  Map<String, String> hashesOfOwnJars() {
-    return ownJars.hashesByChecksum();
+  /** Returns the hashes of the files of recent builds, by their checksums. */
+  Map<String, String> knownHashes() {
+    return store.knownHashes();
   }
 
   /** Sets the action that runs after a build was unloaded, to drop references to it. */
@@ -86,7 +85,8 @@ public final class BuildLoader {
   }
 
   /** Returns a program's build with these files, after fetching the missing ones. Blocks. */
-  LoadedBuild load(List<CodeFile> files, CodeStore.Source source, PeerId program) {
+  LoadedBuild load(CodeMessage.FileList list, CodeStore.Source source, PeerId program) {
+    List<CodeFile> files = list.files();
     String id = CodeFile.idOf(files);
     Optional<LoadedBuild> present = builds.find(program.incarnation(), id);
     if (present.isPresent()) {
@@ -94,7 +94,11 @@ public final class BuildLoader {
     }
     // A program whose main runs on this worker has uploaded its jars already.
     Optional<HashedFiles> uploads = worker.kernel().findService(HashedFiles.class);
-    List<Path> paths = store.acquire(files, uploads.map(source::preferring).orElse(source));
+    List<Path> paths =
+        store.acquire(
+            files,
+            Objects.requireNonNullElse(list.checksums(), Map.of()),
+            uploads.map(source::preferring).orElse(source));
     awaitRetired();
     var created = new AtomicBoolean();
     LoadedBuild build;

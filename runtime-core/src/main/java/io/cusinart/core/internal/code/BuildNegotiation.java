@@ -145,23 +145,24 @@ record BuildNegotiation(
     try {
       var list =
           call(
-              new CodeMessage.ListFiles(stamp, worker.loader().hashesOfOwnJars()),
+              new CodeMessage.ListFiles(stamp, worker.loader().knownHashes()),
               CodeMessage.FileList.class);
       MembershipView view = worker.kernel().membership().now();
       Optional<PeerId> other = view.member(list.relay()).filter(each -> !each.equals(view.self()));
       if (other.isEmpty()) {
-        return load(list.files(), this::read, sender);
+        return load(list, this::read, sender);
       }
       endDownload.run();
       var source = new BuildRelay.RelayedSource(peers, other.get(), stamp, this::read);
-      return load(list.files(), source, sender);
+      return load(list, source, sender);
     } finally {
       endDownload.run();
     }
   }
 
   private LoadedBuild load(
-      List<CodeFile> files, CodeStore.Source source, Optional<PeerIdentity> sender) {
+      CodeMessage.FileList list, CodeStore.Source source, Optional<PeerIdentity> sender) {
+    List<CodeFile> files = list.files();
     long bytes = files.stream().mapToLong(CodeFile::size).sum();
     if (bytes > worker.settings().maxBuildBytes()) {
       throw new RuntimeFailure.Invalid(
@@ -174,7 +175,7 @@ record BuildNegotiation(
             CodeFile.idOf(files),
             each.described(),
             files.stream().map(file -> file.name() + " " + file.hash()).toList()));
-    return worker.loader().load(files, source, client);
+    return worker.loader().load(list, source, client);
   }
 
   private byte[] read(CodeFile file, long offset) {

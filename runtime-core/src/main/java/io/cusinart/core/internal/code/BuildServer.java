@@ -90,7 +90,9 @@ public final class BuildServer {
           new CodeMessage.Digest(buildOf(stamp).digest().sums(), buildOf(stamp).sample());
       case CodeMessage.ListFiles(long stamp, var known) ->
           new CodeMessage.FileList(
-              buildOf(stamp).files(known == null ? Map.of() : known), relayFor(from));
+              buildOf(stamp).files(known == null ? Map.of() : known),
+              relayFor(from),
+              buildOf(stamp).checksumsByHash());
       case CodeMessage.Read(long stamp, String hash, long offset) ->
           new CodeMessage.Chunk(read(buildOf(stamp), hash, offset));
       case CodeMessage.NotShipped notice -> warnOnce(from, notice);

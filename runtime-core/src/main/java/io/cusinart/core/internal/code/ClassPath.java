@@ -1,9 +1,12 @@
 package io.cusinart.core.internal.code;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -17,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.jar.Attributes;
@@ -24,6 +28,7 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +47,8 @@ public record ClassPath(
     String problem,
     long stamp,
     Map<Path, Long> folders) {
+
+  private static final int MANIFEST_HEAD_BYTES = 1 << 16;
 
   /** Lists the entries of a class loader, without reading their contents. Blocks. */
   public static ClassPath of(ClassLoader loader, String host) {
@@ -166,11 +173,7 @@ public record ClassPath(
     } else if (!all.contains(entry)) {
       try (var jar = new JarFile(entry.toFile(), false)) {
         all.add(entry);
-        Manifest manifest = jar.getManifest();
-        String more =
-            manifest == null
-                ? null
-                : manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+        String more = mainAttributesOf(jar).getValue(Attributes.Name.CLASS_PATH);
         for (String each :
             more == null || more.isBlank() ? new String[0] : more.strip().split("\\s+")) {
           URI location = entry.toUri().resolve(each);
@@ -182,5 +185,20 @@ public record ClassPath(
         // The JVM also ignores entries that are missing or are not jars.
       }
     }
+  }
+
+  /** Parses only the first section if it can, because a signed jar has one more for each file. */
+  private static Attributes mainAttributesOf(JarFile jar) throws IOException {
+    ZipEntry entry = jar.getEntry(JarFile.MANIFEST_NAME);
+    if (entry != null && entry.getSize() > MANIFEST_HEAD_BYTES) {
+      try (InputStream in = jar.getInputStream(entry)) {
+        byte[] head = in.readNBytes(MANIFEST_HEAD_BYTES);
+        int end = new String(head, ISO_8859_1).indexOf("\r\n\r\n");
+        if (end >= 0) {
+          return new Manifest(new ByteArrayInputStream(head, 0, end + 2)).getMainAttributes();
+        }
+      }
+    }
+    return Objects.requireNonNullElseGet(jar.getManifest(), Manifest::new).getMainAttributes();
   }
 }

@@ -13,6 +13,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -26,13 +27,15 @@ public record CodeFile(String name, String hash, long size) {
   public static final int CHUNK_BYTES = 1 << 20;
 
   private static final int CHECKSUM_BUFFER_BYTES = 1 << 16;
+  private static final Pattern HASH = Pattern.compile("[0-9a-f]{64}");
+  private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
   /** Checks the hash, which becomes a file name, and the size. */
   public CodeFile {
-    if (!hash.matches("[0-9a-f]{64}") || size < 0 || size > 1L << 40) {
+    if (!HASH.matcher(hash).matches() || size < 0 || size > 1L << 40) {
       throw new IllegalArgumentException("a file of a build has an invalid hash or size");
     }
-    name = name.replaceAll("\\p{Cntrl}", "?");
+    name = CONTROL.matcher(name).replaceAll("?");
   }
 
   /** Returns the id of the build that consists of these files, in this order. */
@@ -65,14 +68,20 @@ public record CodeFile(String name, String hash, long size) {
    * started. Blocks.
    */
   static String checksumOf(Path file) throws IOException {
+    return NestedEntry.readAnyJar(file, in -> copyAndChecksum(in, OutputStream.nullOutputStream()));
+  }
+
+  /** Writes a content to a stream, and returns its {@linkplain #checksumOf checksum}. */
+  static String copyAndChecksum(InputStream content, OutputStream target) throws IOException {
     var crc = new CRC32C();
     byte[] buffer = new byte[CHECKSUM_BUFFER_BYTES];
-    try (InputStream in = Files.newInputStream(file)) {
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        crc.update(buffer, 0, count);
-      }
+    long size = 0;
+    for (int count = content.read(buffer); count >= 0; count = content.read(buffer)) {
+      crc.update(buffer, 0, count);
+      target.write(buffer, 0, count);
+      size += count;
     }
-    return Files.size(file) + "-" + Long.toHexString(crc.getValue());
+    return size + "-" + Long.toHexString(crc.getValue());
   }
 
   static MessageDigest newDigest() {

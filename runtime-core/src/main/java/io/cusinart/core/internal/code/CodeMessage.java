@@ -52,8 +52,11 @@ sealed interface CodeMessage {
    * The files of a build.
    *
    * @param relay the incarnation of the worker from which the others read large files; 0 for none
+   * @param checksums the {@link CodeFile#checksumOf} of the jars that the client has hashed, by
+   *     hash; null from an earlier release
    */
-  record FileList(List<CodeFile> files, long relay) implements CodeMessage {}
+  record FileList(List<CodeFile> files, long relay, @Nullable Map<String, String> checksums)
+      implements CodeMessage {}
 
   /** Asks a client, or the relay of its build, for a {@link Chunk} of a file. */
   record Read(long build, String hash, long offset) implements CodeMessage {}

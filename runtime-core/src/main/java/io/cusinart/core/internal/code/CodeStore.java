@@ -47,6 +47,7 @@ final class CodeStore {
   private final long maxBytes;
   private final ServiceReserve reserve;
   private final OwnJars ownJars;
+  private final KnownHashes known = new KnownHashes();
 
   // Guarded by this object.
   private @Nullable Path directory;
@@ -68,6 +69,14 @@ final class CodeStore {
    * @throws RuntimeFailure.Invalid if the content does not have its hash
    */
   List<Path> acquire(List<CodeFile> files, Source source) {
+    return acquire(files, Map.of(), source);
+  }
+
+  /**
+   * Like {@link #acquire(List, Source)}, with checksums by hash that identify the worker's own
+   * jars.
+   */
+  List<Path> acquire(List<CodeFile> files, Map<String, String> checksums, Source source) {
     boolean complete = false;
     try {
       HashedFiles store = open();
@@ -75,10 +84,10 @@ final class CodeStore {
       var paths = new ArrayList<Path>();
       for (CodeFile file : files) {
         if (!store.isIntact(file)) {
-          fetch(store, file, source);
+          fetch(store, file, checksums.get(file.hash()), source);
         }
         store.recordUse(file);
-        ownJars.recordHash(file, store.pathOf(file));
+        known.recordUse(file, store.pathOf(file));
         paths.add(Files.setLastModifiedTime(store.pathOf(file), FileTime.from(Instant.now())));
       }
       complete = true;
@@ -94,6 +103,11 @@ final class CodeStore {
         release(files);
       }
     }
+  }
+
+  /** Returns the hashes of the files of recent builds, by their checksums. */
+  Map<String, String> knownHashes() {
+    return known.byChecksum();
   }
 
   synchronized void release(List<CodeFile> files) {
@@ -148,11 +162,12 @@ final class CodeStore {
   }
 
   /** Programs that fetch the same file at the same time continue each other's part. */
-  private void fetch(HashedFiles store, CodeFile file, Source source) throws IOException {
+  private void fetch(HashedFiles store, CodeFile file, @Nullable String checksum, Source source)
+      throws IOException {
     long offset = 0;
     try {
       requireSpace(file, file.size());
-      if (ownJars.copyTo(store, file)) {
+      if (ownJars.copyTo(store, file, checksum)) {
         return;
       }
       do {

@@ -26,10 +26,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A directory of files that are named by their hash, for shipped builds and for uploads. A file is
- * written in parts, and gets its name only after its hash was checked. The least recently used
+ * written in parts, and gets its name only after its content was checked. The least recently used
  * files are deleted first, and pinned ones never. Thread-safe, by its own monitor; methods block.
  */
 public class HashedFiles {
@@ -131,12 +132,22 @@ public class HashedFiles {
     return end;
   }
 
-  /** Stores a whole file if this content has its hash. Returns true if so. */
-  final boolean copy(CodeFile file, InputStream content) throws IOException {
+  /**
+   * Stores a whole file if this is its content. Returns true if so.
+   *
+   * @param checksum the file's {@link CodeFile#checksumOf}, which is compared in place of its hash;
+   *     null if it is unknown
+   */
+  final boolean copy(CodeFile file, @Nullable String checksum, InputStream content)
+      throws IOException {
     Path part = directory.resolve(Thread.currentThread().threadId() + PART);
     try {
       try (OutputStream out = Files.newOutputStream(part)) {
-        if (!CodeFile.copyAndHash(content, out).equals(file.hash())) {
+        boolean same =
+            checksum == null
+                ? CodeFile.copyAndHash(content, out).equals(file.hash())
+                : CodeFile.copyAndChecksum(content, out).equals(checksum);
+        if (!same) {
           return false;
         }
       }

@@ -29,6 +29,10 @@ final class LocalBuild {
   private final boolean mayBeShipped;
   private final Map<Path, CodeFile> hashed = new HashMap<>();
   private final Map<Path, String> checksums = new HashMap<>();
+
+  /** The jars as they were last listed with a hash that a worker knew. */
+  private final Map<Path, CodeFile> adopted = new HashMap<>();
+
   private @Nullable BuildScan outline;
   private @Nullable BuildScan scan;
   private Set<Path> recompiled = Set.of();
@@ -141,7 +145,7 @@ final class LocalBuild {
 
   /**
    * Like {@link #files()}, for a worker that knows the hashes of some jars. These are used only for
-   * this list, so a wrong one affects no other worker.
+   * this list, so a wrong one affects no other worker, unless the jar can no longer be hashed.
    */
   synchronized List<CodeFile> files(Map<String, String> hashesByChecksum) {
     var files = new ArrayList<CodeFile>();
@@ -151,7 +155,7 @@ final class LocalBuild {
         .forEach((entry, packed) -> {
           Optional<CodeFile> known = Optional.ofNullable(hashed.get(entry));
           if (known.isEmpty() && packed.isEmpty()) {
-            known = lookUp(entry, hashesByChecksum);
+            known = lookUp(entry, hashesByChecksum).or(() -> findReplaced(entry));
           }
           files.add(known.orElseGet(() -> fresh.computeIfAbsent(entry, _ -> hash(entry, packed))));
         });
@@ -170,12 +174,31 @@ final class LocalBuild {
   }
 
   private Optional<CodeFile> lookUp(Path jar, Map<String, String> hashesByChecksum) {
-    if (hashesByChecksum.isEmpty() || !Files.isRegularFile(jar)) {
+    if (Files.isDirectory(jar)) {
       return Optional.empty();
     }
-    return Optional.ofNullable(
-            hashesByChecksum.get(checksums.computeIfAbsent(jar, LocalBuild::checksumOf)))
-        .map(hash -> new CodeFile(String.valueOf(jar.getFileName()), hash, jar.toFile().length()));
+    String hash = hashesByChecksum.get(checksums.computeIfAbsent(jar, LocalBuild::checksumOf));
+    if (hash == null) {
+      return Optional.empty();
+    }
+    CodeFile earlier = adopted.get(jar);
+    long size = earlier == null ? OwnJars.sizeOf(jar) : earlier.size();
+    var file = new CodeFile(String.valueOf(jar.getFileName()), hash, Math.max(0, size));
+    adopted.put(jar, file);
+    return Optional.of(file);
+  }
+
+  /** Returns a jar as it was before a rebuild or deletion, because workers may still have it. */
+  private Optional<CodeFile> findReplaced(Path jar) {
+    return Optional.ofNullable(adopted.get(jar))
+        .filter(file -> OwnJars.sizeOf(jar) != file.size() || !areUnchanged(Set.of(jar)));
+  }
+
+  /** Returns the checksums of the jars that {@link #files} has hashed. */
+  synchronized Map<String, String> checksumsByHash() {
+    var byHash = new HashMap<String, String>();
+    hashed.forEach((jar, file) -> byHash.computeIfAbsent(file.hash(), _ -> checksums.get(jar)));
+    return byHash;
   }
 
   /** Checks jars that an earlier list had with a known hash. Others may have been rebuilt since. */
@@ -238,8 +261,10 @@ final class LocalBuild {
       var _ = files();
     }
     return findHashed(hash)
-        .orElseThrow(
-            () -> new RuntimeFailure.Invalid("its build has no file with the requested hash"));
+        .orElseThrow(() ->
+            classPath.hasChanged()
+                ? changed()
+                : new RuntimeFailure.Invalid("its build has no file with the requested hash"));
   }
 
   private Optional<Map.Entry<Path, CodeFile>> findHashed(String hash) {

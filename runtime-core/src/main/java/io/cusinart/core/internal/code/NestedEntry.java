@@ -124,4 +124,15 @@ record NestedEntry(Path archive, String name) {
     }
     return contents;
   }
+
+  /** Reads a jar that is either nested or a file. */
+  static <T> T readAnyJar(Path jar, StreamReader<T> reader) throws IOException {
+    Optional<NestedEntry> nested = at(jar);
+    if (nested.isPresent()) {
+      return nested.get().readJar(reader);
+    }
+    try (InputStream in = Files.newInputStream(jar)) {
+      return reader.read(in);
+    }
+  }
 }

@@ -1,13 +1,11 @@
 package io.cusinart.core.internal.code;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class OwnJars {
 
   private final List<Path> classPath;
-  private final Map<String, String> hashes = new ConcurrentHashMap<>();
   private @Nullable Map<Long, List<Path>> bySize;
 
   OwnJars(List<Path> classPath) {
@@ -26,10 +23,10 @@ final class OwnJars {
   }
 
   /** Stores a file if one of the jars has its content, under any name. Returns true if so. */
-  boolean copyTo(HashedFiles store, CodeFile file) {
+  boolean copyTo(HashedFiles store, CodeFile file, @Nullable String checksum) {
     for (Path jar : bySize().getOrDefault(file.size(), List.of())) {
       try {
-        if (read(jar, in -> store.copy(file, in))) {
+        if (NestedEntry.readAnyJar(jar, in -> store.copy(file, checksum, in))) {
           return true;
         }
       } catch (IOException _) {
@@ -37,37 +34,6 @@ final class OwnJars {
       }
     }
     return false;
-  }
-
-  /** Remembers the hash of a stored and verified file if it equals one of the plain jars. */
-  void recordHash(CodeFile file, Path stored) {
-    if (hashes.containsValue(file.hash())) {
-      return;
-    }
-    for (Path jar : bySize().getOrDefault(file.size(), List.of())) {
-      try {
-        if (Files.mismatch(jar, stored) < 0) {
-          hashes.put(CodeFile.checksumOf(stored), file.hash());
-        }
-      } catch (IOException _) {
-        // Clients go on hashing this jar.
-      }
-    }
-  }
-
-  /** Returns the known hashes by {@link CodeFile#checksumOf}. Does not block. */
-  Map<String, String> hashesByChecksum() {
-    return Map.copyOf(hashes);
-  }
-
-  private static <T> T read(Path jar, NestedEntry.StreamReader<T> reader) throws IOException {
-    Optional<NestedEntry> nested = NestedEntry.at(jar);
-    if (nested.isPresent()) {
-      return nested.get().readJar(reader);
-    }
-    try (InputStream in = Files.newInputStream(jar)) {
-      return reader.read(in);
-    }
   }
 
   private synchronized Map<Long, List<Path>> bySize() {
@@ -80,7 +46,7 @@ final class OwnJars {
   }
 
   /** Returns -1 for an entry that is not a readable jar. */
-  private static long sizeOf(Path entry) {
+  static long sizeOf(Path entry) {
     try {
       Optional<NestedEntry> nested = NestedEntry.at(entry);
       if (nested.isPresent()) {

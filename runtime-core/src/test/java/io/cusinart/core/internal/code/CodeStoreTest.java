@@ -175,11 +175,50 @@ final class CodeStoreTest {
             .acquire(List.of(same, replaced), this::read);
 
     assertThat(fetched).containsExactly("b");
-    assertThat(own.hashesByChecksum())
-        .isEqualTo(Map.of(CodeFile.checksumOf(paths.getFirst()), same.hash()));
     assertThat(paths.getFirst()).hasBinaryContent(contents.get("a"));
     assertThat(paths.getLast()).hasBinaryContent(contents.get("b"));
     assertThat(directory.toFile().list()).hasSize(2);
+  }
+
+  @Test
+  void aChecksumSelectsAmongTheWorkersJarsOfOneSize(@TempDir Path lib, @TempDir Path directory)
+      throws IOException {
+    CodeFile same = jar(lib.resolve("a"), "a");
+    CodeFile replaced = jar(lib.resolve("b"), "b");
+    var checksums =
+        Map.of(
+            same.hash(),
+            CodeFile.checksumOf(lib.resolve("a")),
+            replaced.hash(),
+            CodeFile.checksumOf(lib.resolve("b")));
+    assertThat(jar(lib.resolve("b"), "c").size()).isEqualTo(replaced.size());
+    var own = new OwnJars(List.of(lib.resolve("b"), lib.resolve("a")));
+
+    List<Path> paths =
+        new CodeStore(Optional.of(directory), 1_000, ServiceReserve.DEFAULT, own)
+            .acquire(List.of(same, replaced), checksums, this::read);
+
+    assertThat(fetched).containsExactly("b");
+    assertThat(paths.getFirst()).hasBinaryContent(contents.get("a"));
+    assertThat(paths.getLast()).hasBinaryContent(contents.get("b"));
+  }
+
+  @Test
+  void theHashOfALibraryStaysKnownWhileTheApplicationIsEdited(@TempDir Path directory)
+      throws IOException {
+    CodeStore store = open(directory, 1_000);
+    CodeFile library = file("library", 100);
+    Path stored = store.acquire(List.of(library), this::read).getFirst();
+
+    for (int edit = 0; edit < KnownHashes.MAX_FILES + 1; edit++) {
+      List<CodeFile> build = List.of(library, file("edit " + edit, 10));
+      var _ = store.acquire(build, this::read);
+      store.release(build);
+    }
+
+    assertThat(store.knownHashes())
+        .hasSize(KnownHashes.MAX_FILES)
+        .containsEntry(CodeFile.checksumOf(stored), library.hash());
   }
 
   @Test

@@ -93,6 +93,58 @@ final class LocalBuildTest {
   }
 
   @Test
+  void aJarWithAKnownHashIsListedUnchangedAfterARebuild(@TempDir Path directory)
+      throws IOException {
+    Path app = jar(directory, "app/A.class=1");
+    var known = Map.of(CodeFile.checksumOf(app), CodeFile.hashOf(app));
+    LocalBuild build = buildOf(app);
+    List<CodeFile> first = build.files(known);
+
+    Files.writeString(app, "built again");
+
+    assertThat(build.files(known)).isEqualTo(first);
+    assertThat(build.files()).isEqualTo(first);
+    assertThatThrownBy(() -> build.readChunk(first.getFirst().hash(), 0))
+        .hasMessageContaining("start the program again");
+    Files.delete(app);
+    assertThat(build.files()).isEqualTo(first);
+  }
+
+  @Test
+  void aLibraryInAnExecutableJarHasTheChecksumOfItsFile(@TempDir Path directory)
+      throws IOException {
+    Path library = jar(directory, "lib/B.class=2");
+    String checksum = CodeFile.checksumOf(library);
+    String claimed = "0".repeat(64);
+    var build =
+        new LocalBuild(
+            launch(executableJar(directory.resolve("shop.jar"), library, "1")), 1_000, true);
+
+    assertThat(build.files(Map.of(checksum, claimed)))
+        .contains(new CodeFile("lib.jar", claimed, Files.size(library)));
+    var _ = build.files();
+    assertThat(build.checksumsByHash()).isEqualTo(Map.of(CodeFile.hashOf(library), checksum));
+  }
+
+  @Test
+  void aLongManifestAddsItsClassPath(@TempDir Path directory) throws IOException {
+    Path library = jar(directory, "lib/B.class=2");
+    var manifest = new StringBuilder("Class-Path: " + library.getFileName() + "\n\n");
+    for (int i = 0; i < 5_000; i++) {
+      manifest.append("Name: file").append(i).append("\nSealed: true\n\n");
+    }
+    for (String newline : List.of("\r\n", "\n")) {
+      byte[] bytes = manifest.toString().replace("\n", newline).getBytes(UTF_8);
+      Path app =
+          Files.write(
+              Files.createTempFile(directory, "app", ".jar"),
+              ClassFolder.pack(new TreeMap<>(Map.of("META-INF/MANIFEST.MF", bytes))));
+
+      assertThat(ClassPath.withManifestEntries(List.of(app))).containsExactly(app, library);
+    }
+  }
+
+  @Test
   void changedClassesAndResourcesAreNoticed(@TempDir Path directory) throws IOException {
     BuildDigest worker = buildOf(folder(directory, "app/A.class=1", "app/a.txt=1")).digest();
     BuildDigest otherClass = buildOf(folder(directory, "app/A.class=2", "app/a.txt=1")).digest();
