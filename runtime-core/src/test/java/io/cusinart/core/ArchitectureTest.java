@@ -195,6 +195,24 @@ final class ArchitectureTest {
     Code.assertFires(purePackages(MUTANT), impure);
   }
 
+  private static ArchRule repeatable(String name) {
+    return classes()
+        .that()
+        .resideInAPackage(name)
+        .and()
+        .doNotHaveSimpleName("SystemEnvironment")
+        .should(PureCode.beRepeatable());
+  }
+
+  /** A simulation of the submitter repeats only if both come from its environment. */
+  @Test
+  void theSubmitterUsesNoClockOrRandomnessOfTheSystem() {
+    repeatable(CORE + ".submission").check(Code.MAIN);
+    impureClasses()
+        .filter(each -> each.getSimpleName().matches("(Reads|Draws).*"))
+        .forEach(each -> Code.assertFires(repeatable(MUTANT + ".scheduling"), each));
+  }
+
   @Test
   void decidingPackagesDependOnValuesOnly() {
     decidingPackagesSeeValuesOnly(CORE).check(Code.MAIN);

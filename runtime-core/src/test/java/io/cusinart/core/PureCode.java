@@ -104,6 +104,21 @@ final class PureCode extends ArchCondition<JavaClass> {
     return new PureCode(Set.of(pairs));
   }
 
+  /** Returns a weaker condition, which allows executors and locks, but no clock or random seed. */
+  static ArchCondition<JavaClass> beRepeatable() {
+    return new ArchCondition<>("take time and randomness as arguments") {
+      @Override
+      public void check(JavaClass item, ConditionEvents events) {
+        item.getAccessesFromSelf().stream()
+            .filter(each ->
+                isImpureCall(each)
+                    || each.getTargetOwner().getSimpleName().matches("(ThreadLocal|Secure)Random"))
+            .forEach(
+                each -> events.add(SimpleConditionEvent.violated(item, each.getDescription())));
+      }
+    };
+  }
+
   @Override
   public void check(JavaClass item, ConditionEvents events) {
     for (Dependency each : item.getDirectDependenciesFromSelf()) {

@@ -1,5 +1,6 @@
 package io.cusinart.benchmarks.placement;
 
+import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.task.TaskOutcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** The history of one simulated input, as its workers and its caller saw it. Not thread-safe. */
 final class InputRun {
 
-  /** An attempt that was sent, with the time for which it counts in the worker's queue. */
-  record Sent(int worker, long nanos, long predictedNanos) {}
+  /**
+   * An attempt that was sent.
+   *
+   * @param predictedNanos the time for which it counts in the worker's queue
+   * @param measured whether the submitter knew the run time of such inputs
+   */
+  record Sent(int worker, long nanos, long predictedNanos, boolean measured) {}
 
   /** A start of the body. */
   record Start(int worker, long nanos, long queuedNanos) {}
@@ -30,6 +36,12 @@ final class InputRun {
   InputRun(JobRun job, JobPlan.Input plan) {
     this.job = job;
     this.plan = plan;
+  }
+
+  /** Returns whether the submitter has measured the run time of such inputs by now. */
+  boolean isMeasured() {
+    CostModel costs = job.submitter.dependencies.costs();
+    return costs.isMeasured(job.plan.computation(), plan.payload().size(), plan.cost());
   }
 
   boolean isCompleted() {

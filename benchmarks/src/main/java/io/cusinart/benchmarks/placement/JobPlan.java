@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated job, which continues after failures. Immutable.
+ * A simulated job. Only a {@code mapAll} ends at its first failure. Immutable.
  *
  * @param kind null if each input is a call of {@code submit}
  */

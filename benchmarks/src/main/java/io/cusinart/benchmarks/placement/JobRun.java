@@ -33,6 +33,7 @@ final class JobRun implements TaskBatch.Sink {
   final long startedNanos;
   final int depth;
   final long program;
+  @Nullable InputRun firstFailure;
   private final ClusterModel cluster;
   private final PendingTasks tasks;
   private final PendingTask.Terms terms;
@@ -46,6 +47,7 @@ final class JobRun implements TaskBatch.Sink {
   private int read;
   private int ended;
   private boolean readScheduled;
+
   private boolean cancelled;
 
   /** Creates the job of a program, or of the task {@code parent}. */
@@ -83,6 +85,9 @@ final class JobRun implements TaskBatch.Sink {
 
   private void readInputs() {
     readScheduled = false;
+    if (firstFailure != null && !cancelled && plan.kind() == TaskGroup.Kind.MAP_ALL) {
+      cancel();
+    }
     while (!cancelled
         && read < inputs.size()
         && inFlight.size() < LateBinding.lookAhead(tasks.processors())) {
@@ -103,7 +108,6 @@ final class JobRun implements TaskBatch.Sink {
         group == null
             || group.awaitsFirstResult()
             || first.cost().blocking()
-            || plan.options().retryFailures()
             || first.payload().size() != 1;
     long nanos = alone ? 0 : tasks.learnedNanos(plan.computation(), 1, first.cost());
     int limit = batchSize.limit(nanos, MAX_INPUTS_IN_FLIGHT, tasks.processors());
@@ -182,6 +186,9 @@ final class JobRun implements TaskBatch.Sink {
     input.endedNanos = cluster.clock.nanoTime();
     inFlight.remove(input);
     ended++;
+    if (firstFailure == null && !input.isCompleted()) {
+      firstFailure = input;
+    }
     if (!readScheduled) {
       readScheduled = true;
       cluster.clock.after(0, this::readInputs);

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * A seeded discrete-event simulation of one {@code mapAll}. The submitter is the engine's own;
- * workers, links and time are simulated. Stateless.
+ * A seeded discrete-event simulation of one job. The submitter is the engine's own; workers, links
+ * and time are simulated. Stateless.
  */
 public final class JobSimulation {
 

@@ -171,7 +171,7 @@ final class ModelAttempt implements PoolRules.Task {
       return;
     }
     if (clock.nanoTime() - sentNanos >= SEND_INTERVAL_NANOS) {
-      sendResults();
+      sendResults(timing());
     }
     startBody();
   }
@@ -187,9 +187,9 @@ final class ModelAttempt implements PoolRules.Task {
     return new Reply.Threw(task.key(), flaw.type(), "", "", timing(), flaw.retryAfterNanos());
   }
 
-  private void sendResults() {
+  private void sendResults(Reply.Timing timing) {
     if (position > sent) {
-      link.reply(new Reply.Partial(task.key(), takeResults(), timing()));
+      link.reply(new Reply.Partial(task.key(), takeResults(), timing));
     }
   }
 
@@ -216,6 +216,7 @@ final class ModelAttempt implements PoolRules.Task {
       inputs = inputs.subList(0, position + 1);
       link.reply(new Reply.Recalled(task.key(), inputs.size()));
     }
+    sendResults(new Reply.Timing(0, 0));
   }
 
   void cancel() {
@@ -224,7 +225,7 @@ final class ModelAttempt implements PoolRules.Task {
       nested.cancel();
       pool.setWaiting(this, false);
     }
-    sendResults();
+    sendResults(timing());
     leavePool();
     link.reply(new Reply.GivenUp(task.key(), started));
   }

@@ -50,8 +50,14 @@ final class ModelLink implements ExecutorRoute {
     freeNanos = Math.max(freeNanos, clock.nanoTime());
     if (request instanceof Request.RunTask task) {
       freeNanos += task.input().size() * worker.plan.nanosPerByte();
-      var sent = new InputRun.Sent(worker.index, clock.nanoTime(), task.predictedNanos());
-      submitter.cluster.inputsOf(task).forEach(input -> input.sent.add(sent));
+      List<InputRun> inputs = submitter.cluster.inputsOf(task);
+      var sent =
+          new InputRun.Sent(
+              worker.index,
+              clock.nanoTime(),
+              task.predictedNanos(),
+              inputs.getFirst().isMeasured());
+      inputs.forEach(input -> input.sent.add(sent));
     }
     lastRequestNanos =
         deliver(

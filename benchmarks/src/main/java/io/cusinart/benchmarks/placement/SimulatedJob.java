@@ -110,7 +110,10 @@ public record SimulatedJob(Scenario scenario, int workers, List<Long> taskNanos)
       JobPlan.End end = nanos == 0 ? JobPlan.End.THROWS : JobPlan.End.RETURNS;
       inputs.add(new JobPlan.Input(nanos, cost, payload, end, null));
     }
-    return new JobPlan("job", TaskGroup.Kind.MAP_ALL, Options.DEFAULT, inputs);
+    // Only a mapAll starts the longest inputs first, but it would end at the first failure.
+    TaskGroup.Kind kind =
+        scenario == Scenario.DECLARED ? TaskGroup.Kind.MAP_ALL : TaskGroup.Kind.MAP;
+    return new JobPlan("job", kind, Options.DEFAULT, inputs);
   }
 
   /**

@@ -59,7 +59,7 @@ public final class PendingTasks {
   private final Dependencies dependencies;
   private final SubmitterEnvironment environment;
   private final StateSession session;
-  private final SubmitterParts parts;
+  final SubmitterParts parts;
   private volatile @Nullable String leftReason;
 
   /** Creates an engine's set of tasks, without tasks and routes. */

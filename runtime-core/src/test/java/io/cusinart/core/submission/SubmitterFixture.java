@@ -9,12 +9,15 @@ import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.facts.Fact;
+import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.CostModel;
 import io.cusinart.core.scheduling.TaskScheduler;
 import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.services.Metrics;
 import io.cusinart.core.settings.KernelSettings;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.core.task.AttemptResult;
@@ -42,18 +45,29 @@ abstract class SubmitterFixture {
   final ClusterViewBuilder views = new ClusterViewBuilder(new NodeId("client"), outstanding);
   final CostModel costs = CostModel.create(kernel.scheduling());
   TaskScheduler scheduler = TaskScheduler.create(kernel.scheduling());
-  final PendingTasks tasks =
-      new PendingTasks(
-          new PendingTasks.Dependencies(
-              9,
-              kernel.execution(),
-              () -> scheduler,
-              costs,
-              outstanding,
-              views,
-              new RetryBudget(0),
-              TaskStateMachine::new));
+  final PendingTasks tasks;
   @Nullable TaskGroup group;
+
+  SubmitterFixture() {
+    this(SystemEnvironment.INSTANCE);
+  }
+
+  SubmitterFixture(SubmitterEnvironment environment) {
+    tasks =
+        new PendingTasks(
+            new PendingTasks.Dependencies(
+                9,
+                kernel.execution(),
+                () -> scheduler,
+                costs,
+                outstanding,
+                views,
+                new RetryBudget(0),
+                TaskStateMachine::new),
+            Metrics.NONE,
+            new StateSession(),
+            environment);
+  }
 
   void workers(long... incarnations) {
     var routes = new HashMap<Long, ExecutorRoute>();

@@ -1,21 +1,29 @@
-package io.cusinart.core.scheduling;
+package io.cusinart.core.submission;
 
-import static io.cusinart.core.scheduling.ManualSubmitter.LANE;
-import static io.cusinart.core.scheduling.ManualSubmitter.NAME;
-import static io.cusinart.core.scheduling.ManualSubmitter.demand;
-import static io.cusinart.core.scheduling.ManualSubmitter.request;
+import static io.cusinart.core.submission.SteppedSubmitter.COST;
+import static io.cusinart.core.submission.SteppedSubmitter.MILLI;
+import static io.cusinart.core.submission.SteppedSubmitter.NAME;
+import static io.cusinart.core.submission.SteppedSubmitter.TASK;
+import static io.cusinart.core.submission.SteppedSubmitter.task;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cusinart.api.ComputationCost;
 import io.cusinart.api.NodeId;
+import io.cusinart.api.Options;
+import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Target;
 import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.scheduling.LateBinding;
 import io.cusinart.core.scheduling.LateBinding.Demand;
 import io.cusinart.core.scheduling.LateBinding.Position;
-import io.cusinart.core.scheduling.ManualSubmitter.Sent;
-import java.util.Optional;
+import io.cusinart.core.scheduling.TaskRequest;
+import io.cusinart.core.scheduling.WorkerWindows;
+import io.cusinart.core.serialization.Payload;
+import io.cusinart.core.submission.SteppedSubmitter.Sent;
+import io.cusinart.core.task.AttemptResult;
+import io.cusinart.core.task.PendingElements;
+import io.cusinart.core.task.TaskOutcome;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
@@ -23,13 +31,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the placement of a computation that fails on some workers, in simulated time. */
 final class AvoidanceTest {
-  private static final Demand TASK = demand(request(0, Target.anywhere()));
 
-  private ManualSubmitter submitter = new ManualSubmitter(4);
+  private SteppedSubmitter submitter = new SteppedSubmitter(4);
 
   private void failOn(long worker, int times) {
     for (int i = 0; i < times; i++) {
-      submitter.failures.failed(NAME, worker, ++submitter.now, "IOException");
+      submitter.failures.failed(NAME, worker, submitter.tick(), "IOException");
     }
   }
 
@@ -43,13 +50,13 @@ final class AvoidanceTest {
     for (int i = 0; i < count; i++) {
       submitter.pass(gapMillis);
       Sent sent = submitter.send(TASK).orElseThrow();
-      sent.reservation().release();
-      if (fails.test(sent.worker())) {
-        failOn(sent.worker(), 1);
-        failed++;
-      } else {
-        submitter.failures.succeeded(NAME, sent.worker(), sent.nanos());
-      }
+      var cause = new RuntimeFailure.ComputationFailed(new NodeId("w"), "IOException", "", "");
+      boolean throwing = fails.test(sent.worker());
+      submitter.reply(
+          sent,
+          throwing ? new AttemptResult.Failed(cause) : new AttemptResult.Returned(),
+          100 * MILLI);
+      failed += throwing ? 1 : 0;
     }
     return failed;
   }
@@ -59,10 +66,19 @@ final class AvoidanceTest {
     failOn(1, 3);
 
     assertThat(
-            submitter.send(TASK).orElseThrow().chosen().placement().candidates().getFirst().veto())
+            submitter
+                .send(TASK)
+                .orElseThrow()
+                .entry()
+                .explain()
+                .placements()
+                .getLast()
+                .candidates()
+                .getFirst()
+                .veto())
         .contains("is avoided, because 3 tasks in a row failed with IOException");
     assertThat(submitter.fill(TASK)).hasSize(5).doesNotContain(1L);
-    assertThat(submitter.fill(demand(Views.task(100)))).containsExactly(1L, 1L);
+    assertThat(submitter.fill(task("other", 0, Target.anywhere()))).containsExactly(1L, 1L);
   }
 
   @Test
@@ -76,7 +92,7 @@ final class AvoidanceTest {
         .filteredOn(worker -> worker != 1)
         .containsExactlyInAnyOrder(2L, 2L, 3L, 3L, 4L, 4L);
 
-    submitter = new ManualSubmitter(2);
+    submitter = new SteppedSubmitter(2);
     for (int i = 0; i < 10; i++) {
       completeShortTask(1);
     }
@@ -99,16 +115,25 @@ final class AvoidanceTest {
   }
 
   private void completeShortTask(long worker) {
-    submitter.costs.observe(NAME, 0, ComputationCost.UNKNOWN, worker, 50_000);
-    submitter.failures.succeeded(NAME, worker, ++submitter.now);
+    submitter.costs.observe(NAME, 1, COST, worker, 50_000);
+    submitter.failures.succeeded(NAME, worker, submitter.tick());
   }
 
   @Test
   void anExplanationNamesAnAvoidedWorkerOutsideTheSample() {
-    submitter = new ManualSubmitter(100);
+    submitter = new SteppedSubmitter(100);
     failOn(1, 3);
     assertThat(
-            submitter.send(TASK).orElseThrow().chosen().placement().candidates().getFirst().veto())
+            submitter
+                .send(TASK)
+                .orElseThrow()
+                .entry()
+                .explain()
+                .placements()
+                .getLast()
+                .candidates()
+                .getFirst()
+                .veto())
         .isPresent();
   }
 
@@ -156,8 +181,7 @@ final class AvoidanceTest {
   @Test
   void badInputsDoNotWaitLongForWorkersThatAreBusyWithOtherWork() {
     IntStream.rangeClosed(2, 4)
-        .forEach(i ->
-            submitter.fill(demand(Views.request(ComputationCost.UNKNOWN, Target.node("w" + i)))));
+        .forEach(i -> submitter.fill(task("other", 0, Target.node("w" + i))));
     failOn(1, 3);
     assertThat(submitter.send(TASK)).isEmpty();
 
@@ -171,7 +195,7 @@ final class AvoidanceTest {
     failOn(1, 3);
     submitter.fill(TASK);
     submitter.pass(600_000);
-    health().running(2, 0, false, submitter.now);
+    health().running(2, 0, false, submitter.tick());
 
     assertThat(submitter.fill(TASK)).as("one probe").containsExactly(1L);
   }
@@ -182,7 +206,7 @@ final class AvoidanceTest {
     submitter.fill(TASK);
     submitter.pass(300);
     assertThat(call(1, 0, _ -> true)).isOne();
-    submitter.failures.succeeded(NAME, 2, ++submitter.now);
+    submitter.failures.succeeded(NAME, 2, submitter.tick());
 
     assertThat(submitter.fill(TASK)).containsExactly(1L);
   }
@@ -190,9 +214,9 @@ final class AvoidanceTest {
   @Test
   void aLongProbeClearsItsWorkerBeforeItEnds() {
     failOn(1, 3);
-    long sent = ++submitter.now;
+    long sent = submitter.tick();
     submitter.pass(300);
-    health().running(1, sent, false, submitter.now);
+    health().running(1, sent, false, submitter.tick());
 
     assertThat(submitter.fill(TASK)).hasSize(8);
   }
@@ -207,7 +231,7 @@ final class AvoidanceTest {
   @Test
   void badInputsOnOneWorkerExcuseOnlyTheOthers() {
     failOn(1, 4);
-    submitter.failures.succeeded(NAME, 1, ++submitter.now);
+    submitter.failures.succeeded(NAME, 1, submitter.tick());
     failOn(1, 4);
     failOn(2, 4);
     assertThat(submitter.fill(TASK)).contains(2L).doesNotContain(1L);
@@ -215,23 +239,57 @@ final class AvoidanceTest {
 
   @Test
   void retriesAndHedgesFindTheOnlyHealthyWorkerOfMany() {
-    submitter = new ManualSubmitter(100);
+    submitter = new SteppedSubmitter(100);
     IntStream.range(1, 100).forEach(worker -> failOn(worker, 1));
-    TaskRequest retry = request(0, Target.anywhere(), 1L);
 
-    assertThat(submitter.fill(demand(retry))).containsExactly(100L, 100L);
-    assertThat(submitter.hedge(retry)).isEqualTo(100);
+    assertThat(submitter.fill(() -> lostOnFirstWorker(PendingTask.Start.NORMAL)))
+        .containsExactly(100L, 100L);
+    assertThat(submitter.send(lostOnFirstWorker(PendingTask.Start.IMMEDIATE)).map(Sent::worker))
+        .as("placed like a hedge")
+        .contains(100L);
+  }
+
+  private PendingTask lostOnFirstWorker(PendingTask.Start start) {
+    PendingTask entry =
+        submitter.create(TASK, new PendingTask.Terms(null, 0, Set.of(), null, start));
+    entry.machine.attemptPlaced(new NodeId("w1"), 1);
+    entry.machine.attemptMissing(1, 1);
+    return entry;
   }
 
   @Test
   void aTargetIsBindingButTheLocationOfDataIsNot() {
     failOn(1, 3);
-    var delay = new LateBinding.Delay(1 << 30, 0, 0);
     var local =
-        new Demand(TASK.request(), LANE, Position.ALONE, false, Set.of(new NodeId("w1")), delay);
+        new PendingTask.Terms(null, 0, Set.of(new NodeId("w1")), null, PendingTask.Start.NORMAL);
+    var delayed =
+        new Demand(
+            new TaskRequest(NAME, 0, 0, COST, Target.anywhere(), Set.of()),
+            new WorkerWindows.Lane(false, 0, false),
+            Position.ALONE,
+            false,
+            local.holders(),
+            new LateBinding.Delay(1 << 30, 0, 0));
+    AttemptPlacer placer = submitter.tasks.parts.placer;
 
-    assertThat(submitter.fill(local)).hasSize(6).doesNotContain(1L);
-    assertThat(submitter.fill(demand(request(0, Target.node("w1"))))).containsExactly(1L, 1L);
+    assertThat(
+            placer.binding.place(
+                submitter.scheduler, submitter.views.view(), delayed, placer.environment.random()))
+        .as("a task with large data does not wait for its holder")
+        .isPresent();
+    assertThat(submitter.fill(() -> submitter.create(TASK, local))).hasSize(6).doesNotContain(1L);
+    assertThat(submitter.fill(task(NAME, 0, Target.node("w1")))).containsExactly(1L, 1L);
+  }
+
+  private record IgnoredOutcomes() implements TaskBatch.Sink {
+    @Override
+    public void elementsEnded(
+        TaskBatch.ElementResults results,
+        TaskBatch.Receipts completed,
+        TaskBatch.Receipts failed) {}
+
+    @Override
+    public void ended(TaskOutcome outcome, int[] elements, TaskBatch.Receipts receipts) {}
   }
 
   @Test
@@ -239,26 +297,25 @@ final class AvoidanceTest {
     failOn(1, 3);
     submitter.pass(300);
     var batch =
-        new TaskRequest(
-            NAME,
-            0,
-            0,
-            ComputationCost.UNKNOWN,
-            Target.anywhere(),
-            Optional.empty(),
-            TASK.request().excluded(),
-            1_024);
+        new EncodedTask(
+            NAME, Payload.EMPTY, new Payload(new byte[1_024]), COST, Options.DEFAULT, 1_024);
 
-    assertThat(submitter.fill(demand(batch))).doesNotContain(1L);
-    assertThat(health().claimSingleTask(submitter.now)).isTrue();
-    assertThat(health().claimSingleTask(submitter.now)).isFalse();
+    assertThat(
+            submitter.fill(() ->
+                submitter.tasks.createBatch(
+                    batch,
+                    PendingTask.Terms.PLAIN,
+                    new TaskBatch(new PendingElements(1_024), new IgnoredOutcomes()))))
+        .doesNotContain(1L);
+    assertThat(health().claimSingleTask(submitter.tick())).isTrue();
+    assertThat(health().claimSingleTask(submitter.tick())).isFalse();
     assertThat(submitter.fill(TASK)).containsExactly(1L);
   }
 
   @Test
   void theOldestOfTooManyComputationsIsForgotten() {
     IntStream.rangeClosed(0, 1_024)
-        .forEach(i -> submitter.failures.failed("c" + i, 1, ++submitter.now, "IOException"));
+        .forEach(i -> submitter.failures.failed("c" + i, 1, submitter.tick(), "IOException"));
 
     assertThat(submitter.failures.of("c0")).isNull();
     assertThat(submitter.failures.of("c1")).isNotNull();

@@ -1,0 +1,98 @@
+package io.cusinart.benchmarks.placement;
+
+import static io.cusinart.benchmarks.placement.EventClock.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.cusinart.core.task.TaskOutcome;
+import io.cusinart.core.task.TaskStateMachine;
+import java.util.HashSet;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the real submitter in scenarios that are drawn from consecutive seeds. */
+final class DrawnScenariosTest {
+
+  private static final int FIXED_SEEDS = 40;
+
+  private static ClusterModel runAndCheck(long seed) {
+    ClusterModel cluster = DrawnScenario.draw(seed);
+    String repeat =
+        "repeat with -Dcusinart.test.seed=%s -Dcusinart.test.simulation-minutes=0".formatted(seed);
+    assertThatCode(cluster::run).as(repeat).doesNotThrowAnyException();
+    assertThat(
+            Stream.of(OutcomeChecks.check(cluster), PlacementChecks.check(cluster))
+                .flatMap(List::stream)
+                .limit(3))
+        .as("%s; trace %x of %s", repeat, cluster.clock.trace(), cluster.plans)
+        .isEmpty();
+    return cluster;
+  }
+
+  @Test
+  void fixedSeedsPassAllChecksAndHaveEveryOutcome() {
+    var outcomes = new HashSet<Class<?>>();
+    int refusals = 0;
+    for (long seed = 1; seed <= FIXED_SEEDS; seed++) {
+      ClusterModel cluster = runAndCheck(seed);
+      refusals += cluster.refusals;
+      cluster
+          .allInputs()
+          .flatMap(input -> Stream.ofNullable(input.outcome))
+          .forEach(outcome -> outcomes.add(outcome.getClass()));
+    }
+    assertThat(outcomes).containsOnly(TaskOutcome.class.getPermittedSubclasses());
+    assertThat(refusals).isPositive();
+  }
+
+  /** Runs at least the first seed, so that a duration of 0 repeats exactly that one. */
+  @Test
+  @Tag("long")
+  @Timeout(86_400)
+  void newSeedsPassAllChecks() {
+    long first = Long.getLong("cusinart.test.seed", 1);
+    double minutes =
+        Double.parseDouble(System.getProperty("cusinart.test.simulation-minutes", "1"));
+    long began = System.nanoTime();
+    long seed = first;
+    do {
+      runAndCheck(seed++);
+    } while (System.nanoTime() - began < minutes * 60 * SECOND);
+    System.out.println("the submitter has passed the seeds " + first + " to " + (seed - 1));
+  }
+
+  private static List<Long> traces() {
+    return LongStream.rangeClosed(1, 5)
+        .mapToObj(seed -> DrawnScenario.draw(seed).run().clock.trace())
+        .toList();
+  }
+
+  @Test
+  void aSeedDeterminesEveryEvent() {
+    assertThat(traces()).doesNotHaveDuplicates().isEqualTo(traces());
+  }
+
+  @Test
+  void aSubmitterThatIgnoresTheLimitOfAttemptsIsFound() {
+    assertThat(LongStream.rangeClosed(1, 1_000).anyMatch(DrawnScenariosTest::findsTooManyStarts))
+        .isTrue();
+  }
+
+  private static boolean findsTooManyStarts(long seed) {
+    ClusterModel cluster = DrawnScenario.draw(seed);
+    cluster.stateMachines =
+        options ->
+            new TaskStateMachine(options) {
+              @Override
+              protected int maxAttempts() {
+                return super.maxAttempts() + 1;
+              }
+            };
+    return OutcomeChecks.check(cluster.run()).stream()
+        .anyMatch(each -> each.startsWith("too many starts"));
+  }
+}
