@@ -17,9 +17,9 @@ import java.time.Duration;
  *     For an input of a map, it starts when the input is first sent to a worker
  * @param priority precedence among the tasks that wait for a thread
  * @param hedged whether a second copy may be started on another node if the first is slow. The
- *     first result wins and the other copy is cancelled. A task is hedged once, and again only as
- *     the retry of a failed copy. A hedge counts as one of the attempts of the delivery, and an
- *     engine hedges only a small fraction of its tasks
+ *     first result wins and the other copy is cancelled. A task is hedged once, and again only in
+ *     place of a copy that has failed, was lost or did not start. A hedge counts as one of the
+ *     attempts of the delivery, and an engine hedges only a small fraction of its tasks
  * @param retryFailures whether a task whose body threw an exception is retried within its attempts,
  *     on another node if there is one, with backoff. If all attempts fail, the last failure is the
  *     outcome. Errors that no retry can fix are not retried. Like hedging, this needs {@link

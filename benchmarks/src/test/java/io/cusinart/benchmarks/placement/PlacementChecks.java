@@ -94,8 +94,17 @@ final class PlacementChecks {
    */
   private void checkLostInputs() {
     for (InputRun input : job.inputs) {
+      boolean undisturbed = faultsMetBy(input).findAny().isEmpty();
+      if (undisturbed && isGood(input.plan) && !options.hedged() && input.starts.size() > 1) {
+        found.add("repeated without cause: " + input);
+      }
+      boolean recovers =
+          undisturbed
+              && input.plan.end() == End.UNAVAILABLE_ONCE
+              && input.plan.nested() == null
+              && OutcomeChecks.attemptsOf(options) > 1;
       if (!input.isCompleted()
-          && isGood(input.plan)
+          && (isGood(input.plan) || recovers)
           && isCovered(input)
           && !isEndedByCaller(input)) {
         found.add("lost input: " + input);
@@ -121,8 +130,17 @@ final class PlacementChecks {
     // deaths.
     return met.size() < OutcomeChecks.attemptsOf(options)
         && (options.retryFailures() || !met.contains(Kind.BROKEN))
-        && Collections.frequency(met, Kind.HANGING) <= (options.hedged() ? 1 : 0)
+        && Collections.frequency(met, Kind.HANGING) <= (mayBeHedged(input) ? 1 : 0)
         && Collections.frequency(met, Kind.DEAD) < TaskStateMachine.MAX_NODE_DEATHS;
+  }
+
+  /** A hedge needs a declared run time, or that of another input. */
+  private boolean mayBeHedged(InputRun input) {
+    long halfTime = input.endedNanos - options.timeout().toNanos() / 2;
+    return options.hedged()
+        && (input.plan.cost().cpuTime().isPositive()
+            || job.inputs.stream()
+                .anyMatch(each -> each.isCompleted() && each.endedNanos < halfTime));
   }
 
   /** A fault harms the tasks in the worker's window, a few until it is avoided, and the probes. */
@@ -153,15 +171,14 @@ final class PlacementChecks {
     }
   }
 
-  /**
-   * Beside other computations, one that hangs may use a whole grown pool, as tasks that wait for
-   * each other must.
-   */
+  /** A pool grows for parked tasks and for parents, and another computation may use all of it. */
   private int usableThreads(WorkerPlan worker) {
     if (isBlocking()) {
       return cluster.execution.blockingThreads();
     }
-    boolean grows = worker.faults().stream().anyMatch(fault -> fault.kind() == Kind.HANGING);
+    boolean grows =
+        worker.faults().stream().anyMatch(fault -> fault.kind() == Kind.HANGING)
+            || cluster.jobs.stream().anyMatch(each -> each.depth > 0);
     boolean mixed =
         cluster.jobs.stream().map(each -> each.plan.computation()).distinct().count() > 1;
     return grows && mixed ? Math.max(64, 8 * worker.threads()) : worker.threads();

@@ -198,6 +198,12 @@ public final class CostModel {
     return longestRunNanos;
   }
 
+  /** Returns whether a run of this size has ended, if only a first one, which is no measurement. */
+  public boolean hasRun(String computation, long inputBytes, ComputationCost cost) {
+    RunTimeEstimates bases = classes.get(computation);
+    return bases != null && bases.hasRun(sizeOf(inputBytes, cost));
+  }
+
   private RecentRuns recent(String computation, long inputBytes, ComputationCost cost) {
     RunTimeEstimates bases = classes.get(computation);
     return bases == null ? RecentRuns.NONE : bases.recent(sizeOf(inputBytes, cost));

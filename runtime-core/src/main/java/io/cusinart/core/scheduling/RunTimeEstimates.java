@@ -124,6 +124,10 @@ final class RunTimeEstimates {
     return known == null ? RecentRuns.NONE : known.recent;
   }
 
+  boolean hasRun(Size size) {
+    return sizes.get(size.key()) != null;
+  }
+
   /**
    * Learns from one run and divides the innovation between this size and the node.
    *

@@ -121,6 +121,15 @@ final class AttemptPlacer {
         .anyMatch(node -> standing.isAvoided(health.standing(node.info().incarnation()), false));
   }
 
+  /** Returns whether an eligible worker has neither had nor refused the task. */
+  boolean hasUntriedNode(PendingTask entry) {
+    Set<Long> tried = entry.machine.triedNodes();
+    return LateBinding.eligible(
+            dependencies.views().view(), requestFor(entry, tried), environment.random())
+        .stream()
+        .anyMatch(node -> !tried.contains(node.info().incarnation()));
+  }
+
   /** Returns the origin of an attempt, with the writes that its worker must see. */
   @Nullable Origin originFor(PendingTask entry, Decision.Chosen chosen) {
     return Origin.withWrites(entry.originFor(chosen.node()), session.token());

@@ -106,6 +106,10 @@ record FailureMonitor(
 
   private void overdue(PendingTask entry, Charge sent) {
     if (isEvidence(entry) && entry.timers.markOverdue(sent.attempt())) {
+      if (entry.task.options().hedged()) {
+        // The time of its hedge may rest on a declared cost that measurements have since refuted.
+        entry.timers.setLateTime(0, sent.sentNanos());
+      }
       streaks.overdue(entry.task.name(), sent.incarnation(), sent.sentNanos());
       warnIfBroken(entry, sent);
     }
@@ -165,8 +169,8 @@ record FailureMonitor(
   }
 
   private void examine(PendingTask entry, Charge sent, long nowNanos) {
-    hedges.predictIfUnknown(entry, sent);
     long ageNanos = nowNanos - sent.sentNanos();
+    hedges.predictIfUnknown(entry, sent, ageNanos);
     // In a queue, the attempt may be waiting for the tasks of another submitter.
     boolean queued = windows.hasQueue(sent.incarnation(), entry.task.cost().blocking());
     Lateness lateness = queued ? Lateness.IN_TIME : latenessOf(entry.task, sent, ageNanos);

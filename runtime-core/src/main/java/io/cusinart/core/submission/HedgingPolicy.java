@@ -94,12 +94,23 @@ final class HedgingPolicy {
    * Such an attempt is among the first on its node and may load classes, so it gets at least a
    * second.
    */
-  void predictIfUnknown(PendingTask entry, Charge sent) {
+  void predictIfUnknown(PendingTask entry, Charge sent, long ageNanos) {
     EncodedTask task = entry.task;
-    if (task.options().hedged() && !entry.timers.hasLateTime() && task.isPredictable(costs)) {
+    if (!task.options().hedged() || entry.timers.hasLateTime()) {
+      return;
+    }
+    if (task.isPredictable(costs)) {
       long nanos = Math.max(Lateness.MIN_OVERDUE_NANOS, lateAfterNanos(expectedNanos(task, sent)));
       entry.timers.setLateTime(nanos, sent.sentNanos());
+    } else if (isLateByFirstRuns(task, sent, ageNanos)) {
+      entry.timers.setLateTime(ageNanos, sent.sentNanos());
     }
+  }
+
+  /** A small job may have only first runs, of which the cost model discounts up to a second. */
+  private boolean isLateByFirstRuns(EncodedTask task, Charge sent, long ageNanos) {
+    return costs.hasRun(task.name(), task.inputBytes(), task.cost())
+        && ageNanos / LATE_FACTOR - Lateness.MIN_OVERDUE_NANOS >= expectedNanos(task, sent);
   }
 
   /** Returns the current prediction of the time from sending an attempt to its result. */

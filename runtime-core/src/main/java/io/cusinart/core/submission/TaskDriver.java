@@ -200,10 +200,15 @@ final class TaskDriver {
 
   /** Returns whether a hedge is due, and takes it from the budget. Needs the lock of the task. */
   boolean claimHedge(PendingTask entry, long nowNanos) {
-    return entry.timers.isLate(nowNanos)
-        && entry.machine.mayHedge()
-        && placer.crashes.allowsHedge(entry)
-        && withdrawHedge(entry, nowNanos);
+    if (!entry.timers.isLate(nowNanos) || !entry.machine.mayHedge()) {
+      return false;
+    }
+    if (!placer.hasUntriedNode(entry)) {
+      entry.machine.forgetRefusals();
+      entry.timers.postponeHedge(nowNanos);
+      return false;
+    }
+    return placer.crashes.allowsHedge(entry) && withdrawHedge(entry, nowNanos);
   }
 
   /** A worker that hangs can have more tasks than there are hedges, so these count as moves. */

@@ -74,6 +74,11 @@ final class TaskTimers {
     lateNanos = lateAfterNanos == HedgingPolicy.NEVER ? UNSET : sentNanos + lateAfterNanos;
   }
 
+  /** Lets a task for whose hedge there is no node look again in a second. */
+  void postponeHedge(long nowNanos) {
+    setLateTime(RETRY_INTERVAL_NANOS, nowNanos);
+  }
+
   /** Records that an attempt is overdue. Returns false if that was known. */
   boolean markOverdue(int attempt) {
     boolean first = attempt > overdueAttempt;

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *       options say so, and only after a {@link TaskAction.Pause} unless a service was missing. A
  *       task that cannot be decoded or whose result cannot be sent would fail again. The exception
  *       is a failure that the node may have caused: it is retried at once, on another node only.
- *   <li>There is at most one hedge, and one more after each retried failure, on a node that has not
- *       had the task, and only while exactly one attempt is outstanding and its node is trusted.
+ *   <li>A hedge starts on a node that has not had the task, and only while exactly one attempt is
+ *       outstanding and its node is trusted.
  *   <li>A task is not started again after {@value #MAX_NODE_DEATHS} nodes have died while running
  *       it, or seem to have died. {@link PoisonTaskGuard} has the exception for supervised workers.
  *   <li>The outcomes "cancelled" and "rejected" are used only if they are proved; otherwise the
@@ -55,7 +55,6 @@ public class TaskStateMachine {
   private boolean parked;
   private boolean pausing;
   private boolean hedging;
-  private boolean hedgeUsed;
   private boolean ended;
   private boolean waitsWhenFull;
   private Outcome.@Nullable Cause cancelledBy;
@@ -256,22 +255,27 @@ public class TaskStateMachine {
     return !hasEnded()
         && options.hedged()
         && options.delivery() instanceof Delivery.AtLeastOnce
-        && !hedgeUsed
         && cancelledBy == null
         && mayStart()
         && attempts.outstanding().size() == 1
         && attempts.open().size() == 1;
   }
 
-  /**
-   * Starts a hedge, because the first attempt is late. This is tried only once, and once more after
-   * each failure: if no other node is found, there is no hedge.
-   */
+  /** Returns the incarnations that get no hedge, because they have had or refused the task. */
+  public final Set<Long> triedNodes() {
+    return attempts.incarnations();
+  }
+
+  /** Lets a later hedge go to the nodes that have refused the task, which may have room by then. */
+  public final void forgetRefusals() {
+    attempts.forgetRefused();
+  }
+
+  /** Starts a hedge, because the only outstanding attempt is late. */
   public final TaskAction startHedge() {
     if (!mayHedge()) {
       return new TaskAction.Wait();
     }
-    hedgeUsed = true;
     hedging = true;
     return dispatch();
   }
@@ -301,8 +305,6 @@ public class TaskStateMachine {
       return end(new TaskOutcome.Failed(failed.cause()));
     }
     int failures = attempts.keepFailure(failed.cause());
-    // The other attempt of a hedged task may hang, so a further hedge serves as the retry.
-    hedgeUsed = false;
     if (failed.missingService() && maxAttempts() > 1) {
       attempts.recordMissingService(incarnation);
       return continueTask();

@@ -212,12 +212,11 @@ final class TaskStateMachineOptionsTest {
       assertThat(retrying.startHedge()).isEqualTo(new TaskAction.Dispatch(3, Set.of(A, B)));
     }
 
-    // Fails if a task can be hedged twice.
+    // Fails if a task can have three copies.
     @Test
-    void taskIsHedgedOnlyOnce() {
+    void taskHasOnlyOneHedgeAtATime() {
       machine.startHedge();
       attemptPlaced(machine, B);
-      refusedAfter(machine, 2, B, Duration.ofSeconds(1));
 
       assertThat(machine.mayHedge()).isFalse();
       assertThat(machine.startHedge()).isEqualTo(WAIT);

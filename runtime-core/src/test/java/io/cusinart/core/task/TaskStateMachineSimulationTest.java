@@ -8,7 +8,6 @@ import io.cusinart.api.Delivery;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
-import io.cusinart.api.Receipt;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.TestSeed;
 import java.time.Duration;
@@ -215,10 +214,10 @@ final class TaskStateMachineSimulationTest {
       act("hedge", machine.startHedge());
       hedging = false;
       hedges += machine.outstanding().size() - before;
-      long failed = machine.receipt().stream().filter(a -> a.end() == Receipt.End.FAILED).count();
+      long ended = sent.size() - machine.outstanding().size();
       assertThat((long) hedges)
           .as("hedges in %s", trace)
-          .isLessThanOrEqualTo(options.hedged() ? 1 + failed : 0);
+          .isLessThanOrEqualTo(options.hedged() ? 1 + ended : 0);
     }
 
     private void missing() {
