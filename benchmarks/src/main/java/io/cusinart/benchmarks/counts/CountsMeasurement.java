@@ -33,6 +33,7 @@ public record CountsMeasurement(Path home) {
           "-XX:TieredStopAtLevel=1",
           "-XX:ReservedCodeCacheSize=240m",
           "-XX:ActiveProcessorCount=2",
+          "-XX:MetaspaceSize=256m",
           "-Xms512m");
 
   /** Counts the operations of the build of Cusinart on this class path. Blocks. */

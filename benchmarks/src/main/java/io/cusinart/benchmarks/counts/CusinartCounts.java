@@ -20,9 +20,9 @@ import java.util.List;
 public final class CusinartCounts {
 
   /**
-   * Batches double up to 64 inputs. The size of larger ones depends on the speed of the machine.
+   * Batches double up to 32 inputs. The size of larger ones depends on the speed of the machine.
    */
-  private static final int INPUTS = 127;
+  private static final int INPUTS = 63;
 
   private static final int INITIAL_ELEMENTS = 20_000;
   private static final int ADDS = 100;
