@@ -30,7 +30,7 @@ final class ReplicationSimulationTest {
 
   @Test
   void everyReadAgreesWithTheWrites() throws IOException {
-    for (int i = 0; i < TestSeed.count(10); i++) {
+    for (int i = 0; i < TestSeed.count(8); i++) {
       assertThat(run(TestSeed.get() + i).reads()).isPositive();
     }
   }

@@ -55,7 +55,7 @@ final class Workload {
     this.removalPercent = 10 * random.nextInt(4);
     this.favorite =
         random.nextBoolean()
-            ? StateKind.values()[random.nextInt(StateKind.values().length)]
+            ? List.of(StateKind.values()).get(random.nextInt(StateKind.values().length))
             : large ? StateKind.OR_MAP : StateKind.PN_COUNTER;
     for (StateKind kind : StateKind.values()) {
       for (int i = 0; i < (large && kind == StateKind.OR_MAP ? 40 : 4); i++) {
