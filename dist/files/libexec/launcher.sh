@@ -260,19 +260,20 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
       cache=node.aot
       runs_node=yes
       # A node needs the optimizing compiler, but late: it takes a third of a start's processor time.
+      # The code that each task runs through keeps about the JVM's own thresholds.
       tuning=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining
         -XX:Tier4InvocationThreshold=30000 -XX:Tier4MinInvocationThreshold=8000
-        -XX:Tier4CompileThreshold=80000 -XX:Tier4BackEdgeThreshold=400000
+        -XX:Tier4CompileThreshold=80000 -XX:Tier4BackEdgeThreshold=400000 -XX:CompileCommand=quiet
+        '-XX:CompileCommand=CompileThresholdScaling,io.cusinart.core.*::*,0.15'
+        '-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15'
         ${node_flags[@]+"${node_flags[@]}"})
       save_memory
       ;;
     demo) cache=node.aot ;;
-    # A program gets both compilers and the collector that it has under java. Its kernels reach these
-    # thresholds in milliseconds, but javac and the start of a client hardly do (decision 0034).
+    # A program gets the compilers, thresholds and collector that it has under java (decision 0034).
     submit | replay)
       runs_program=yes
-      tuning=(-XX:Tier4InvocationThreshold=150000 -XX:Tier4MinInvocationThreshold=8000
-        -XX:Tier4CompileThreshold=500000 -XX:Tier4BackEdgeThreshold=600000)
+      tuning=()
       if [[ $command == submit ]]; then
         cache=program.aot
         use_program_options "${@:3}"
@@ -282,7 +283,7 @@ exec_command() { # DIRECTORY-OF-CACHES ARGUMENT...
       fi
       ;;
   esac
-  flags+=("${tuning[@]}")
+  flags+=(${tuning[@]+"${tuning[@]}"})
   use_aot_cache "$1" "$cache"
   exec_java io.cusinart.cli.Main ${arguments[@]+"${arguments[@]}"}
 }

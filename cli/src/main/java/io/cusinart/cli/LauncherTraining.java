@@ -41,6 +41,19 @@ final class LauncherTraining {
   /** The default grows with the machine, and the run shares its memory with the user's nodes. */
   private static final String SMALL_HEAP = "-Xms32m";
 
+  /** The packages on which the speed of programs and of their tasks depends. */
+  private static final List<String> HOT_PACKAGES =
+      List.of(
+          "java",
+          "jdk.internal.util",
+          "jdk.internal.misc",
+          "sun.nio",
+          "sun.misc",
+          "io.netty",
+          "io.cusinart.api",
+          "io.cusinart.core",
+          "com.esotericsoftware");
+
   private static final String PROGRAM =
       """
       import io.cusinart.api.*;
@@ -116,8 +129,8 @@ final class LauncherTraining {
    * program has failed; programs then use the node's cache.
    *
    * <p>The run uses only C1. A JVM compiles the methods that were hot in it with C1 too, without
-   * the cost of profiling, and never with C2. That suits the start-up code, but not the class
-   * library, on which the speed of programs depends, so that is left out.
+   * the cost of profiling, and never with C2. That suits the start-up code, but not the {@link
+   * #HOT_PACKAGES}, so these are left out.
    */
   private static Optional<JavaProcess> runProgram(
       ProcessGroup group, Path directory, String cache, String address) throws IOException {
@@ -134,9 +147,11 @@ final class LauncherTraining {
                     "-XX:+UnlockDiagnosticVMOptions",
                     "-XX:-AOTAdapterCaching",
                     "-XX:CompileCommand=quiet",
-                    "-XX:CompileCommand=exclude,java.*::*",
-                    "-XX:CompileCommand=exclude,jdk.internal.util.*::*",
                     "-XX:AOTCacheOutput=" + cache)
+                .plusJvmArgs(
+                    HOT_PACKAGES.stream()
+                        .map("-XX:CompileCommand=exclude,%s.*::*"::formatted)
+                        .toList())
                 .withArgs("submit", "--at", address, source.toString()));
     try {
       var _ = program.awaitLine("done"::equals, "the end of the program", TIMEOUT);

@@ -13,24 +13,21 @@ public final class JvmTuning {
   private static final List<String> COMMON =
       List.of(
           // The profiles in an AOT cache are those of a start, and would mislead the compiler.
-          "-XX:+UnlockDiagnosticVMOptions",
-          "-XX:-AOTReplayTraining",
-          "-XX:Tier4MinInvocationThreshold=8000");
+          "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
 
   private static final List<String> NODE =
       List.of(
           // Delays the C2 compiler until the start is over.
           "-XX:Tier4InvocationThreshold=30000",
+          "-XX:Tier4MinInvocationThreshold=8000",
           "-XX:Tier4CompileThreshold=80000",
           "-XX:Tier4BackEdgeThreshold=400000",
+          // The code that each task runs through keeps about the JVM's own thresholds.
+          "-XX:CompileCommand=quiet",
+          "-XX:CompileCommand=CompileThresholdScaling,io.cusinart.core.*::*,0.15",
+          "-XX:CompileCommand=CompileThresholdScaling,io.netty.*::*,0.15",
           // Relocation would make most pages of the AOT cache private to each node.
           "-XX:ArchiveRelocationMode=0");
-
-  private static final List<String> DRIVER =
-      List.of(
-          "-XX:Tier4InvocationThreshold=150000",
-          "-XX:Tier4CompileThreshold=500000",
-          "-XX:Tier4BackEdgeThreshold=600000");
 
   /** Options that set a lower bound for the heap, or that name a file which may do so. */
   private static final Pattern INITIAL_HEAP =
@@ -80,7 +77,6 @@ public final class JvmTuning {
   public static List<String> forDriver() {
     var options = new ArrayList<>(permissions());
     options.addAll(COMMON);
-    options.addAll(DRIVER);
     return List.copyOf(options);
   }
 }
