@@ -37,7 +37,7 @@ final class CodeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     BenchPlan.checkRange("--reloads", reloads, 1, 10_000);
     PrintWriter out = spec.commandLine().getOut();
     Machine.lines().forEach(out::println);

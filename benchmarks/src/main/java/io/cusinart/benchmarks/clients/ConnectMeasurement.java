@@ -1,12 +1,9 @@
 package io.cusinart.benchmarks.clients;
 
 import io.cusinart.benchmarks.harness.MeasurementFailure;
-import io.cusinart.benchmarks.harness.MemberAddress;
 import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.measure.Launcher;
-import io.cusinart.benchmarks.peers.BenchmarkedSystem;
 import io.cusinart.benchmarks.peers.PeersBuild;
-import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
 import java.io.File;
@@ -19,7 +16,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +27,7 @@ public final class ConnectMeasurement {
   private static final int NODES = 3;
   private static final int STARTS = 2;
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final String HAZELCAST_MEMBER = "io.cusinart.benchmarks.peers.HazelcastMapMain";
+  private static final String CLIENT = "a Hazelcast client";
 
   /** The jars that a Maven project gets with {@code runtime-core}. */
   private static final Pattern CORE_JAR =
@@ -46,17 +42,19 @@ public final class ConnectMeasurement {
   private final BenchJvms jvms;
   private final ClientsReport report;
   private final String coreJars;
+  private final String allJars;
   private final String hazelcastJars;
   private final HelloProgram own;
   private final HelloProgram rival;
   private final List<JavaProcess> running = new ArrayList<>();
-  private List<Integer> hazelcastPorts = List.of();
+  private String hazelcastAddress = "";
 
   private ConnectMeasurement(Path home, BenchJvms jvms, ClientsReport report) throws IOException {
     this.launcher = new Launcher(home);
     this.jvms = jvms;
     this.report = report;
     this.coreJars = jarsIn(home.resolve("cli/target/lib"), CORE_JAR);
+    this.allJars = jarsIn(home.resolve("cli/target/lib"), Pattern.compile(".*\\.jar"));
     this.hazelcastJars =
         jarsIn(
             home.resolve("benchmarks/peers/hazelcast/target/lib"),
@@ -119,27 +117,9 @@ public final class ConnectMeasurement {
   }
 
   private void startHazelcast() {
-    hazelcastPorts = FreePorts.pick(NODES + 1);
-    List<JavaProcess> members =
-        IntStream.rangeClosed(1, NODES).mapToObj(i -> jvms.start(hazelcastMember(i))).toList();
-    running.addAll(members);
-    String complete = "ready with " + NODES;
-    List<String> lines =
-        members.stream()
-            .map(each -> each.awaitLine(line -> line.startsWith("ready with"), "ready", TIMEOUT))
-            .toList();
-    if (!lines.contains(complete)) {
-      throw new MeasurementFailure("the Hazelcast members did not form one cluster: " + lines);
-    }
-  }
-
-  private JavaCommand hazelcastMember(int index) {
-    BenchmarkedSystem system = BenchmarkedSystem.HAZELCAST;
-    return JavaCommand.of(HAZELCAST_MEMBER)
-        .withClassPath(system.classPath(launcher.home()) + File.pathSeparator + rival.classes())
-        .plusJvmArgs(system.jvmArgs())
-        .withArgs(
-            Stream.concat(Stream.of(index), hazelcastPorts.stream()).map(String::valueOf).toList());
+    var members = HazelcastMembers.start(jvms, launcher.home(), rival.classes(), NODES);
+    running.addAll(members.processes());
+    hazelcastAddress = members.address();
   }
 
   private void stopClusters() {
@@ -149,20 +129,24 @@ public final class ConnectMeasurement {
   }
 
   private void measurePrograms(int rounds) {
-    String member = firstHazelcastMember();
     JavaCommand compiled = Launcher.isolate(compiled(own, coreJars), jvms.directory());
+    JavaCommand large = Launcher.isolate(compiled(own, allJars), jvms.directory());
     JavaCommand submitted = cusinart("submit", own.source().toString());
-    JavaCommand rivalCompiled = compiled(rival, hazelcastJars).withArgs(member);
+    JavaCommand rivalCompiled = compiled(rival, hazelcastJars).withArgs(hazelcastAddress);
     JavaCommand rivalSource =
-        JavaCommand.of(rival.source().toString()).withClassPath(hazelcastJars).withArgs(member);
+        JavaCommand.of(rival.source().toString())
+            .withClassPath(hazelcastJars)
+            .withArgs(hazelcastAddress);
     // The first runs also warm up the nodes.
-    Stream.of(compiled, rivalCompiled, submitted).forEach(this::time);
+    Stream.of(compiled, large, rivalCompiled, submitted).forEach(this::time);
     for (int round = 0; round < rounds; round++) {
+      double hazelcast = time(rivalCompiled);
       report.compare(
           "a compiled program under `java` connects, runs a task and closes, s",
           time(compiled),
-          "a Hazelcast client",
-          time(rivalCompiled));
+          CLIENT,
+          hazelcast);
+      report.compare("the same with all jars of the archive, s", time(large), CLIENT, hazelcast);
       report.compare(
           "`submit` of its source file, s",
           time(submitted),
@@ -176,19 +160,24 @@ public final class ConnectMeasurement {
     for (int round = 0; round < rounds; round++) {
       stopClusters();
       startHazelcast();
-      double hazelcast = time(compiled(rival, hazelcastJars).withArgs(firstHazelcastMember()));
-      stopClusters();
-      startUp(jvms.directory().resolve("new-" + round).toString());
+      double hazelcast = time(compiled(rival, hazelcastJars).withArgs(hazelcastAddress));
       report.compare(
           "the first run of the compiled program against new nodes, s",
-          time(Launcher.isolate(compiled(own, coreJars), jvms.directory())),
-          "a Hazelcast client",
+          timeFirstRun(coreJars, "core-" + round),
+          CLIENT,
+          hazelcast);
+      report.compare(
+          "that first run with all jars of the archive, s",
+          timeFirstRun(allJars, "all-" + round),
+          CLIENT,
           hazelcast);
     }
   }
 
-  private String firstHazelcastMember() {
-    return MemberAddress.HOST + ":" + hazelcastPorts.get(1);
+  private double timeFirstRun(String jars, String folder) {
+    stopClusters();
+    startUp(jvms.directory().resolve(folder).toString());
+    return time(Launcher.isolate(compiled(own, jars), jvms.directory()));
   }
 
   private static JavaCommand compiled(HelloProgram program, String jars) {

@@ -1,10 +1,13 @@
 package io.cusinart.benchmarks.code;
 
+import io.cusinart.benchmarks.clients.HazelcastMembers;
 import io.cusinart.benchmarks.harness.MeasurementFailure;
 import io.cusinart.benchmarks.measure.BenchJvms;
 import io.cusinart.benchmarks.measure.Launcher;
+import io.cusinart.benchmarks.peers.PeersBuild;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * Compares the CPU time of kernels in a compiled program under {@code java} with that under {@code
- * submit} and in a task. Two controls without Cusinart show the effect of earlier code on the JIT
- * compiler's type profiles.
+ * submit}, in a task, and in a task of Hazelcast. Two controls without Cusinart show the effect of
+ * earlier code on the JIT compiler's type profiles.
  */
 public final class KernelMeasurement {
   private static final int ROUNDS = 3;
@@ -141,6 +144,26 @@ public final class KernelMeasurement {
       }
       """;
 
+  private static final String IN_HAZELCAST =
+      """
+      record Measure() implements Callable<ArrayList<String>>, Serializable {
+        public ArrayList<String> call() {
+          return new ArrayList<>(measureAll());
+        }
+      }
+
+      void main(String[] arguments) throws Exception {
+        var config = new com.hazelcast.client.config.ClientConfig().setClusterName("peers");
+        config.getNetworkConfig().addAddress(arguments[0]);
+        var client = com.hazelcast.client.HazelcastClient.newHazelcastClient(config);
+        try {
+          client.getExecutorService("work").submit(new Measure()).get().forEach(IO::println);
+        } finally {
+          client.shutdown();
+        }
+      }
+      """;
+
   private static final String BASELINE = "compiled";
 
   private final Launcher launcher;
@@ -157,11 +180,14 @@ public final class KernelMeasurement {
    *
    * @param launcher the {@code cusinart} command
    */
-  public static void run(Path launcher, Consumer<String> out) throws IOException {
+  public static void run(Path launcher, Consumer<String> out)
+      throws IOException, InterruptedException {
     var measurement = new KernelMeasurement(new Launcher(launcher.resolveSibling("")));
+    String hazelcast = PeersBuild.classPathOf(measurement.launcher.home(), "hazelcast", out);
     for (int round = 0; round < ROUNDS; round++) {
       try (var jvms = new BenchJvms("kernels")) {
         measurement.runRound(jvms);
+        measurement.runInHazelcast(jvms, hazelcast);
       }
     }
     measurement.sums.forEach((kernel, ways) -> out.accept(describe(kernel, ways)));
@@ -195,6 +221,21 @@ public final class KernelMeasurement {
       up.terminate();
       var _ = up.awaitExit(TIMEOUT);
     }
+  }
+
+  private void runInHazelcast(BenchJvms jvms, String jars) throws IOException {
+    Path source = Files.writeString(jvms.directory().resolve("Peer.java"), PROGRAM + IN_HAZELCAST);
+    Path classes = jvms.directory().resolve("peer-classes");
+    awaitSuccess(
+        jvms.start(
+            JavaCommand.of("com.sun.tools.javac.Main")
+                .withClassPath(jars)
+                .unwatched()
+                .withArgs("-d", classes.toString(), source.toString())));
+    String member = HazelcastMembers.start(jvms, launcher.home(), classes, 1).address();
+    JavaCommand client =
+        JavaCommand.of("Peer").withClassPath(classes + File.pathSeparator + jars).unwatched();
+    add("in a task of Hazelcast", jvms.start(client.withArgs(member)));
   }
 
   private void add(String way, JavaProcess program) {
