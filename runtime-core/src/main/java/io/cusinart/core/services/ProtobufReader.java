@@ -198,12 +198,15 @@ public final class ProtobufReader {
   /** Advances by {@code bytes} and returns the position before. */
   private int advance(int bytes) {
     if (end - position < bytes) {
-      throw new ProtocolFailure(
-          "%d bytes are needed where %d remain".formatted(bytes, end - position));
+      throw truncated(bytes, end - position);
     }
     int from = position;
     position += bytes;
     return from;
+  }
+
+  private static ProtocolFailure truncated(int needed, int remaining) {
+    return new ProtocolFailure("%d bytes are needed where %d remain".formatted(needed, remaining));
   }
 
   private int advanceOverBytes() {
@@ -233,10 +236,14 @@ public final class ProtobufReader {
 
   private long longVarint() {
     long value = 0;
-    for (int i = 0; i < MAX_VARINT_BYTES; i++) {
-      byte next = source[advance(1)];
-      value |= (next & 0x7FL) << (7 * i);
+    for (int at = position, shift = 0; shift < 7 * MAX_VARINT_BYTES; shift += 7) {
+      if (at == end) {
+        throw truncated(1, 0);
+      }
+      byte next = source[at++];
+      value |= (next & 0x7FL) << shift;
       if (next >= 0) {
+        position = at;
         return value;
       }
     }

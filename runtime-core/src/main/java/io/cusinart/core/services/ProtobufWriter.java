@@ -122,19 +122,22 @@ public final class ProtobufWriter {
   /** Collects the bytes first, because each write to a buffer checks its state and capacity. */
   private void tagAndVarint(int field, int type, long value) {
     long tag = (long) field << TYPE_BITS | type;
-    if (tag >>> 14 != 0 || value >>> 35 != 0) { // more than two and five bytes
+    if (tag >>> 14 != 0) { // more than two bytes
       varint(tag);
       varint(value);
       return;
     }
     long bytes = tag > 0x7F ? ((tag & 0x7F) | 0x80) << Byte.SIZE | tag >>> 7 : tag;
-    int length = tag > 0x7F ? 3 : 2;
+    int length = tag > 0x7F ? 2 : 1;
     long rest = value;
-    for (; rest > 0x7F; rest >>>= 7) {
+    for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
       bytes = bytes << Byte.SIZE | (rest & 0x7F) | 0x80;
-      length++;
+      if (++length == Long.BYTES) {
+        target.writeLong(bytes);
+        length = 0;
+      }
     }
-    writeLowBytes(bytes << Byte.SIZE | rest, length);
+    writeLowBytes(bytes << Byte.SIZE | rest, length + 1);
   }
 
   /** Writes the lowest 1 to 8 bytes of a number, in big-endian order. */
