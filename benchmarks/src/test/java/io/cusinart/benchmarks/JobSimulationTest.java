@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the engine's scheduling decisions in simulated time. */
+/** Runs the engine's submitter in simulated time. */
+@Tag("slow")
 @Tag("pure")
 final class JobSimulationTest {
   private static DoubleSummaryStatistics ratios(Scenario scenario) {

@@ -45,8 +45,11 @@ final class ClusterModel {
 
   private static final long TIME_LIMIT_NANOS = 48 * 3_600 * SECOND;
 
-  /** Each report rebuilds the view of its submitter, which would dominate larger simulations. */
-  private static final int MAX_REPORTING_WORKERS = 32;
+  /**
+   * Larger clusters send no load reports, and leave all dispatching to the actor, because visiting
+   * every worker for each reply would dominate their simulation.
+   */
+  private static final int MAX_SMALL_WORKERS = 32;
 
   /** The crash of a worker's process, and the start of the next one. */
   record Crash(int worker, long nanos, long restartNanos) {}
@@ -226,8 +229,8 @@ final class ClusterModel {
     return submitter;
   }
 
-  boolean reportsLoad() {
-    return plans.size() <= MAX_REPORTING_WORKERS;
+  boolean isSmall() {
+    return plans.size() <= MAX_SMALL_WORKERS;
   }
 
   void register(TaskId id, InputRun input) {

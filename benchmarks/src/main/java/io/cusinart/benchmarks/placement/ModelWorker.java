@@ -171,7 +171,7 @@ final class ModelWorker {
   /** Returns the load report that accompanies a result, if one is due. */
   @Nullable LoadReport sampleLoad() {
     long now = cluster.clock.nanoTime();
-    if (now < nextLoadNanos || !cluster.reportsLoad()) {
+    if (now < nextLoadNanos || !cluster.isSmall()) {
       return null;
     }
     nextLoadNanos = now + LOAD_INTERVAL_NANOS;

@@ -63,7 +63,11 @@ final class SubmitterNode {
   }
 
   void receive(Reply reply) {
-    tasks.completeInBatch(() -> replies.accept(reply));
+    if (cluster.isSmall()) {
+      tasks.completeInBatch(() -> replies.accept(reply));
+    } else {
+      replies.accept(reply);
+    }
   }
 
   void updateMembers(List<ModelWorker> members) {
@@ -98,7 +102,7 @@ final class SubmitterNode {
       if (worker.isAlive() && worker.state == NodeState.UP) {
         views.recordReady(worker.incarnation);
         views.recordRoundTrip(worker.incarnation, link.drawDelay() + link.drawDelay());
-        if (cluster.reportsLoad() && tasks.tasksOut() > 0) {
+        if (cluster.isSmall() && tasks.tasksOut() > 0) {
           views.updateLoad(worker.readLoad());
         }
       }

@@ -22,7 +22,8 @@ final class DrawnScenariosTest {
   private static ClusterModel runAndCheck(long seed) {
     ClusterModel cluster = DrawnScenario.draw(seed);
     String repeat =
-        "repeat with -Dcusinart.test.seed=%s -Dcusinart.test.simulation-minutes=0".formatted(seed);
+        "repeat DrawnScenariosTest#newSeedsPassAllChecks with -Dcusinart.test.seed=%s -Dcusinart.test.simulation-minutes=0"
+            .formatted(seed);
     assertThatCode(cluster::run).as(repeat).doesNotThrowAnyException();
     assertThat(
             Stream.of(OutcomeChecks.check(cluster), PlacementChecks.check(cluster))

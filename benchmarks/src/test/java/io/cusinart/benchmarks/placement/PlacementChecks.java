@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks how well a program's job was placed: its lost inputs, its duration and its spread. */
@@ -54,8 +55,8 @@ final class PlacementChecks {
       checkLostInputs();
       checkHarm();
       checkDuration();
-      checkSpread();
     }
+    checkSpread();
     return found;
   }
 
@@ -233,28 +234,38 @@ final class PlacementChecks {
     }
   }
 
-  /** Blocking tasks that start together on an idle, sound cluster are spread evenly. */
+  /**
+   * The first blocking tasks of a submitter, which start together, are spread over the sound
+   * workers.
+   */
   private void checkSpread() {
-    boolean alone =
-        cluster
-            .allInputs()
+    boolean first =
+        cluster.jobs.stream()
+            .takeWhile(other -> !other.equals(job))
             .noneMatch(other ->
-                !other.job.equals(job)
-                    && other.job.startedNanos <= job.startedNanos
-                    && other.endedNanos > job.startedNanos);
-    if (isBlocking() && alone && !hasBadInputs() && sound.size() == cluster.plans.size()) {
-      int[] counts = new int[sound.size()];
-      job.inputs.stream()
-          .flatMap(input -> input.sent.stream())
-          .filter(sent -> sent.nanos() <= job.startedNanos + MILLI)
-          .forEach(sent -> counts[sent.worker()]++);
-      var spread = Arrays.stream(counts).summaryStatistics();
-      if (spread.getMax() > 1.5 * spread.getAverage() + 8
-          && job.inputs.getFirst().plan.nanos() > MILLI) {
-        found.add(
-            "blocking tasks pile up: %s gave the workers %s"
-                .formatted(job.plan.computation(), Arrays.toString(counts)));
-      }
+                other.submitter.equals(job.submitter)
+                    && other.inputs.getFirst().plan.cost().blocking());
+    if (!isBlocking() || !first) {
+      return;
+    }
+    List<InputRun.Sent> sent =
+        job.inputs.stream().flatMap(input -> input.sent.stream().limit(1)).toList();
+    long[] counts =
+        IntStream.range(0, cluster.plans.size())
+            .filter(worker -> cluster.plans.get(worker).faults().isEmpty())
+            .mapToLong(worker ->
+                sent.stream()
+                    .filter(
+                        each -> each.worker() == worker && each.nanos() == sent.getFirst().nanos())
+                    .count())
+            .toArray();
+    var spread = Arrays.stream(counts).summaryStatistics();
+    // A nearer worker may get one more task for every 10 ms that it saves.
+    double margin = 3 + roundTripNanos / (10.0 * MILLI);
+    if (spread.getMax() > 1.2 * spread.getAverage() + margin) {
+      found.add(
+          "blocking tasks pile up: %s gave the sound workers %s"
+              .formatted(job.plan.computation(), Arrays.toString(counts)));
     }
   }
 }

@@ -214,8 +214,8 @@ final class TaskStateMachineSimulationTest {
       act("hedge", machine.startHedge());
       hedging = false;
       hedges += machine.outstanding().size() - before;
-      long ended = sent.size() - machine.outstanding().size();
-      assertThat((long) hedges)
+      int ended = sent.size() - machine.outstanding().size();
+      assertThat(hedges)
           .as("hedges in %s", trace)
           .isLessThanOrEqualTo(options.hedged() ? 1 + ended : 0);
     }
