@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Merges buckets from as many nodes as a consistency requires, within its deadline. Immutable. */
-record QuorumReader(ChangePropagator propagator, Deadlines deadlines, Executor executor) {
+record QuorumReader(ChangePropagator propagator, ReplicaDeadlines deadlines, Executor executor) {
 
   CompletionStage<Void> fetch(BucketSlot slot, Consistency level) {
     return withDeadline(level, done -> propagator.fetch(slot, level, done));

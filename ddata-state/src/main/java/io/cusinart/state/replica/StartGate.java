@@ -28,7 +28,7 @@ final class StartGate {
   private final int maxHeldCalls;
   private final Duration timeout;
   private final Scheduler scheduler;
-  private final Deadlines deadlines;
+  private final ReplicaDeadlines deadlines;
 
   /**
    * For each bucket index, a future that completes when the last held call has been made. Guarded
@@ -53,7 +53,7 @@ final class StartGate {
     this.maxHeldCalls = maxHeldCalls;
     this.timeout = timeout;
     this.scheduler = scheduler;
-    this.deadlines = new Deadlines(scheduler);
+    this.deadlines = new ReplicaDeadlines(scheduler);
   }
 
   /** Returns whether calls are made immediately. */

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Ends the waits of a replica in the time of its scheduler. Thread-safe. */
-final class Deadlines {
+final class ReplicaDeadlines {
   /**
    * Additional time after the peers' deadline. A call whose outcome is still unknown then fails.
    */
@@ -19,7 +19,7 @@ final class Deadlines {
   private final Scheduler scheduler;
   private final CoarseTimer checks;
 
-  Deadlines(Scheduler scheduler) {
+  ReplicaDeadlines(Scheduler scheduler) {
     this.scheduler = scheduler;
     this.checks = new CoarseTimer(scheduler, GRACE);
   }
