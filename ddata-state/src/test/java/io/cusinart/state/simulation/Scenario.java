@@ -151,10 +151,14 @@ final class Scenario {
 
   /** Makes calls in a burst of milliseconds, or over many seconds. */
   private void makeCalls() {
-    long maxPauseNanos = Duration.ofMillis(any(List.of(2, 10, 10, 100, 1_000))).toNanos();
-    for (int i = random.nextInt(40); i > 0; i--) {
+    makeCalls(random.nextInt(40), Duration.ofMillis(any(List.of(2, 10, 10, 100, 1_000))));
+  }
+
+  private void makeCalls(int calls, Duration maxPause) {
+    for (int i = 0; i < calls; i++) {
       workload.call();
-      cluster.advance(Duration.ofNanos(random.nextLong(maxPauseNanos)));
+      cluster.advance(Duration.ofNanos(random.nextLong(maxPause.toNanos())));
+      workload.readInFlight();
       history.throwIfFaulty();
     }
   }
@@ -240,6 +244,9 @@ final class Scenario {
   private void restart(WorkerRun ended) {
     replicas.start(ended.worker);
     onStarted(ended.worker);
+    note(ended + " has started");
+    // The steps of a start take only a few round trips, which most calls would miss.
+    makeCalls(random.nextInt(120), latency.dividedBy(3).plusMillis(3));
   }
 
   private void onStarted(int worker) {

@@ -41,6 +41,7 @@ final class Workload {
    */
   private final StateKind favorite;
 
+  private final List<Element> inFlight = new ArrayList<>();
   private int lastIndex;
 
   /** Creates a workload. If it is large, its map is spread, and far above the limit of gossip. */
@@ -121,7 +122,15 @@ final class Workload {
           random.nextInt(100) < removalPercent
               ? remove(run, anyLevel(), element)
               : put(run, anyLevel(), element);
+      inFlight.add(element);
       var _ = written.thenRun(() -> readBack(element));
+    }
+  }
+
+  /** Reads the latest unfinished writes on all workers, where a wrong value may last a moment. */
+  void readInFlight() {
+    for (Element element : inFlight.reversed().stream().distinct().limit(3).toList()) {
+      callers().forEach(each -> read(each, Consistency.local(), element));
     }
   }
 
@@ -136,6 +145,7 @@ final class Workload {
 
   /** Most of these reads are local, because the others repair what they find. */
   private void readBack(Element element) {
+    inFlight.remove(element);
     callers()
         .forEach(
             each -> read(each, random.nextInt(4) == 0 ? anyLevel() : Consistency.local(), element));
