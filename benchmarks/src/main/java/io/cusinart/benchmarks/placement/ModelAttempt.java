@@ -151,6 +151,9 @@ final class ModelAttempt implements PoolRules.Task {
     InputRun input = inputs.get(position);
     boolean unavailable = end == JobPlan.End.UNAVAILABLE_ONCE && !input.threw;
     if (unavailable || end == JobPlan.End.THROWS) {
+      if (position == 0 && input.job.plan.options().retryFailures()) {
+        recall(); // As a real worker does, so that the retry does not wait for the batch.
+      }
       input.threw = true;
       slots.write(0);
       flaws.add(
