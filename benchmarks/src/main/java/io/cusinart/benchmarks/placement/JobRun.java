@@ -1,6 +1,8 @@
 package io.cusinart.benchmarks.placement;
 
 import io.cusinart.api.Outcome;
+import io.cusinart.api.Receipt;
+import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.placement.AdaptiveBatchSize;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.scheduling.LateBinding;
@@ -12,9 +14,10 @@ import io.cusinart.core.submission.TaskBatch;
 import io.cusinart.core.submission.TaskGroup;
 import io.cusinart.core.task.PendingElements;
 import io.cusinart.core.task.TaskOutcome;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +46,9 @@ final class JobRun implements TaskBatch.Sink {
   /** The last input of each task or batch in flight. */
   private final Set<InputRun> inFlight = new HashSet<>();
 
-  private final List<PendingTask> submitted = new ArrayList<>();
+  /** The batches and the pending single tasks, by id. Ended tasks would fill the heap. */
+  private final SequencedMap<TaskId, PendingTask> submitted = new LinkedHashMap<>();
+
   private int read;
   private int ended;
   private boolean readScheduled;
@@ -76,7 +81,8 @@ final class JobRun implements TaskBatch.Sink {
 
   void cancel() {
     cancelled = true;
-    submitted.reversed().forEach(task -> tasks.cancel(task, Outcome.Cause.CALLER));
+    List.copyOf(submitted.reversed().values())
+        .forEach(task -> tasks.cancel(task, Outcome.Cause.CALLER));
   }
 
   boolean isCancelled() {
@@ -139,13 +145,12 @@ final class JobRun implements TaskBatch.Sink {
     PendingTask entry =
         task.isBatch()
             ? tasks.createBatch(task, terms, new TaskBatch(new PendingElements(elements), this))
-            : tasks.createTask(
-                tasks.nextId(task), task, terms, (outcome, _, _) -> endInput(first, outcome));
+            : tasks.createTask(tasks.nextId(task), task, terms, this::endTask);
     for (int i = 0; i < batch.size(); i++) {
       cluster.register(Request.Elements.idOf(entry.id(), i), batch.get(i));
     }
     inFlight.add(batch.getLast());
-    submitted.add(entry);
+    submitted.put(entry.id(), entry);
     if (plan.kind() == null && depth == 0) {
       tasks.submitOrReject(entry);
     } else {
@@ -176,6 +181,11 @@ final class JobRun implements TaskBatch.Sink {
     for (int element : elements) {
       endInput(cluster.inputOf(receipts.first(), element), outcome);
     }
+  }
+
+  private void endTask(TaskOutcome outcome, Payload unused, Receipt receipt) {
+    submitted.remove(receipt.task());
+    endInput(cluster.inputOf(receipt.task(), 0), outcome);
   }
 
   private void endInput(InputRun input, TaskOutcome outcome) {
