@@ -80,12 +80,16 @@ final class BucketEntries {
     }
     next.bytes = bytes() + growth + nameGrowth;
     next.writes = writes() + after.writes().size() - before.writes().size();
-    if (checksum instanceof Long known) {
-      next.checksum = known + BucketHashes.sumOf(after) - BucketHashes.sumOf(before);
+    Long sum = checksum;
+    if (sum != null) {
+      next.checksum = sum + BucketHashes.sumOf(after) - BucketHashes.sumOf(before);
     }
-    next.dots = dots instanceof DotIndex known ? known.withChange(stored, before, after) : null;
-    next.tags = tags instanceof TagIndex known ? known.withChange(stored, before, after) : null;
-    next.sizes = sizes instanceof CollectionSizes known ? known.withGrowth(key, growth) : null;
+    DotIndex byDot = dots;
+    next.dots = byDot == null ? null : byDot.withChange(stored, before, after);
+    TagIndex byTag = tags;
+    next.tags = byTag == null ? null : byTag.withChange(stored, before, after);
+    CollectionSizes byName = sizes;
+    next.sizes = byName == null ? null : byName.withGrowth(key, growth);
     return next;
   }
 
@@ -129,7 +133,8 @@ final class BucketEntries {
   }
 
   long checksum() {
-    if (checksum instanceof Long known) {
+    Long known = checksum;
+    if (known != null) {
       return known;
     }
     long sum = 0;

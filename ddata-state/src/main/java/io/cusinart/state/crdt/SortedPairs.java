@@ -186,6 +186,7 @@ final class SortedPairs<K, V> {
     }
 
     /** Advances both cursors while they are at the same objects, without reading shared chunks. */
+    @SuppressWarnings("ReferenceEquality") // Versions share their unchanged objects.
     void skipShared(Cursor<K, V> other) {
       while (hasPair() && other.hasPair()) {
         Object[] own = chunks[chunk];
