@@ -27,8 +27,9 @@ final class BusySubscribersTest {
       StateManager here = ReplicatedState.start(cluster.nodes().getFirst());
       StateManager there = ReplicatedState.start(cluster.nodes().getLast());
       try {
-        // As many as there are carriers of virtual threads.
-        addSubscribers(here, Runtime.getRuntime().availableProcessors(), this::loopUntilReleased);
+        // More than there are carriers of virtual threads, including spare ones.
+        int loops = Runtime.getRuntime().availableProcessors() + 8;
+        addSubscribers(here, loops, this::loopUntilReleased);
         awaitReplication(there, here, "beside loops");
         addSubscribers(here, SubscriberThreads.MAX_THREADS + 10, released::join);
         awaitReplication(there, here, "beside a full pool");
