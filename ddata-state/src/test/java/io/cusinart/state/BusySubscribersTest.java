@@ -1,5 +1,6 @@
 package io.cusinart.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.cusinart.api.state.StateManager;
@@ -20,6 +21,7 @@ final class BusySubscribersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final AtomicBoolean loopedOnCarrier = new AtomicBoolean();
 
   @Test
   void writesArriveWhileSubscribersLoopOrBlock() {
@@ -27,10 +29,10 @@ final class BusySubscribersTest {
       StateManager here = ReplicatedState.start(cluster.nodes().getFirst());
       StateManager there = ReplicatedState.start(cluster.nodes().getLast());
       try {
-        // More than there are carriers of virtual threads, including spare ones.
-        int loops = Runtime.getRuntime().availableProcessors() + 8;
-        addSubscribers(here, loops, this::loopUntilReleased);
+        // As many as there are carriers of virtual threads.
+        addSubscribers(here, Runtime.getRuntime().availableProcessors(), this::loopUntilReleased);
         awaitReplication(there, here, "beside loops");
+        assertThat(loopedOnCarrier).as("replication has waited for more carriers").isFalse();
         addSubscribers(here, SubscriberThreads.MAX_THREADS + 10, released::join);
         awaitReplication(there, here, "beside a full pool");
       } finally {
@@ -40,6 +42,7 @@ final class BusySubscribersTest {
   }
 
   private void loopUntilReleased() {
+    loopedOnCarrier.compareAndSet(false, Thread.currentThread().isVirtual());
     while (!released.isDone()) {
       Thread.onSpinWait();
     }
