@@ -42,6 +42,10 @@ final class Scenario {
   private final int size;
   private final boolean durable;
   private final Duration latency;
+
+  /** The faults to draw from. A few kinds alone reach states that a mix of all hides. */
+  private final List<Fault> kinds;
+
   private final SimulatedCluster cluster;
   private final SimulatedReplicas replicas;
   private final Guarantees guarantees;
@@ -66,6 +70,11 @@ final class Scenario {
             Duration.ofSeconds(any(List.of(1, 10))));
     replicas.setDelays(
         Duration.ofNanos(any(List.of(10_000, 2_000_000))), Duration.ofMillis(any(List.of(1, 30))));
+    List<Fault> all = List.of(Fault.values());
+    kinds =
+        any(
+            List.of(
+                all, List.of(any(all), any(all), any(all)), List.of(Fault.KILL, Fault.RESTART)));
     guarantees = new Guarantees(durable);
     history = new CallHistory(cluster, guarantees);
     workload = new Workload(random, guarantees, history, durable, large);
@@ -138,10 +147,7 @@ final class Scenario {
     if (durable && random.nextInt(12) == 0) {
       return Collections.nCopies(size, Fault.KILL);
     }
-    List<Fault> faults =
-        Stream.generate(() -> any(List.of(Fault.values())))
-            .limit(any(List.of(1, 1, 2, 3)))
-            .toList();
+    List<Fault> faults = Stream.generate(() -> any(kinds)).limit(any(List.of(1, 1, 2, 3))).toList();
     return 2 * faults.stream().filter(this::losesCopy).count() < size ? faults : drawFaults();
   }
 
@@ -246,7 +252,7 @@ final class Scenario {
     onStarted(ended.worker);
     note(ended + " has started");
     // The steps of a start take only a few round trips, which most calls would miss.
-    makeCalls(random.nextInt(120), latency.dividedBy(3).plusMillis(3));
+    makeCalls(random.nextInt(80), latency.dividedBy(2).plusMillis(8));
   }
 
   private void onStarted(int worker) {

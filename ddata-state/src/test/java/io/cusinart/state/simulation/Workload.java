@@ -32,6 +32,7 @@ final class Workload {
   private final boolean large;
   private final long timeToLive;
   private final int removalPercent;
+  private final boolean readsBackLocally;
 
   /** The elements in use. A counter that has no digit left is replaced by a new one. */
   private final List<Element> elements = new ArrayList<>();
@@ -54,6 +55,7 @@ final class Workload {
     this.options = durable ? StateOptions.DEFAULT.onDisk() : StateOptions.DEFAULT;
     this.timeToLive = random.nextInt(3) == 0 ? RecordedWrite.NEVER : random.nextInt(1_000, 15_000);
     this.removalPercent = 10 * random.nextInt(4);
+    this.readsBackLocally = random.nextBoolean();
     this.favorite =
         random.nextBoolean()
             ? List.of(StateKind.values()).get(random.nextInt(StateKind.values().length))
@@ -147,8 +149,11 @@ final class Workload {
   private void readBack(Element element) {
     inFlight.remove(element);
     callers()
-        .forEach(
-            each -> read(each, random.nextInt(4) == 0 ? anyLevel() : Consistency.local(), element));
+        .forEach(each ->
+            read(
+                each,
+                !readsBackLocally && random.nextInt(4) == 0 ? anyLevel() : Consistency.local(),
+                element));
   }
 
   private CompletionStage<?> put(WorkerRun run, Consistency level, Element element) {
