@@ -38,6 +38,7 @@ import picocli.CommandLine.Spec;
       DataflowBenchCommand.class,
       ScaleBenchCommand.class,
       StateBenchCommand.class,
+      CrawlerBenchCommand.class,
       ReplicaCommand.class,
       JournalCommand.class,
       FilesBenchCommand.class,

@@ -138,7 +138,7 @@ public enum Metric {
   GROWTH_MEMORY(
       "2,000 counters: after 16 replacements",
       Metric.FACTOR,
-      "cusinart_state_bytes after 16 graceful replacements among three embedded workers, over that after one; each worker increments each counter"),
+      "cusinart_state_bytes without the causal contexts after 16 graceful replacements among three embedded workers, over that after one; each worker increments each counter"),
   JOB_EQUAL(
       "equal workers",
       Metric.RATIO,
