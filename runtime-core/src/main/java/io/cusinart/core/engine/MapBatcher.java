@@ -142,7 +142,7 @@ final class MapBatcher<I, O> implements MapPublisher.Batcher<I, O> {
                 pendingTasks.processors());
     if (limit > 1
         && work.options().retryFailures()
-        && !job.engine().services().supportIndependentElements()) {
+        && !job.engine().services().independentElements().getAsBoolean()) {
       limit = 1;
     }
   }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IndependentElements {
 
-  /** Whether all fields of a class are final and hold primitives, strings or enum constants. */
+  /** True if all fields of a class are final and hold primitives, strings or enum constants. */
   private static final ClassValue<Boolean> CONSTANT =
       new ClassValue<>() {
         @Override

@@ -17,6 +17,7 @@ import io.cusinart.core.internal.handles.InputLoader;
 import io.cusinart.core.internal.memory.NodeMemory;
 import io.cusinart.core.internal.restarts.RestartGuard;
 import io.cusinart.core.internal.retries.Polling;
+import io.cusinart.core.membership.MemberRoles;
 import io.cusinart.core.membership.NodeDirectory;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.serialization.UserObjectCodec;
@@ -188,7 +189,11 @@ public final class RunningNode implements AutoCloseable {
     rejoinState.services().provideBuiltIn(TaskMemory.class, taskMemory);
     rejoinState.services().provideBuiltIn(ComputationCopier.class, taskMemory);
     node.engine.startServices(
-        node.services, shared, rejoinState.services(), rejoinState.settings().worker());
+        node.services,
+        shared,
+        rejoinState.services(),
+        rejoinState.settings().worker(),
+        worker -> node.services.hasRole(worker, MemberRoles.INDEPENDENT_ELEMENTS));
     rejoinState.programs().start(rejoinState, node.services, shared, () -> node.current);
     node.shutdown.addExitHook();
     rejoinState.onDrain(node::drain);

@@ -77,7 +77,7 @@ public final class HeldTasks<T> {
     private final AtomicLong units = new AtomicLong();
     private volatile int poolThreads;
 
-    /** Whether a task has ended since {@link #isOverdue} was last called. */
+    /** True if a task has ended since {@link #isOverdue} was last called. */
     private volatile boolean taskEnded;
 
     // These are guarded by the lock of the queue.
