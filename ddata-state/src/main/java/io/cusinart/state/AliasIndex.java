@@ -11,6 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -61,18 +64,21 @@ final class AliasIndex {
   }
 
   /** Checks what has changed in a worker's replica since the last call. */
-  void follow(NameBuckets buckets, ValueCodec values) {
-    int home = buckets.home().index();
-    SpreadCollections.Change last = buckets.index().lastChange(buckets.home().durable(), home);
+  void follow(
+      SpreadCollections.Change last,
+      int home,
+      Supplier<IntStream> otherParts,
+      IntFunction<Bucket> buckets,
+      ValueCodec values) {
     if (last.version() <= version) {
       return;
     }
     synchronized (this) {
       if (version >= 0 && last.version() <= version + 1) {
-        check(last.part(), buckets.bucket(last.part()), values);
+        check(last.part(), buckets.apply(last.part()), values);
       } else {
-        check(home, buckets.bucket(home), values);
-        buckets.otherParts(name).forEach(part -> check(part, buckets.bucket(part), values));
+        check(home, buckets.apply(home), values);
+        otherParts.get().forEach(part -> check(part, buckets.apply(part), values));
       }
       version = Math.max(version, last.version());
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientCalls {
 
   /** Maximum number of open calls. Increments that were added up count as one. */
-  static final int MAX_OPEN = 10_000;
+  static final int MAX_OPEN = StateOperations.MAX_OPEN_CALLS;
 
   /** Maximum number of increments that were added to others, since each keeps a future. */
   static final int MAX_ADDED_UP = 1_000_000;

@@ -35,4 +35,9 @@ interface ClientContext extends HandleContext {
   default <R> Flow.Publisher<R> changesOfParts(Function<Map<Integer, Bucket>, R> reader) {
     return state().subscriptions().publisherOf(handle(), reader);
   }
+
+  @Override
+  default boolean isOnClient() {
+    return true;
+  }
 }

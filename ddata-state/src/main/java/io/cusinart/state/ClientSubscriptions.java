@@ -186,7 +186,7 @@ final class ClientSubscriptions {
     }
     poll.added().forEach(each -> Thread.startVirtualThread(() -> watch(current, each)));
     if (poll.added().isEmpty()) {
-      StateClientStream.awaitWakeUp(current.wakeUps());
+      StateClientProtocol.awaitWakeUp(current.wakeUps());
     }
   }
 

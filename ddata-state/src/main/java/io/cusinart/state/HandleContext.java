@@ -150,4 +150,9 @@ interface HandleContext {
   default Optional<DotStore> liveEntry(Bucket bucket, EntryKey entryKey) {
     return bucket.get(entryKey).filter(store -> store.isLive(state().nowMillis()));
   }
+
+  /** Returns whether the calls are sent to a worker. */
+  default boolean isOnClient() {
+    return false;
+  }
 }

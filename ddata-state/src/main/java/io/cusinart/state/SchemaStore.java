@@ -111,7 +111,7 @@ final class SchemaStore implements SchemaRegistry {
                 }
               });
       // The update of a client reads first, so the value could overtake it.
-      if (set instanceof SharedSet<String> shared && shared.context instanceof ClientContext) {
+      if (set instanceof SharedSet<String> shared && shared.context.isOnClient()) {
         sent.add(written.handle((_, _) -> true).toCompletableFuture());
       }
     }

@@ -30,7 +30,7 @@ final class StateClientBatch {
 
   StateClientBatch(Batch batch, WorkerState state, StateSession session) {
     this.batch = batch;
-    this.context = batch.key().toDescriptor().contextOn(state);
+    this.context = StateClientHandler.contextOn(state, batch.key().toDescriptor());
     this.session = session;
   }
 

@@ -72,7 +72,7 @@ final class StateClientHandler {
   }
 
   private WorkerHandleContext contextOf(Descriptor handle) {
-    return handle.contextOn(state);
+    return contextOn(state, handle);
   }
 
   private static Result page(Stream<StateEntry> entries) {
@@ -126,5 +126,12 @@ final class StateClientHandler {
     public void onClosed() {
       changed.complete(false);
     }
+  }
+
+  /** Returns the context in which a worker runs the calls of a client's handle. */
+  static WorkerHandleContext contextOn(WorkerState state, Descriptor handle) {
+    return state
+        .contextOf(state.values(), handle.entryKey(), handle.kind(), handle.options())
+        .withLevel(handle.level().toConsistency());
   }
 }

@@ -13,6 +13,8 @@ import io.cusinart.state.replica.BucketWire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
 /** The calls by which a client uses the state of a worker. */
@@ -41,6 +43,17 @@ final class StateClientProtocol {
           new PeerProtocol.Limits(Duration.ofSeconds(12), 10_000, 16 << 20, 64L << 20));
 
   private StateClientProtocol() {}
+
+  /** Waits for permits and takes them all, or returns after the time of a poll. */
+  static void awaitWakeUp(Semaphore wakeUps) {
+    try {
+      if (wakeUps.tryAcquire(WATCH_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
 
   static RuntimeFailure unavailable(String text) {
     return new RuntimeFailure.Unavailable(text, Duration.ofSeconds(1));
@@ -80,12 +93,6 @@ final class StateClientProtocol {
 
     EntryKey entryKey() {
       return new EntryKey(name, StateKindCodes.numberOf(kind));
-    }
-
-    WorkerHandleContext contextOn(WorkerState state) {
-      return state
-          .contextOf(state.values(), entryKey(), kind, options)
-          .withLevel(level.toConsistency());
     }
   }
 

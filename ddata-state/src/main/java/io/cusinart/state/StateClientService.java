@@ -131,7 +131,7 @@ final class StateClientService implements Registration {
   }
 
   private WorkerHandleContext contextOf(PlainDescriptor key) {
-    return key.toDescriptor().contextOn(state);
+    return StateClientHandler.contextOn(state, key.toDescriptor());
   }
 
   private static Reply count(WorkerHandleContext context) {

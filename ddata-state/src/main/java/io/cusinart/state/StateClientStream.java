@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.zip.CRC32C;
 
@@ -63,21 +62,10 @@ final class StateClientStream {
     long deadline = System.nanoTime() + StateClientProtocol.WATCH_TIME.toNanos();
     collect(changes);
     while (changes.isEmpty() && !ended.getAndSet(false) && deadline - System.nanoTime() > 0) {
-      awaitWakeUp(wakeUps);
+      StateClientProtocol.awaitWakeUp(wakeUps);
       collect(changes);
     }
     return changes;
-  }
-
-  /** Waits for permits and takes them all, or returns after the time of a poll. */
-  static void awaitWakeUp(Semaphore wakeUps) {
-    try {
-      if (wakeUps.tryAcquire(StateClientProtocol.WATCH_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
-        wakeUps.drainPermits();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   /** Makes the current or next poll return. Never blocks. */
@@ -170,7 +158,7 @@ final class StateClientStream {
 
     Watched(Subscription subscription) {
       this.id = subscription.id();
-      this.context = subscription.key().toDescriptor().contextOn(state);
+      this.context = StateClientHandler.contextOn(state, subscription.key().toDescriptor());
       this.stop = state.replica().listen(context.location(), this);
     }
 

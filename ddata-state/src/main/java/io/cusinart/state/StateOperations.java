@@ -31,6 +31,9 @@ import java.util.concurrent.TimeUnit;
 @SuppressWarnings("ArrayRecordComponent") // Messages are never compared.
 final class StateOperations {
 
+  /** Maximum number of calls that a client has open. */
+  static final int MAX_OPEN_CALLS = 10_000;
+
   static final byte[] NO_BYTES = {};
 
   /** Maximum number of operations in a batch. */
@@ -54,7 +57,7 @@ final class StateOperations {
           RecordCodec.of(Reply.class).withoutRoundTripCheck(),
           new PeerProtocol.Limits(
               StateClientProtocol.PROTOCOL.limits().timeout(),
-              2 * ClientCalls.MAX_OPEN,
+              2 * MAX_OPEN_CALLS,
               32 << 20,
               64L << 20));
 

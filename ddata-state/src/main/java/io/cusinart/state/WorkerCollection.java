@@ -78,7 +78,13 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
 
   private AliasIndex aliasesOf(ValueCodec values) {
     AliasIndex index = state().aliases().indexOf(values, name, buckets.home().durable());
-    index.follow(buckets, values);
+    int home = buckets.home().index();
+    index.follow(
+        buckets.index().lastChange(buckets.home().durable(), home),
+        home,
+        () -> buckets.otherParts(name),
+        buckets::bucket,
+        values);
     return index;
   }
 
