@@ -6,6 +6,7 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.services.NodePlugin;
 import io.cusinart.core.services.Storage;
+import io.cusinart.state.internal.service.DormantState;
 import io.cusinart.state.replica.StateSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.cusinart.api.state.StateManager;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.state.internal.handles.SubscriberThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -12,6 +12,7 @@ import io.cusinart.core.node.NodeHooks;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.state.internal.handles.Counter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

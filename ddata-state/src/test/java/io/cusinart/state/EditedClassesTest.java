@@ -12,6 +12,8 @@ import io.cusinart.core.Cusinart;
 import io.cusinart.core.serialization.CompiledVersion;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.internal.handles.SchemaStore;
+import io.cusinart.state.internal.handles.ValueCodec;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
+import io.cusinart.state.internal.handles.LatestPublisher;
 import io.cusinart.state.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -13,6 +13,7 @@ import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.Metrics;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.state.internal.handles.Counter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

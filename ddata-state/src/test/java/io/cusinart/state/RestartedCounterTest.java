@@ -8,6 +8,8 @@ import io.cusinart.api.Stages;
 import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.state.internal.handles.Counter;
+import io.cusinart.state.internal.handles.HandleContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

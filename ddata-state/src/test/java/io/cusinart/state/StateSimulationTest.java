@@ -11,6 +11,7 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
 import io.cusinart.core.TestSeed;
+import io.cusinart.state.internal.worker.WorkerHandleContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -1,0 +1,128 @@
+package io.cusinart.state.internal.handles;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.internal.ElementTag;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The size of a set or map, as far as a worker can tell without decoding its elements. Immutable.
+ *
+ * @param distinct the number of elements that equal no other
+ * @param undecided the remaining elements, some of which may be equal. They include a sample of
+ *     each shape
+ */
+public record ElementCount(int distinct, List<EncodedValue> undecided) {
+
+  /** Counts the live elements of a collection in its home bucket and in the others. */
+  public static ElementCount of(EntryRange home, List<EntryRange> others, long nowMillis) {
+    var atHome = new HashMap<EncodedValue, Long>();
+    home.forEachLive(nowMillis, atHome::put);
+    Consumer<ObjLongConsumer<EncodedValue>> forEach =
+        each -> {
+          atHome.forEach(each::accept);
+          for (EntryRange range : others) {
+            range.forEachLive(
+                nowMillis,
+                (element, tag) -> {
+                  if (!atHome.containsKey(element)) {
+                    each.accept(element, tag);
+                  }
+                });
+          }
+        };
+    var census = new Census();
+    forEach.accept(census::add);
+    Set<Integer> shared = census.sharedHashes();
+    // Without a tag, or with that of an edited class, equal elements may have different hashes.
+    boolean mixed = census.hasMixedTags();
+    var undecided = new ArrayList<>(census.samples.values());
+    if (mixed || !shared.isEmpty()) {
+      forEach.accept((element, tag) -> {
+        if (!ElementTag.hasOneEncoding(tag)
+            && !Objects.equals(element, census.samples.get((int) tag))
+            && (shared.contains(ElementTag.hashOf(tag))
+                || (mixed && atHome.containsKey(element)))) {
+          undecided.add(element);
+        }
+      });
+    }
+    return new ElementCount(census.count - undecided.size(), undecided);
+  }
+
+  /** Leaves all live elements of these buckets undecided. */
+  public static ElementCount ofUndecided(HandleContext context, Collection<Bucket> parts) {
+    var all = new ArrayList<EncodedValue>();
+    parts.forEach(part -> context.forEach(part, (key, _) -> all.add(key.field())));
+    return new ElementCount(0, all);
+  }
+
+  /** Returns true if an edit may have made elements equal whose tags differ. */
+  public boolean mayHaveAliases(ValueCodec values) {
+    return distinct > 0 && undecided.stream().anyMatch(each -> dependsOnCode(values, each));
+  }
+
+  private static boolean dependsOnCode(ValueCodec values, EncodedValue element) {
+    try {
+      return ElementHash.of(values.decode(element)).dependsOnCode();
+    } catch (RuntimeFailure.Invalid _) {
+      return false;
+    }
+  }
+
+  /** Returns the size. An element that cannot be read counts as one. */
+  int size(ValueCodec values) {
+    var elements = new HashSet<>();
+    for (EncodedValue each : undecided) {
+      try {
+        elements.add(values.decode(each));
+      } catch (RuntimeFailure.Invalid _) {
+        elements.add(each);
+      }
+    }
+    return distinct + elements.size();
+  }
+
+  /** Collects the tags of all elements. */
+  private static final class Census {
+    private final IntStream.Builder hashes = IntStream.builder();
+    private final Map<Integer, EncodedValue> samples = new HashMap<>();
+    private int count;
+
+    void add(EncodedValue element, long tag) {
+      count++;
+      if (!ElementTag.hasOneEncoding(tag)) {
+        hashes.add(ElementTag.hashOf(tag));
+        samples.putIfAbsent((int) tag, element);
+      }
+    }
+
+    Set<Integer> sharedHashes() {
+      int[] sorted = hashes.build().sorted().toArray();
+      return IntStream.range(1, sorted.length)
+          .filter(i -> sorted[i] == sorted[i - 1])
+          .mapToObj(i -> sorted[i])
+          .collect(Collectors.toSet());
+    }
+
+    boolean hasMixedTags() {
+      Set<Integer> shapes = samples.keySet();
+      return shapes.stream()
+          .anyMatch(one ->
+              one == ElementTag.NONE
+                  || shapes.stream().anyMatch(other -> ElementTag.isEdited(one, other)));
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.cusinart.state.internal.handles;
+
+import io.cusinart.api.state.Consistency;
+import io.cusinart.api.state.StateKind;
+import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.crdt.DeltaBuilder;
+import io.cusinart.state.crdt.DotStore;
+import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.crdt.EntryKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The common part of all handles: reads and writes one name of one kind. Immutable.
+ *
+ * <p>The default methods build each operation from {@link #read} and {@link #write}, and serve a
+ * collection that has only one bucket.
+ */
+public interface HandleContext {
+
+  StateContext state();
+
+  /** Returns the codec for the classes of the handle's creator. */
+  ValueCodec values();
+
+  EntryKey key();
+
+  StateKind kind();
+
+  HandleContext withLevel(Consistency newLevel);
+
+  /**
+   * Applies a function to the bucket of this name, after fetching it from other nodes as the
+   * consistency requires.
+   */
+  <R> CompletionStage<R> read(Function<Bucket, R> reader);
+
+  /** Runs an update once, and completes when its changes have the required consistency. */
+  <R> CompletionStage<R> write(Function<DeltaBuilder, R> update);
+
+  /** Deletes the name. */
+  CompletionStage<Boolean> delete();
+
+  /**
+   * Publishes the result of a function of the bucket, now and whenever a change to the bucket makes
+   * it differ.
+   */
+  <R> Flow.Publisher<R> changes(Function<Bucket, R> reader);
+
+  /** Returns the context for a blocking handle, if it differs from this one. */
+  default Optional<HandleContext> forBlockingCalls() {
+    return Optional.empty();
+  }
+
+  /** Like {@link #write}, for an update that depends on the current value. */
+  default <R> CompletionStage<R> update(Function<DeltaBuilder, R> update) {
+    return write(update);
+  }
+
+  /** Like {@link #write}, without a result. */
+  default CompletionStage<Void> change(Consumer<DeltaBuilder> change) {
+    return write(Handle.withoutResult(change)).thenAccept(_ -> {});
+  }
+
+  /** Adds to a counter, and returns its new value. */
+  default CompletionStage<Long> increment(long by) {
+    return write(builder -> {
+      long before = Counter.valueIn(this, builder.before());
+      Counter.add(this, builder, by);
+      return before + by;
+    });
+  }
+
+  /** Writes the value of a register or flag. */
+  default CompletionStage<Void> set(EncodedValue value) {
+    return change(builder -> builder.put(key(), value));
+  }
+
+  /** Removes the value of a flag. */
+  default CompletionStage<Void> clear() {
+    return change(builder -> builder.remove(key()));
+  }
+
+  /** Returns the live entries of a set element or map key. */
+  default CompletionStage<List<ElementEntry>> find(ElementKey element) {
+    return read(bucket -> element.entriesIn(key(), List.of(bucket), state().nowMillis()));
+  }
+
+  /**
+   * Applies a function to the value of a set element or map key, which is empty if it is absent.
+   */
+  default <R> CompletionStage<R> lookup(
+      ElementKey element, Function<Optional<EncodedValue>, R> reader) {
+    return find(element).thenApply(entries -> reader.apply(ElementEntry.latestValue(entries)));
+  }
+
+  default CompletionStage<Void> put(ElementKey element, EncodedValue value) {
+    return change(builder -> element.put(key(), builder, value));
+  }
+
+  default CompletionStage<Void> remove(ElementKey element) {
+    return change(builder -> element.remove(key(), builder, _ -> true));
+  }
+
+  /** Counts the elements of a set or map. */
+  default CompletionStage<ElementCount> count() {
+    return read(
+        bucket -> ElementCount.of(EntryRange.of(bucket, key()), List.of(), state().nowMillis()));
+  }
+
+  /** Like {@link #read}, with all buckets of a set or map, by their indexes. */
+  default <R> CompletionStage<R> readParts(Function<Map<Integer, Bucket>, R> reader) {
+    return read(bucket -> reader.apply(Map.of(0, bucket)));
+  }
+
+  /** Like {@link #update}, with all buckets of a set or map. */
+  default <R> CompletionStage<R> updateParts(
+      Function<Map<Integer, Bucket>, ElementChanges<R>> update) {
+    return update(builder -> update.apply(Map.of(0, builder.before())).applyTo(key(), builder));
+  }
+
+  /** Like {@link #changes}, with all buckets of a set or map. */
+  default <R> Flow.Publisher<R> changesOfParts(Function<Map<Integer, Bucket>, R> reader) {
+    return changes(bucket -> reader.apply(Map.of(0, bucket)));
+  }
+
+  default String name() {
+    return key().name();
+  }
+
+  /** Performs an action for each live entry of this name in the bucket. */
+  default void forEach(Bucket bucket, BiConsumer<EntryKey, DotStore> each) {
+    long now = state().nowMillis();
+    bucket.forEachOf(
+        key(),
+        (entryKey, store) -> {
+          if (store.isLive(now)) {
+            each.accept(entryKey, store);
+          }
+        });
+  }
+
+  /** Returns the writes under one key of this name; empty if none are live. */
+  default Optional<DotStore> liveEntry(Bucket bucket, EntryKey entryKey) {
+    return bucket.get(entryKey).filter(store -> store.isLive(state().nowMillis()));
+  }
+
+  /** Returns whether the calls are sent to a worker. */
+  default boolean isOnClient() {
+    return false;
+  }
+}

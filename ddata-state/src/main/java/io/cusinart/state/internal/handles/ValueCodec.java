@@ -1,0 +1,101 @@
+package io.cusinart.state.internal.handles;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.schemas.EditedClassException;
+import io.cusinart.core.internal.schemas.EvolvingCodec;
+import io.cusinart.core.internal.schemas.SchemaRegistry;
+import io.cusinart.core.internal.schemas.UnknownComponent;
+import io.cusinart.core.services.ObjectCodec;
+import io.cusinart.state.crdt.EncodedValue;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+
+/** Encodes and compares the objects in replicated state, for one build. Thread-safe. */
+public record ValueCodec(ObjectCodec objects, SchemaRegistry schemas) {
+  /**
+   * Encodes a user's object.
+   *
+   * @throws RuntimeFailure.Invalid if its class is not allowed, or it is too large
+   */
+  public EncodedValue encode(Object value) {
+    return encode(value, Map.of());
+  }
+
+  /** Encodes an object whose records keep these components, by identity. */
+  EncodedValue encode(Object value, Map<Object, List<UnknownComponent>> kept) {
+    Objects.requireNonNull(value, "value");
+    byte[] bytes =
+        objects instanceof EvolvingCodec evolving
+            ? evolving.encode(value, schemas, kept)
+            : objects.encode(value);
+    if (bytes.length > StateContext.MAX_VALUE_BYTES) {
+      throw new RuntimeFailure.Invalid(
+          "a value of %s takes %d bytes encoded, more than %d; split it over several names, or store a reference to it"
+              .formatted(
+                  value.getClass().getSimpleName(), bytes.length, StateContext.MAX_VALUE_BYTES));
+    }
+    return new EncodedValue(bytes);
+  }
+
+  /**
+   * Decodes a user's object, which has the class that it was written with.
+   *
+   * @throws RuntimeFailure.Invalid if this node does not have the class, or its version of the
+   *     class cannot hold the value
+   */
+  // The cast is unchecked, so the programs that use a name must agree on its type.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  public <T> T decode(EncodedValue bytes) {
+    return (T) decode(bytes, (_, _) -> {});
+  }
+
+  /** Decodes an object, and reports its records that were stored with unknown components. */
+  Object decode(EncodedValue bytes, BiConsumer<Object, List<UnknownComponent>> unknown) {
+    Object value =
+        objects instanceof EvolvingCodec evolving
+            ? evolving.decode(bytes.array(), schemas, unknown)
+            : objects.decode(bytes.array());
+    return Objects.requireNonNull(value, "value");
+  }
+
+  /**
+   * Tests if a value that {@link #decode} has failed for has another version of one of the caller's
+   * classes, and may therefore stand for one of the caller's objects.
+   */
+  static boolean isEdited(RuntimeFailure failure) {
+    return failure.getCause() instanceof EditedClassException;
+  }
+
+  /**
+   * Returns whether the encoded object equals {@code object}; false if this build lacks its class.
+   *
+   * @param hash hash code of {@code object}, by {@link EncodedValue#hashOf}
+   * @throws RuntimeFailure.Invalid if it cannot be decoded but {@linkplain #isEdited may be equal}
+   */
+  public boolean isEqual(Object object, int hash, EncodedValue bytes) {
+    try {
+      return bytes.objectHash(objects.hashCode(), this::decode) == hash
+          && object.equals(decode(bytes));
+    } catch (RuntimeFailure.Invalid unreadable) {
+      if (isEdited(unreadable)) {
+        throw unreadable;
+      }
+      return false;
+    }
+  }
+
+  /** Returns whether both values encode equal objects. */
+  public boolean isSame(EncodedValue one, EncodedValue other) {
+    if (one.equals(other)) {
+      return true;
+    }
+    try {
+      Object object = decode(one);
+      return isEqual(object, EncodedValue.hashOf(object), other);
+    } catch (RuntimeFailure _) {
+      return false;
+    }
+  }
+}
