@@ -2,6 +2,7 @@ package io.cusinart.core;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.lang.ArchRule;
@@ -68,7 +69,12 @@ final class StateArchitectureTest {
         .resideInAPackage(STATE + ".crdt")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("io.cusinart.core..", "io.cusinart.api..", STATE, STATE + ".replica")
+        .resideInAnyPackage(
+            "io.cusinart.core..",
+            "io.cusinart.api..",
+            STATE,
+            STATE + ".replica",
+            STATE + ".internal.*")
         .check(Code.MAIN);
   }
 
@@ -76,7 +82,7 @@ final class StateArchitectureTest {
   void stateHandlesDoNotDependOnPekko() {
     noClasses()
         .that()
-        .resideInAPackage(STATE)
+        .resideInAnyPackage(STATE, STATE + ".internal..")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.apache.pekko..")
@@ -108,6 +114,39 @@ final class StateArchitectureTest {
             Code.condition(
                 "live in a @NullMarked package",
                 type -> type.getPackage().isAnnotatedWith(NullMarked.class)))
+        .check(Code.MAIN);
+  }
+
+  @Test
+  void internalPackagesAreFreeOfCycles() {
+    slices().matching(STATE + ".internal.(*)..").should().beFreeOfCycles().check(Code.MAIN);
+    noClasses()
+        .that()
+        .resideInAPackage(STATE + ".internal..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(STATE)
+        .check(Code.MAIN);
+  }
+
+  @Test
+  void clientsAndWorkersShareOnlyTheProtocolAndTheHandles() {
+    String client = STATE + ".internal.client";
+    String[] worker = {STATE + ".internal.service", STATE + ".internal.worker"};
+
+    noClasses()
+        .that()
+        .resideInAPackage(client)
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage(worker)
+        .check(Code.MAIN);
+    noClasses()
+        .that()
+        .resideInAnyPackage(worker)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(client)
         .check(Code.MAIN);
   }
 }
