@@ -25,6 +25,7 @@ public abstract class StateContext {
   private final SchemaStore schemas;
   private final Executor subscriberThreads = new SubscriberThreads();
 
+  @SuppressWarnings("this-escape") // The store of schemas uses this object only in later calls.
   public StateContext(KernelServices node, StateSettings settings) {
     this.node = node;
     this.settings = settings;
