@@ -17,6 +17,7 @@ import io.cusinart.core.TestSeed;
 import io.cusinart.state.crdt.EncodedValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -99,6 +100,33 @@ final class StaleWorkerTest {
     workers.isolate(0);
 
     assertThat(stale.lwwRegister("register").at(MAJORITY).blocking().get()).isEmpty();
+  }
+
+  @Test
+  void removalsOfValuesThatHaveLeftTheirHomeCoverTheOldValues() {
+    var map = workers.at(0).<Integer, String>orMap("map").at(MAJORITY).blocking();
+    IntStream.range(0, 30).forEach(key -> map.put(key, "o".repeat(10_000)));
+    workers.replicas.converge();
+    List<Runnable> removals =
+        List.of(
+            () -> map.remove(0),
+            () ->
+                map.update(all -> {
+                  var rest = new HashMap<>(all);
+                  rest.remove(1);
+                  return rest;
+                }));
+
+    for (int key = 0; key < removals.size(); key++) {
+      workers.isolate(-1);
+      map.put(key, "n".repeat(11_000));
+      removals.get(key).run();
+      workers.isolate(0);
+
+      assertThat(stale.orMap("map").at(MAJORITY).blocking().get(key).isPresent())
+          .as("key %s", key)
+          .isFalse();
+    }
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.cusinart.api.state.StateOptions;
 import io.cusinart.state.simulation.CallHistory.Element;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -23,7 +24,7 @@ final class Workload {
   private static final List<Consistency> LEVELS =
       List.of(Consistency.local(), Consistency.majority(TIMEOUT), Consistency.all(TIMEOUT));
   private static final Set<StateKind> UPDATED =
-      Set.of(StateKind.OR_SET, StateKind.FLAG, StateKind.LWW_REGISTER);
+      Set.of(StateKind.OR_SET, StateKind.OR_MAP, StateKind.FLAG, StateKind.LWW_REGISTER);
 
   private final Random random;
   private final Guarantees guarantees;
@@ -225,6 +226,15 @@ final class Workload {
               .at(level)
               .update(set ->
                   set.stream().filter(each -> each != element.key()).collect(Collectors.toSet()));
+      case OR_MAP ->
+          state
+              .orMap(element.name())
+              .at(level)
+              .update(map -> {
+                var rest = new HashMap<>(map);
+                rest.remove(element.key());
+                return rest;
+              });
       case FLAG -> state.flag(element.name()).at(level).update(_ -> false);
       default -> state.lwwRegister(element.name()).at(level).update(_ -> Optional.empty());
     };

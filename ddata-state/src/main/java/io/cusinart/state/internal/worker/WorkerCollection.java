@@ -176,10 +176,15 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
         () -> {
           ElementChanges<R> changes = update.apply(parts());
           R result = changes.result();
-          return (usesTags()
+          CompletionStage<Void> written =
+              usesTags()
                   ? write(placement -> place(changes, placement))
-                  : context.changeHome(builder -> changes.applyTo(name, builder)))
-              .thenApply(_ -> result);
+                  : context.changeHome(builder -> changes.applyTo(name, builder));
+          if (!buckets.isLocal() && buckets.isSpread(name) && !changes.removals().isEmpty()) {
+            // Other workers may still have the overwritten values of removed elements at home.
+            written = NameBuckets.allOf(List.of(written, buckets.confirmWhole(List.of(home()))));
+          }
+          return written.thenApply(_ -> result);
         });
   }
 
@@ -214,7 +219,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
         () ->
             buckets.remove(
                 partsOf(key).stream().mapToInt(Integer::intValue),
-                () -> removeKnown(key, remover),
+                () -> context.locally().collection().removeKnown(key, remover),
                 () -> fetch(key),
                 remover));
   }
@@ -227,7 +232,7 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
     }
     var edits = new LinkedHashMap<Integer, Consumer<DeltaBuilder>>();
     for (int part : partsOf(key)) {
-      // An earlier call may have removed the element here without reaching its consistency.
+      // An earlier call may have removed the element here without reaching the disk.
       if (absent || !searched(key).equalKeys(name, buckets.bucket(part), _ -> {}).isEmpty()) {
         edits.put(part, removal);
       }

@@ -67,7 +67,12 @@ public record WorkerHandleContext(
     return state.replica().bucketOf(location());
   }
 
-  private WorkerCollection collection() {
+  /** Returns the context for the first step of a removal, which its second step confirms. */
+  WorkerHandleContext locally() {
+    return buckets.isLocal() ? this : withLevel(Consistency.local());
+  }
+
+  WorkerCollection collection() {
     return new WorkerCollection(this, buckets, key);
   }
 
@@ -215,7 +220,7 @@ public record WorkerHandleContext(
     return checked(() ->
         buckets.remove(
             IntStream.of(location().index()),
-            () -> changeHome(builder -> builder.remove(key)),
+            () -> locally().changeHome(builder -> builder.remove(key)),
             buckets::fetchHome,
             (builder, which) -> builder.remove(key, which)));
   }
