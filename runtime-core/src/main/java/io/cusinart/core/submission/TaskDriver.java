@@ -262,6 +262,14 @@ final class TaskDriver {
     long now = environment.nanoTime();
     switch (placement) {
       case Result.Held(TaskRequest request) -> hold(entry, request, now);
+      case Result.Placed(Decision.Chosen chosen, _)
+          when entry.machine.mayWaitForRoom()
+              && placer.avoids(entry, chosen.node().incarnation()) -> {
+        queue.remove(entry, now);
+        entry.machine.forgetRefusals();
+        applyEvent(entry, machine -> machine.noNodeFound("the sound workers are full", true));
+        entry.waitFor("a node that does not reject it", now);
+      }
       case Result.Placed(Decision.Chosen chosen, ExecutorRoute route) -> {
         HeldTasks.Usage usage = queue.dispatched(entry, chosen.predictedBaseNanos(), now);
         if (entry.group != null && attempt == 1) {

@@ -266,7 +266,12 @@ public class TaskStateMachine {
     return attempts.incarnations();
   }
 
-  /** Lets a later hedge go to the nodes that have refused the task, which may have room by then. */
+  /** Returns whether workers have refused the task, and it may wait until they have room. */
+  public final boolean mayWaitForRoom() {
+    return waitsWhenFull && !hedging && attempts.refusals().areTemporary();
+  }
+
+  /** Lets a later attempt go to the nodes that have refused the task, which may then have room. */
   public final void forgetRefusals() {
     attempts.forgetRefused();
   }
@@ -437,7 +442,7 @@ public class TaskStateMachine {
   }
 
   private TaskAction rejectOrWait(TaskOutcome.Rejected because) {
-    if (attempts.startedOrLost() == 0 && !(waitsWhenFull && attempts.refusals().areTemporary())) {
+    if (attempts.startedOrLost() == 0 && !mayWaitForRoom()) {
       return end(because);
     }
     // An attempt may have run before it was lost, so the task cannot be called rejected.

@@ -3,7 +3,9 @@ package io.cusinart.core.submission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.api.Options;
+import io.cusinart.api.Outcome;
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.protocol.AttemptKey;
 import io.cusinart.core.protocol.Reply;
 import io.cusinart.core.protocol.Request;
 import io.cusinart.core.serialization.Payload;
@@ -50,5 +52,21 @@ final class AvoidedQueueTest extends SubmitterFixture {
     failThree();
 
     assertThat(requests(Request.Recall.class)).isEmpty();
+  }
+
+  @Test
+  void aJobWaitsForAFullWorkerInsteadOfUsingTheAvoidedOne() {
+    workers(A, B);
+    failThree();
+    group = new TaskGroup(TaskGroup.Kind.MAP);
+    requests.clear();
+    submit(1, Options.DEFAULT);
+
+    var full = new AttemptResult.Refused(Outcome.Reason.QUEUE_FULL, "full", Duration.ofSeconds(1));
+    tasks.attemptEnded(sent().getLast(), full, new Reply.Timing(0, 0), Payload.EMPTY);
+
+    assertThat(sent()).map(AttemptKey::incarnation).containsExactly(B);
+    tasks.clusterChanged();
+    assertThat(sent()).map(AttemptKey::incarnation).containsExactly(B, B);
   }
 }
