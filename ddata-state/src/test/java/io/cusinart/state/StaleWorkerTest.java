@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.api.Stages;
 import io.cusinart.api.state.ConflictResolver;
+import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.StateEntry;
 import io.cusinart.api.state.StateKind;
 import io.cusinart.api.state.StateManager;
@@ -226,5 +227,18 @@ final class StaleWorkerTest {
     workers.isolate(0);
 
     assertThat(stale.orSet("set").at(MAJORITY).blocking().get()).contains("safe");
+  }
+
+  @Test
+  void updateOfALocallyDeletedNameConfirmsThatItIsEmpty() {
+    var register = workers.at(0).lwwRegister("register");
+    register.blocking().set("first");
+    workers.replicas.converge();
+    workers.at(0).delete("register", Consistency.local());
+
+    register.at(MAJORITY).blocking().update(_ -> Optional.empty());
+
+    workers.isolate(0);
+    assertThat(stale.lwwRegister("register").at(MAJORITY).blocking().get()).isEmpty();
   }
 }

@@ -68,4 +68,9 @@ public record EntryKey(String name, int kind, EncodedValue field) implements Com
   int compareNameAndKind(EntryKey other) {
     return name.equals(other.name) ? Integer.compare(kind, other.kind) : name.compareTo(other.name);
   }
+
+  /** Returns whether this key declares the kind of its name, and so holds no value. */
+  public boolean isDeclaration() {
+    return Declaration.isDeclaration(this);
+  }
 }

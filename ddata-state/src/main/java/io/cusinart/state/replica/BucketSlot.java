@@ -304,15 +304,18 @@ final class BucketSlot {
   }
 
   /**
-   * Returns the whole next bucket if a delta removes an entry. The delta names only the latest
-   * writes, so a worker that lacks those would keep the values that they have replaced.
+   * Returns the whole next bucket if a delta removes an entry, or declares a name as empty. The
+   * delta names only the latest writes, so a worker that lacks those would keep the values that
+   * they have replaced.
    */
   private Bucket toConfirm(Bucket delta, Bucket next) {
     int sizeWithoutRemovals = bucket.size();
+    boolean emptied = false;
     for (int i = 0; i < delta.size(); i++) {
+      emptied |= delta.keyAt(i).isDeclaration();
       sizeWithoutRemovals += bucket.get(delta.keyAt(i)).isEmpty() ? 1 : 0;
     }
-    return next.size() < sizeWithoutRemovals ? next : delta;
+    return emptied || next.size() < sizeWithoutRemovals ? next : delta;
   }
 
   /** Queues the whole bucket to be confirmed with this consistency. */
