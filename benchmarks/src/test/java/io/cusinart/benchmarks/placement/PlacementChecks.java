@@ -162,7 +162,7 @@ final class PlacementChecks {
         long perThread = 2 + Math.max(20 * MILLI, 11 * roundTripNanos) / shortest;
         long window = perThread * usableThreads(worker);
         long probes = 6 + (times[times.length - 1] - times[0]) / (10 * SECOND);
-        long limit = worker.faults().size() * (2 * window + probes);
+        long limit = worker.faults().size() * (2 * window + probes + toleratedFailures(worker));
         if (times.length > limit) {
           found.add(
               "too many failed inputs: %s of %s on worker %s, limit %s"
@@ -170,6 +170,17 @@ final class PlacementChecks {
         }
       }
     }
+  }
+
+  /** Failures that have ended by themselves on another worker look like a run of bad inputs. */
+  private int toleratedFailures(WorkerPlan worker) {
+    boolean recovered =
+        cluster.plans.stream()
+            .filter(other -> !other.equals(worker))
+            .flatMap(other -> other.faults().stream())
+            .anyMatch(
+                fault -> fault.kind() == Kind.BROKEN && fault.untilNanos() < WorkerPlan.FOREVER);
+    return recovered ? 32 : 0;
   }
 
   /** A pool grows for parked tasks and for parents, and another computation may use all of it. */

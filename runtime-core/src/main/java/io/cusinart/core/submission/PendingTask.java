@@ -208,6 +208,7 @@ public final class PendingTask {
 
   void startHold(HeldTasks.Ticket<PendingTask> newTicket, long nowNanos) {
     ticket = newTicket;
+    timers.startRetryInterval(nowNanos);
     wasHeld = true;
     waitingFor = "a worker with a free thread";
     if (group != null) {

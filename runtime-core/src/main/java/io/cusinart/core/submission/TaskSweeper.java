@@ -31,6 +31,11 @@ record TaskSweeper(Collection<PendingTask> entries, TaskDriver driver, AttemptPl
     if (entry.retryDue(nowNanos)) {
       driver.applyEvent(entry, TaskStateMachine::retryPlacement);
     }
+    if (entry.ticket != null && !entry.wasNeverSent() && timers.retryDue(nowNanos)) {
+      // The workers that have refused a held task may have room long before the others.
+      entry.machine.forgetRefusals();
+      driver.applyEvent(entry, TaskStateMachine::retryPlacement);
+    }
     if (timers.resumeDue(nowNanos)) {
       driver.applyEvent(entry, TaskStateMachine::resumeAfterPause);
     }

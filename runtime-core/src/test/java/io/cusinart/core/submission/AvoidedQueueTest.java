@@ -69,4 +69,18 @@ final class AvoidedQueueTest extends SubmitterFixture {
     tasks.clusterChanged();
     assertThat(sent()).map(AttemptKey::incarnation).containsExactly(B, B);
   }
+
+  @Test
+  void aRefusedTaskDoesNotWaitForeverForTheOnlyUntriedWorker() {
+    sweepAfter(Duration.ofMillis(500)); // The late tasks now fill the window of worker A.
+    workers(A, B);
+    requests.clear();
+    submit(1, Options.DEFAULT);
+    var full = new AttemptResult.Refused(Outcome.Reason.QUEUE_FULL, "full", Duration.ofSeconds(1));
+    tasks.attemptEnded(sent().getLast(), full, new Reply.Timing(0, 0), Payload.EMPTY);
+
+    sweepAfter(Duration.ofSeconds(2));
+
+    assertThat(sent()).map(AttemptKey::incarnation).containsExactly(B, B);
+  }
 }

@@ -80,7 +80,7 @@ final class Streak {
 
   /** Tests if a success ends the streak. An older attempt may have started before the fault. */
   boolean isEndedBy(long sentNanos) {
-    return sentNanos >= firstSentNanos;
+    return sentNanos > firstSentNanos;
   }
 
   /** Tests if a later attempt has run far beyond the point at which the others have thrown. */
