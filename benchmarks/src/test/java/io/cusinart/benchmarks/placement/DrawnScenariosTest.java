@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the real submitter in scenarios that are drawn from consecutive seeds. */
 final class DrawnScenariosTest {
@@ -64,6 +66,14 @@ final class DrawnScenariosTest {
       runAndCheck(seed++);
     } while (System.nanoTime() - began < minutes * 60 * SECOND);
     System.out.println("the submitter has passed the seeds " + first + " to " + (seed - 1));
+  }
+
+  /** These have a rare tie of sending times, and more hanging inputs than the budget for hedges. */
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(longs = {1798797881787L, 1798797885299L})
+  void rareScenariosPassAllChecks(long seed) {
+    assertThat(runAndCheck(seed).jobs).isNotEmpty();
   }
 
   private static List<Long> traces() {

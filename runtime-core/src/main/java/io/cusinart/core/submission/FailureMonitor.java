@@ -147,6 +147,13 @@ record FailureMonitor(
     }
   }
 
+  /** Returns whether the task's attempt has had no result for a very long time. */
+  boolean isStalled(PendingTask entry, long nowNanos) {
+    Charge sent = entry.charges.only();
+    return sent != null
+        && latenessOf(entry.task, sent, nowNanos - sent.sentNanos()) == Lateness.STALLED;
+  }
+
   /** Returns whether the task's attempt is on a worker that has been avoided for some time. */
   boolean isOnOutlier(PendingTask entry, long nowNanos) {
     Charge sent = entry.charges.only();

@@ -215,7 +215,7 @@ final class TaskDriver {
   private boolean withdrawHedge(PendingTask entry, long nowNanos) {
     return hedges.withdraw(nowNanos)
         || (hedges.isEnabled()
-            && failures.isOnOutlier(entry, nowNanos)
+            && (failures.isOnOutlier(entry, nowNanos) || failures.isStalled(entry, nowNanos))
             && dependencies.budget().withdraw(nowNanos));
   }
 

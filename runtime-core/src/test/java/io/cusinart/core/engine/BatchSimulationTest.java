@@ -121,6 +121,9 @@ final class BatchSimulationTest {
     private int completed;
     private long hedges;
 
+    /** The events that may have ended a copy, which a further hedge then replaces. */
+    private int losses;
+
     Simulation(long seed, IntFunction<PendingElements> elements) {
       random = new Random(seed);
       count = 2 + random.nextInt(12);
@@ -169,7 +172,7 @@ final class BatchSimulationTest {
       pendingTasks.sweep(System.nanoTime() + Duration.ofMinutes(1).toNanos());
       assertThat(outcomes).as("an element is lost after %s", trace).hasSize(count);
       hedges = pendingTasks.hedges();
-      assertThat(hedges).as("hedges after %s", trace).isLessThanOrEqualTo(1);
+      assertThat(hedges).as("hedges after %s", trace).isLessThanOrEqualTo(1L + losses);
       assertThat(pendingTasks.tasksOut()).isZero();
       assertThat(pendingTasks.bytesOut()).isZero();
       for (long incarnation : nodes.keySet()) {
@@ -206,7 +209,7 @@ final class BatchSimulationTest {
         case 6 -> change(NodeState.SUSPECTED);
         case 7 -> change(NodeState.UP);
         case 8 -> gone();
-        case 9 -> withSent(task -> pendingTasks.attemptMissing(task.key()));
+        case 9 -> withSent(task -> lose(task.key()));
         case 10 -> withSent(this::rejectOrGiveUp);
         case 11 -> pendingTasks.sweep(System.nanoTime() + Duration.ofSeconds(2).toNanos());
         case 12 -> {
@@ -257,7 +260,7 @@ final class BatchSimulationTest {
           new Results(from, some, results(task, from, some), List.of()),
           TIMING,
           last,
-          lost -> pendingTasks.attemptMissing(lost.key()));
+          lost -> lose(lost.key()));
     }
 
     private static Payload results(Request.RunTask task, int from, int some) {
@@ -274,6 +277,7 @@ final class BatchSimulationTest {
     }
 
     private void rejectOrGiveUp(Request.RunTask task) {
+      losses++;
       AttemptResult answer =
           random.nextBoolean()
               ? new AttemptResult.GivenUp(random.nextBoolean())
@@ -295,7 +299,13 @@ final class BatchSimulationTest {
       pendingTasks.clusterChanged();
     }
 
+    private void lose(AttemptKey key) {
+      losses++;
+      pendingTasks.attemptMissing(key);
+    }
+
     private void gone() {
+      losses++;
       long node = List.copyOf(nodes.keySet()).get(random.nextInt(nodes.size()));
       nodes.remove(node);
       nodes.put(nextIncarnation++, NodeState.UP);
