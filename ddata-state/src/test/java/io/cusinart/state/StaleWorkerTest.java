@@ -241,4 +241,19 @@ final class StaleWorkerTest {
     workers.isolate(0);
     assertThat(stale.lwwRegister("register").at(MAJORITY).blocking().get()).isEmpty();
   }
+
+  @Test
+  void updateWithoutChangesConfirmsThePartsThatARemovalHasEmptied() {
+    var map = workers.at(0).<Integer, String>orMap("map");
+    for (int key = 0; key < 40; key++) {
+      map.blocking().put(key, "x".repeat(10_000));
+    }
+    workers.replicas.converge();
+    map.blocking().remove(39);
+
+    map.at(MAJORITY).blocking().update(entries -> entries);
+
+    workers.isolate(0);
+    assertThat(stale.orMap("map").at(MAJORITY).blocking().get().keySet()).hasSize(39);
+  }
 }

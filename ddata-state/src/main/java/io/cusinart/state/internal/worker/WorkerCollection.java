@@ -183,6 +183,9 @@ record WorkerCollection(WorkerHandleContext context, NameBuckets buckets, EntryK
           if (!buckets.isLocal() && buckets.isSpread(name) && !changes.removals().isEmpty()) {
             // Other workers may still have the overwritten values of removed elements at home.
             written = NameBuckets.allOf(List.of(written, buckets.confirmWhole(List.of(home()))));
+          } else if (changes.removals().isEmpty() && changes.puts().isEmpty()) {
+            // An earlier removal may have emptied a part here without reaching its consistency.
+            written = written.thenCompose(_ -> buckets.confirmRemovals());
           }
           return written.thenApply(_ -> result);
         });
