@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Null, zero and empty values have the hash 0, and a record leaves out such components. An
  * element therefore keeps its hash when its record gets another component.
  */
-final class ElementHash {
+public final class ElementHash {
 
   /** Deeper values, which include cyclic ones, count as not hashable. */
   private static final int MAX_DEPTH = 64;
@@ -71,7 +71,7 @@ final class ElementHash {
 
   private ElementHash() {}
 
-  static ElementHash of(Object element) {
+  public static ElementHash of(Object element) {
     var result = new ElementHash();
     try {
       result.tag = ElementTag.of((int) (mix(result.hash(element, 0)) >>> 32), shapeOf(element));
@@ -82,7 +82,7 @@ final class ElementHash {
   }
 
   /** Returns the {@link ElementTag} of an element. */
-  static long tagOf(Object element) {
+  public static long tagOf(Object element) {
     return of(element).tag;
   }
 
@@ -94,7 +94,7 @@ final class ElementHash {
    * Returns true if a record in the element has its own {@code equals}, or a constructor that may
    * change its arguments. Another build may then have stored an equal element under another hash.
    */
-  boolean dependsOnCode() {
+  public boolean dependsOnCode() {
     return dependsOnCode;
   }
 

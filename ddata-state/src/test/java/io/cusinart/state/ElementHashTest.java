@@ -1,9 +1,10 @@
-package io.cusinart.state.internal.handles;
+package io.cusinart.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.state.crdt.internal.ElementTag;
 import io.cusinart.state.crdt.internal.SpreadLayout;
+import io.cusinart.state.internal.handles.ElementHash;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;
