@@ -4,6 +4,7 @@ import io.cusinart.api.state.Replicated;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.internal.LastWriterWins;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -6,6 +6,7 @@ import io.cusinart.state.crdt.Dot;
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.internal.ElementTag;
+import io.cusinart.state.internal.LastWriterWins;
 import io.cusinart.state.internal.handles.CollectionHandle.Stored;
 import java.util.ArrayList;
 import java.util.Collections;

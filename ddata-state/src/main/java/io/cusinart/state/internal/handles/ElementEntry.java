@@ -2,6 +2,7 @@ package io.cusinart.state.internal.handles;
 
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.internal.LastWriterWins;
 import java.util.List;
 import java.util.Optional;
 

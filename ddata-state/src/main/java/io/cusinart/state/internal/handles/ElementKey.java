@@ -8,6 +8,7 @@ import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
 import io.cusinart.state.crdt.internal.ElementTag;
+import io.cusinart.state.internal.LastWriterWins;
 import io.cusinart.state.internal.OverwrittenEntries;
 import java.util.ArrayList;
 import java.util.Collection;

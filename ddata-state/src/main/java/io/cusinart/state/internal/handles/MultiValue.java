@@ -15,6 +15,7 @@ import io.cusinart.state.crdt.DotStore.Write;
 import io.cusinart.state.crdt.DotValue.Written;
 import io.cusinart.state.crdt.EncodedValue;
 import io.cusinart.state.crdt.EntryKey;
+import io.cusinart.state.internal.LastWriterWins;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;

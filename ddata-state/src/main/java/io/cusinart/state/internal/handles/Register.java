@@ -4,6 +4,7 @@ import io.cusinart.api.state.Consistency;
 import io.cusinart.api.state.LwwRegister;
 import io.cusinart.state.crdt.Bucket;
 import io.cusinart.state.crdt.EncodedValue;
+import io.cusinart.state.internal.LastWriterWins;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

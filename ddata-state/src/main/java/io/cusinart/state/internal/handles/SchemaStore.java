@@ -10,6 +10,7 @@ import io.cusinart.core.internal.schemas.SchemaRegistry;
 import io.cusinart.core.internal.schemas.UnknownComponent;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.state.crdt.Bucket;
+import io.cusinart.state.internal.LastWriterWins;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;

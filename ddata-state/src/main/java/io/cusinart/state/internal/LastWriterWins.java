@@ -1,4 +1,4 @@
-package io.cusinart.state.internal.handles;
+package io.cusinart.state.internal;
 
 import io.cusinart.state.crdt.DotStore;
 import io.cusinart.state.crdt.DotStore.Write;
@@ -37,7 +37,7 @@ public final class LastWriterWins {
   }
 
   /** Returns all writes, latest first. */
-  static List<Write> sorted(DotStore store) {
+  public static List<Write> sorted(DotStore store) {
     return store.writes().stream().sorted(BY_TIME).toList();
   }
 }
