@@ -8,7 +8,7 @@ final class WorkerRun {
   final StateManager state;
   final Knowledge known = new Knowledge();
 
-  /** Whether all workers count this one as a member, so that a call at all workers includes it. */
+  /** True if all workers count this one as a member, so that a call at all workers includes it. */
   boolean established;
 
   boolean paused;
