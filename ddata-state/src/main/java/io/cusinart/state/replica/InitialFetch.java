@@ -52,6 +52,11 @@ final class InitialFetch {
     return fetched;
   }
 
+  /** Returns whether the replica may still lack writes that a majority has confirmed. */
+  boolean isStarting() {
+    return !fetched && !learned.isDone();
+  }
+
   /** Completes when the disk was read, and no more buckets arrive. */
   CompletionStage<Void> transferred() {
     return repaired.minimalCompletionStage();
@@ -70,7 +75,11 @@ final class InitialFetch {
                   .anyMatch(each -> each.id().durable() && !each.isEmpty())) {
                 replica.log().addGap();
               }
-              var _ = first.repairAll().thenRun(() -> repaired.complete(null));
+              var _ =
+                  first
+                      .repairAll()
+                      .thenRun(this::checkFetched)
+                      .thenRun(() -> repaired.complete(null));
               poll(0, replica.scheduler().nanoTime());
             });
   }

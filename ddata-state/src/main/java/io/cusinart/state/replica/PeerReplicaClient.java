@@ -4,14 +4,16 @@ import io.cusinart.core.services.Membership;
 import io.cusinart.core.services.MembershipView;
 import io.cusinart.core.services.PeerClient;
 import io.cusinart.core.services.PeerId;
-import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.state.crdt.Bucket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
@@ -24,7 +26,11 @@ final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
   /** The size from which a worker is asked to read a bucket, of which it may have nearly all. */
   private static final int PULL_BYTES = 32 * 1_024;
 
+  /** Limits the wait for workers beyond the quorum, one of which may hang. */
+  private static final Duration MAX_EXTRA_WAIT = Duration.ofMillis(500);
+
   private final Replica replica;
+  private final BooleanSupplier starting;
   private final Predicate<PeerId> upgraded;
   private final Membership membership;
   private final PeerClient<PeerRequest, ReplicaReply> peers;
@@ -36,7 +42,9 @@ final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
       Replica replica,
       Membership membership,
       PeerClient<PeerRequest, ReplicaReply> peers,
-      Predicate<PeerId> upgraded) {
+      Predicate<PeerId> upgraded,
+      BooleanSupplier starting) {
+    this.starting = starting;
     this.upgraded = upgraded;
     this.membership = membership;
     this.peers = peers;
@@ -50,8 +58,7 @@ final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
    * sides.
    *
    * @param needed returns how many nodes must confirm, given the number of other workers
-   * @param heard receives each reply before it is counted, on a virtual thread if it holds a whole
-   *     bucket
+   * @param heard receives each reply to a read before it is counted, on a virtual thread
    * @return completes when enough nodes have confirmed, and fails as soon as that is impossible.
    *     May complete on an event loop, which must not run user code.
    */
@@ -61,13 +68,59 @@ final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
       IntUnaryOperator needed,
       Duration patience,
       Consumer<ReplicaReply> heard) {
-    Executor counting = question.asksForAll() ? replica.executor() : Runnable::run;
+    if (question.asksForAll()) {
+      return read(question, needed, patience, heard);
+    }
     return gather(
-        inOrder(question.ordinal()),
-        needed,
-        each -> call(each, question, patience, heard),
-        heard,
-        counting);
+        inOrder(question.ordinal()), needed, each -> call(each, question, patience, heard));
+  }
+
+  /**
+   * Reads from a quorum, and also from the other trusted workers if the quorum includes a starting
+   * replica. That replica may have lost the only copy in which this quorum overlaps with that of a
+   * write.
+   */
+  private CompletionStage<Void> read(
+      ReplicaRequest request,
+      IntUnaryOperator needed,
+      Duration patience,
+      Consumer<ReplicaReply> heard) {
+    var includesStarting = new AtomicBoolean(starting.getAsBoolean());
+    var calls = new ConcurrentHashMap<PeerId, CompletionStage<ReplicaReply>>();
+    Function<PeerId, CompletionStage<ReplicaReply>> readOnce =
+        peer ->
+            calls.computeIfAbsent(
+                peer,
+                _ ->
+                    call(peer, request, patience, heard)
+                        .thenApplyAsync(
+                            reply -> {
+                              if (reply.refusal().isEmpty()) {
+                                heard.accept(reply);
+                                includesStarting.compareAndSet(false, reply.starting());
+                              }
+                              return reply;
+                            },
+                            replica.executor()));
+    return gather(inOrder(request.ordinal()), needed, readOnce)
+        .thenCompose(_ ->
+            includesStarting.get()
+                ? readFromTrusted(readOnce, patience)
+                : CompletableFuture.completedStage(null));
+  }
+
+  private CompletionStage<Void> readFromTrusted(
+      Function<PeerId, CompletionStage<ReplicaReply>> read, Duration patience) {
+    CompletableFuture<?>[] replies =
+        membership.now().trustedOthers().stream()
+            .map(read)
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture<?>[]::new);
+    Duration maxWait = Collections.min(List.of(MAX_EXTRA_WAIT, patience.dividedBy(2)));
+    return replica
+        .deadlines()
+        .whenEnded(maxWait, CompletableFuture.allOf(replies))
+        .thenRunAsync(() -> {}, replica.executor());
   }
 
   /** Does not encode a large delta, which is usually a whole bucket, if all workers can pull it. */
@@ -77,8 +130,7 @@ final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
     if (delta.bytes() > PULL_BYTES) {
       List<PeerId> others = inOrder(ordinal);
       if (others.stream().allMatch(upgraded)) {
-        return gather(
-            others, needed, each -> pull(each, ordinal, patience), _ -> {}, Runnable::run);
+        return gather(others, needed, each -> pull(each, ordinal, patience));
       }
     }
     return ClusterPropagator.PeerRequester.super.write(ordinal, delta, needed, patience);
@@ -87,17 +139,12 @@ final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
   private CompletionStage<Void> gather(
       List<PeerId> others,
       IntUnaryOperator needed,
-      Function<PeerId, CompletionStage<ReplicaReply>> call,
-      Consumer<ReplicaReply> heard,
-      Executor counting) {
+      Function<PeerId, CompletionStage<ReplicaReply>> call) {
     int enough = needed.applyAsInt(others.size());
     var votes = new QuorumTracker(enough, others.size());
     Consumer<PeerId> ask =
         each -> {
-          var _ =
-              call.apply(each)
-                  .whenCompleteAsync(
-                      (answer, failed) -> count(votes, answer, failed, heard), counting);
+          var _ = call.apply(each).whenComplete((answer, failed) -> count(votes, answer, failed));
         };
     int first = Math.clamp(enough, 0, others.size());
     others.subList(0, first).forEach(ask);
@@ -139,22 +186,14 @@ final class PeerReplicaClient implements ClusterPropagator.PeerRequester {
   }
 
   private static void count(
-      QuorumTracker votes,
-      @Nullable ReplicaReply answer,
-      @Nullable Throwable failed,
-      Consumer<ReplicaReply> heard) {
+      QuorumTracker votes, @Nullable ReplicaReply answer, @Nullable Throwable failed) {
     if (answer == null) {
       votes.no(
           failed == null ? "no answer" : String.valueOf(PeerClient.causeOf(failed).getMessage()));
     } else if (!answer.refusal().isEmpty()) {
       votes.no(answer.refusal());
     } else {
-      try {
-        heard.accept(answer);
-        votes.yes();
-      } catch (ProtocolFailure unreadable) {
-        votes.no(String.valueOf(unreadable.getMessage()));
-      }
+      votes.yes();
     }
   }
 }

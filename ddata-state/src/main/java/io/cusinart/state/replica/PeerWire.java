@@ -46,6 +46,7 @@ final class PeerWire {
     private static final int NUMBER = 5;
     private static final int PARTIAL = 6;
     private static final int SPREAD = 7;
+    private static final int STARTING = 8;
 
     @Override
     public int sizeOf(ReplicaReply reply) {
@@ -69,7 +70,8 @@ final class PeerWire {
           .bytes(DIGESTS, reply.digests().array())
           .number(NUMBER, reply.number())
           .flag(PARTIAL, reply.partial())
-          .flag(SPREAD, reply.spread());
+          .flag(SPREAD, reply.spread())
+          .flag(STARTING, reply.starting());
     }
 
     @Override
@@ -81,6 +83,7 @@ final class PeerWire {
       long number = 0;
       boolean partial = false;
       boolean spread = false;
+      boolean starting = false;
       for (int field; (field = source.next()) != 0; ) {
         switch (field) {
           case REFUSAL -> refusal = source.text();
@@ -90,6 +93,7 @@ final class PeerWire {
           case NUMBER -> number = source.number();
           case PARTIAL -> partial = source.flag();
           case SPREAD -> spread = source.flag();
+          case STARTING -> starting = source.flag();
           default -> source.skip();
         }
       }
@@ -100,7 +104,8 @@ final class PeerWire {
           new EncodedValue(digests),
           number,
           partial,
-          spread);
+          spread,
+          starting);
     }
   }
 }

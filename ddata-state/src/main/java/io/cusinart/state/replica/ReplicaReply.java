@@ -18,6 +18,8 @@ import java.util.Locale;
  *     changes, that up to which the receiver has all
  * @param partial see {@link BucketDiff#partial}
  * @param spread true if the requested bucket is the home of a spread collection
+ * @param starting true if the sender is still fetching the state, and may lack writes that it or
+ *     its predecessor has confirmed
  */
 record ReplicaReply(
     String refusal,
@@ -26,13 +28,14 @@ record ReplicaReply(
     EncodedValue digests,
     long number,
     boolean partial,
-    boolean spread) {
+    boolean spread,
+    boolean starting) {
 
   /** Confirms that changes were merged, and stored if the bucket is durable. */
   static final ReplicaReply DONE = new ReplicaReply("", EncodedValue.EMPTY);
 
   ReplicaReply(String refusal, EncodedValue bucket) {
-    this(refusal, bucket, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, false, false);
+    this(refusal, bucket, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, false, false, false);
   }
 
   static ReplicaReply listing(BitSet empty, EncodedValue digests, long number) {
@@ -42,6 +45,7 @@ record ReplicaReply(
         new EncodedValue(empty.toByteArray()),
         digests,
         number,
+        false,
         false,
         false);
   }
@@ -56,7 +60,7 @@ record ReplicaReply(
     EncodedValue bytes = BucketWire.bytes(bucket);
     return bytes.size() <= PeerWire.MOST
         ? new ReplicaReply(
-            "", bytes, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, diff.partial(), spread)
+            "", bytes, EncodedValue.EMPTY, EncodedValue.EMPTY, 0, diff.partial(), spread, false)
         : refused(
             String.format(
                 Locale.ROOT,
@@ -68,6 +72,10 @@ record ReplicaReply(
 
   static ReplicaReply refused(String why) {
     return new ReplicaReply(why, EncodedValue.EMPTY);
+  }
+
+  ReplicaReply asStarting() {
+    return new ReplicaReply(refusal, bucket, empty, digests, number, partial, spread, true);
   }
 
   /** Returns this reply, or throws its refusal. */

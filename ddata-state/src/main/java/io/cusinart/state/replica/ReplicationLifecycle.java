@@ -113,6 +113,7 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
             new PeerService(
                 replica,
                 () -> current.get().isPresent(),
+                initialFetch::isStarting,
                 sender -> exchange().flatMap(each -> each.link(sender))));
     this.removalRegistration = node.beforeRemoval(removal);
     this.restartRegistration = new StateRestartGuard(membership, this::hasCaughtUp).addTo(node);
@@ -146,7 +147,9 @@ public final class ReplicationLifecycle implements IncarnationListener, AutoClos
   void startReplication(BucketStore.Factory stores) {
     Set<CompletableFuture<Void>> pending = Collections.synchronizedSet(new LinkedHashSet<>());
     BucketStore store = stores.start(pending, this::mayGossip);
-    var replicas = new PeerReplicaClient(replica, membership, peers, versions::supports);
+    var replicas =
+        new PeerReplicaClient(
+            replica, membership, peers, versions::supports, initialFetch::isStarting);
     var propagator = new ClusterPropagator(replica, store, replicas, this::quorum, pending);
     var exchange =
         new ChangeExchange(replica, membership.now().self().incarnation(), this::replicaOf);

@@ -52,7 +52,7 @@ final class EmptyBucketsTest {
     return CompletableFuture.allOf(
         others.stream()
             .map(each ->
-                new PeerService(each, () -> true, _ -> Optional.empty())
+                new PeerService(each, () -> true, () -> false, _ -> Optional.empty())
                     .onRequest(STARTING, request))
             .map(reply -> reply.thenAccept(heard).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new));
@@ -95,7 +95,7 @@ final class EmptyBucketsTest {
     Replica reading = replica(true);
 
     var reply =
-        new PeerService(reading, () -> true, _ -> Optional.empty())
+        new PeerService(reading, () -> true, () -> false, _ -> Optional.empty())
             .onRequest(STARTING, BucketDigests.request(starting.slots()))
             .toCompletableFuture();
     assertThat(reply).isNotDone();

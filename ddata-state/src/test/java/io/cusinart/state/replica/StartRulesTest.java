@@ -153,4 +153,35 @@ final class StartRulesTest extends LargeStateFixture {
 
     assertThat(counts(2, IN_MEMORY)).containsExactly(2L);
   }
+
+  /** Leaves a write on worker 0 alone, as if worker 1 had confirmed it and then lost its copy. */
+  private void restartWorkerThatHadTheSecondCopy() {
+    ignore(each -> !isRead(each));
+    increment(0, IN_MEMORY);
+    restart(1);
+    Duration slow = Duration.ofMillis(50);
+    cluster.setLatency(replicas.node(0), replicas.node(1), slow, slow);
+    cluster.setLatency(replicas.node(0), replicas.node(2), slow, slow);
+    pass(300);
+  }
+
+  @Test
+  void startingWorkerReadsFromMoreThanAMajority() {
+    restartWorkerThatHadTheSecondCopy();
+
+    cluster.await(replicas.get(1).opened(IN_MEMORY.name()));
+
+    assertThat(counts(1, IN_MEMORY)).containsExactly(1L);
+  }
+
+  @Test
+  void readThatReachesAStartingWorkerAlsoAsksTheOthers() {
+    restartWorkerThatHadTheSecondCopy();
+    Replica replica = replicas.get(2);
+
+    cluster.await(
+        replica.reader().fetch(replica.slotOf(IN_MEMORY.name(), false), StateTransfer.MAJORITY));
+
+    assertThat(counts(2, IN_MEMORY)).containsExactly(1L);
+  }
 }

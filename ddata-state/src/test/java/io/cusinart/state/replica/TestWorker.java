@@ -52,7 +52,7 @@ final class TestWorker {
     replica = new Replica(false, folder, id.toString(), clock);
     replica.slots().forEach(replica::open);
     sweeper = new ReplicaSweeper(replica, MARGIN);
-    service = new PeerService(replica, () -> true, _ -> Optional.empty());
+    service = new PeerService(replica, () -> true, () -> false, _ -> Optional.empty());
   }
 
   private <M> M overTheWire(MessageCodec<M> codec, M message) {
