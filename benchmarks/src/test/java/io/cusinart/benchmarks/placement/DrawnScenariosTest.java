@@ -68,10 +68,13 @@ final class DrawnScenariosTest {
     System.out.println("the submitter has passed the seeds " + first + " to " + (seed - 1));
   }
 
-  /** These have a rare tie of sending times, and more hanging inputs than the budget for hedges. */
+  /**
+   * These have a rare tie of sending times, more hanging inputs than the budget for hedges, and
+   * short tasks on a hanging worker.
+   */
   @ParameterizedTest
   @Tag("long")
-  @ValueSource(longs = {1798797881787L, 1798797885299L})
+  @ValueSource(longs = {1798797881787L, 1798797885299L, 1798800003411L, 1798800009824L})
   void rareScenariosPassAllChecks(long seed) {
     assertThat(runAndCheck(seed).jobs).isNotEmpty();
   }

@@ -162,10 +162,6 @@ final class PlacementChecks {
         long perThread = 2 + Math.max(20 * MILLI, 11 * roundTripNanos) / shortest;
         long window = perThread * usableThreads(worker);
         long probes = 6 + (times[times.length - 1] - times[0]) / (10 * SECOND);
-        if (perThread > 2 && worker.has(Kind.HANGING, times[0])) {
-          // Short tasks fill the growing pool until the first of them is late.
-          window = Math.max(window, Math.max(64, 8 * worker.threads()));
-        }
         long limit = worker.faults().size() * (2 * window + probes + toleratedFailures(worker));
         if (times.length > limit) {
           found.add(

@@ -46,7 +46,7 @@ final class GrowthLimit implements Predicate<NodeView> {
     if (!windows.hasCapacity(node, demand.lane())) {
       return false;
     }
-    int tasks = windows.longTasksIfGrown(node, demand.lane(), demand.request().computation());
+    int tasks = windows.threadsIfGrown(node, demand.lane(), demand.request().computation());
     if (tasks < FACTOR * node.processors()) {
       return true;
     }

@@ -48,7 +48,7 @@ public final class RecallPolicy {
         .anyMatch(node ->
             windows.isIdleFor(node, lane, request.cost().memoryBytes())
                 && windows.hasCapacity(node, lane)
-                && windows.longTasksIfGrown(node, lane, request.computation())
+                && windows.threadsIfGrown(node, lane, request.computation())
                     < GrowthLimit.FACTOR * node.processors()
                 && IneligibilityReason.of(node, request) == IneligibilityReason.NONE);
   }

@@ -172,6 +172,16 @@ public final class WorkerWindows {
     final Map<String, Integer> longTasks = new ConcurrentHashMap<>();
 
     volatile String lastComputation = "";
+
+    /** Short tasks count for the latest computation, which saves an update of the map for each. */
+    int threadsOf(String computation) {
+      int own = longTasks.getOrDefault(computation, 0);
+      if (!lastComputation.equals(computation)) {
+        return own;
+      }
+      int allLong = longTasks.values().stream().mapToInt(Integer::intValue).sum();
+      return own + (int) Math.max(0, used.get() / THREAD - allLong);
+    }
   }
 
   private static final class Window {
@@ -227,11 +237,11 @@ public final class WorkerWindows {
   }
 
   /** Returns how many threads a computation takes in a cpu pool that has grown, otherwise 0. */
-  int longTasksIfGrown(NodeView node, Lane lane, String computation) {
+  int threadsIfGrown(NodeView node, Lane lane, String computation) {
     Window window = of(node.info().incarnation());
     return window.cpu.threads() <= node.processors() || lane.blocking() || node.load().isEmpty()
         ? 0
-        : window.load(lane).longTasks.getOrDefault(computation, 0);
+        : window.load(lane).threadsOf(computation);
   }
 
   /** Returns whether the worker has a long task of this computation, or its latest task was one. */
