@@ -77,7 +77,7 @@ final class ReplyHandler {
   /** Adds the writes of a reply to the session, and returns the reply without them. */
   private Reply observeWrites(Reply reply) {
     if (reply instanceof Reply.WithWrites(Reply inner, StateToken writes)) {
-      submissions.session().observe(writes);
+      submissions.observeWrites(inner, writes);
       return inner;
     }
     return reply;

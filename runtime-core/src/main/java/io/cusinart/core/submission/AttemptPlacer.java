@@ -132,7 +132,7 @@ final class AttemptPlacer {
 
   /** Returns the origin of an attempt, with the writes that its worker must see. */
   @Nullable Origin originFor(PendingTask entry, Decision.Chosen chosen) {
-    return Origin.withWrites(entry.originFor(chosen.node()), session.token());
+    return Origin.withWrites(entry.originFor(chosen.node()), session.tokenFor(entry.group));
   }
 
   Routes routes() {

@@ -6,6 +6,7 @@ import io.cusinart.api.Options;
 import io.cusinart.api.Outcome;
 import io.cusinart.api.TaskId;
 import io.cusinart.core.internal.context.StateSession;
+import io.cusinart.core.internal.context.StateToken;
 import io.cusinart.core.internal.placement.AvoidedNode;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
@@ -92,6 +93,27 @@ public final class PendingTasks {
   /** Returns the writes to replicated state that tasks and their submitters must see. */
   public StateSession session() {
     return session;
+  }
+
+  /**
+   * Adds the writes of a reply to the session. The caller of {@code mapAll} sees no result before
+   * the end, so its other inputs need not wait for these writes. The retry of a failed input must
+   * see them.
+   */
+  public void observeWrites(Reply reply, StateToken writes) {
+    boolean succeeded =
+        switch (reply) {
+          case Reply.Completed _ -> true;
+          case Reply.Partial part -> part.results().flaws().isEmpty();
+          case Reply.Finished last -> last.results().flaws().isEmpty();
+          default -> false;
+        };
+    PendingTask entry = succeeded ? parts.entries.get(reply.key().task()) : null;
+    if (entry != null && entry.group != null && entry.group.kind() == TaskGroup.Kind.MAP_ALL) {
+      session.observe(writes, entry.group);
+    } else {
+      session.observe(writes);
+    }
   }
 
   /** Returns the executor on which tasks are completed. */

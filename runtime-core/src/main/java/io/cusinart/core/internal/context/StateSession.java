@@ -31,6 +31,9 @@ public final class StateSession {
     void awaitHeldCalls();
   }
 
+  /** A job whose replies were the only ones since the session had these writes. */
+  private record SoleJob(Object job, StateToken earlier) {}
+
   private static final long RETENTION_NANOS = Duration.ofMinutes(1).toNanos();
   private static final int MAX_KNOWN_WRITERS = 1_024;
 
@@ -40,6 +43,7 @@ public final class StateSession {
   private volatile StateToken received = StateToken.NONE;
   private volatile CompletableFuture<Void> visible = done;
   private volatile long periodStartNanos;
+  private volatile @Nullable SoleJob soleJob;
 
   /** The writes that were received before the current period, and are forgotten after it. */
   private StateToken expiring = StateToken.NONE;
@@ -72,7 +76,22 @@ public final class StateSession {
 
   /** Adds the writes that a reply has named. */
   public synchronized void observe(StateToken token) {
+    soleJob = null;
     forgetExpired();
+    add(token);
+  }
+
+  /** Adds the writes of a job whose tasks need not see each other's. */
+  public synchronized void observe(StateToken token, Object job) {
+    forgetExpired();
+    SoleJob sole = soleJob;
+    if (sole == null || !sole.job().equals(job)) {
+      soleJob = new SoleJob(job, received);
+    }
+    add(token);
+  }
+
+  private void add(StateToken token) {
     StateToken news = token.newerThan(received).newerThan(forgotten);
     if (!news.isEmpty()) {
       received = received.merge(news);
@@ -97,6 +116,7 @@ public final class StateSession {
           forgotten.numbers().size() < MAX_KNOWN_WRITERS ? forgotten.merge(expired) : expired;
       received = received.newerThan(expired);
       expiring = received;
+      soleJob = null;
       periodStartNanos += periods * RETENTION_NANOS;
     }
   }
@@ -110,6 +130,13 @@ public final class StateSession {
   /** Returns the writes that a task or call which this node sends now must see. */
   public StateToken token() {
     return received().merge(writes());
+  }
+
+  /** Returns the {@link #token} for a task of a job, which may lack the writes of that job. */
+  public StateToken tokenFor(@Nullable Object job) {
+    StateToken all = received();
+    SoleJob sole = soleJob;
+    return (sole != null && sole.job().equals(job) ? sole.earlier() : all).merge(writes());
   }
 
   /** See {@link LocalReplica#catchUp}. Completes at once if this node has no replica. */

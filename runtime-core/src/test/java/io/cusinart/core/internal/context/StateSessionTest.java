@@ -61,4 +61,23 @@ final class StateSessionTest {
         .repeatably(2_000);
     assertThat(StateToken.fromText("no token")).isEqualTo(StateToken.NONE);
   }
+
+  @Test
+  void taskOfAJobWaitsForAllWritesExceptThoseOfThatJob() {
+    session.observe(FIRST, "earlier job");
+    session.observe(SECOND, "job");
+
+    assertThat(session.tokenFor("job")).isEqualTo(FIRST);
+    assertThat(session.tokenFor("earlier job")).isEqualTo(FIRST.merge(SECOND));
+    assertThat(session.tokenFor(null)).isEqualTo(FIRST.merge(SECOND));
+  }
+
+  @Test
+  void writeOfTheProgramCountsAlthoughTheJobHasReportedItsNumber() {
+    session.observe(FIRST, "job");
+    session.observe(FIRST);
+    session.observe(SECOND, "job");
+
+    assertThat(session.tokenFor("job")).isEqualTo(FIRST);
+  }
 }
