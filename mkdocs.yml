@@ -55,6 +55,7 @@ nav:
       - docs/guide/computations.md
       - docs/guide/types.md
       - docs/guide/jobs.md
+      - docs/guide/placement.md
       - docs/guide/dataflow.md
       - docs/guide/reading-files.md
       - docs/guide/tasks-and-state.md
