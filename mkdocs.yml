@@ -73,6 +73,7 @@ nav:
       - docs/guide/chat.md
       - docs/guide/services.md
   - Operations:
+      - docs/checklist.md
       - docs/installation.md
       - docs/operations.md
       - docs/hosts.md
