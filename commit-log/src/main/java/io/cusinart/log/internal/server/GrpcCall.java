@@ -10,6 +10,7 @@ import io.cusinart.log.internal.proto.StandardProto.ErrorStatus;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcMessage;
 import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.common.InvalidMessageException;
 import io.vertx.grpc.common.MessageSizeOverflowException;
 import io.vertx.grpc.common.impl.GrpcReadStreamBase;
 import io.vertx.grpc.server.GrpcServerRequest;
@@ -66,7 +67,13 @@ final class GrpcCall {
     this.onFailure = onFailure;
     request.errorHandler(_ -> markEnded());
     request.exceptionHandler(_ -> markEnded());
-    response.exceptionHandler(_ -> markEnded());
+    response.exceptionHandler(failure -> {
+      // Vert.x reports an invalid request message here too, although the call still needs its
+      // reply.
+      if (!(failure instanceof InvalidMessageException)) {
+        markEnded();
+      }
+    });
     exchange.whenFinished(this::markEnded);
   }
 
