@@ -2,9 +2,10 @@ package io.cusinart.core.submission;
 
 import io.cusinart.api.Progress;
 import io.cusinart.core.task.Attempt;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.SubmissionPublisher;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProgressPublisher implements Flow.Publisher<Progress> {
 
-  private final List<SubmissionPublisher<Progress>> publishers = new ArrayList<>(1);
+  /** One for each subscriber, which removes it without the lock when it cancels. */
+  private final List<SubmissionPublisher<Progress>> publishers = new CopyOnWriteArrayList<>();
+
   private @Nullable Progress latest;
   private boolean closed;
 
@@ -39,17 +42,17 @@ final class ProgressPublisher implements Flow.Publisher<Progress> {
 
   @Override
   public void subscribe(Flow.Subscriber<? super Progress> subscriber) {
+    Objects.requireNonNull(subscriber, "subscriber");
     // Does not use the JVM's common pool, because that has few threads, and a subscriber may block.
     var publisher =
         new SubmissionPublisher<Progress>(Thread::startVirtualThread, Flow.defaultBufferSize());
-    publisher.subscribe(subscriber);
+    publishers.add(publisher);
+    publisher.subscribe(new ReleasingSubscriber(subscriber, () -> publishers.remove(publisher)));
     if (latest != null) {
       publisher.offer(latest, null);
     }
     if (closed) {
-      publisher.close();
-    } else {
-      publishers.add(publisher);
+      close();
     }
   }
 
@@ -58,5 +61,45 @@ final class ProgressPublisher implements Flow.Publisher<Progress> {
     closed = true;
     publishers.forEach(SubmissionPublisher::close);
     publishers.clear();
+  }
+
+  /**
+   * Runs an action when a subscription ends early. A {@link SubmissionPublisher} would keep the
+   * subscriber until the next report, which may never come (rule 3.13).
+   */
+  private record ReleasingSubscriber(Flow.Subscriber<? super Progress> target, Runnable release)
+      implements Flow.Subscriber<Progress> {
+    @Override
+    public void onSubscribe(Flow.Subscription subscription) {
+      target.onSubscribe(
+          new Flow.Subscription() {
+            @Override
+            public void request(long count) {
+              subscription.request(count);
+            }
+
+            @Override
+            public void cancel() {
+              subscription.cancel();
+              release.run();
+            }
+          });
+    }
+
+    @Override
+    public void onNext(Progress report) {
+      target.onNext(report);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      release.run();
+      target.onError(failure);
+    }
+
+    @Override
+    public void onComplete() {
+      target.onComplete();
+    }
   }
 }

@@ -58,6 +58,7 @@ public final class LatestPublisher<V> implements Flow.Publisher<V> {
     private final SerializedSubscription subscription =
         new SerializedSubscription(this, drain -> threads.execute(() -> runWithLoader(drain)));
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    private volatile boolean readable;
     private volatile boolean ended;
 
     /** True while a timer is set for the end of a pause. */
@@ -77,7 +78,14 @@ public final class LatestPublisher<V> implements Flow.Publisher<V> {
     void start() {
       subscriber.onSubscribe(subscription);
       stop = listen.apply(this);
-      var _ = ready.whenComplete((_, _) -> subscription.start());
+      var _ = ready.whenComplete((_, _) -> onReadable());
+      // A cancellation or an invalid demand must not wait for a value, which may never arrive.
+      subscription.start();
+    }
+
+    private void onReadable() {
+      readable = true;
+      subscription.scheduleDrain();
     }
 
     private void runWithLoader(Runnable drain) {
@@ -117,7 +125,7 @@ public final class LatestPublisher<V> implements Flow.Publisher<V> {
         subscriber.onError(broken);
       } else if (ended) {
         completeSubscriber();
-      } else if (subscription.demand() > 0 && !paused) {
+      } else if (readable && subscription.demand() > 0 && !paused) {
         publishOrPause();
       }
     }
