@@ -68,6 +68,8 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
+    <testng.version>7.3.0</testng.version>
     <selenium.version>4.53.0</selenium.version>
     <!-- Also a peer of the benchmarks. -->
     <duckdb.version>1.5.6.0</duckdb.version>
@@ -95,6 +97,8 @@
     <!-- -DskipTests skips those of both kinds. -->
     <skipTests>false</skipTests>
     <long.runs/>
+    <!-- Surefire and Failsafe would add an engine for TestNG, which only the Reactive Streams TCK brings. -->
+    <testNGArtifactName>none:none</testNGArtifactName>
     <!-- Set by the profile fast. -->
     <test.fast>false</test.fast>
     <!-- The seed of all tests with generated inputs. -->
@@ -241,6 +245,23 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams-tck-flow</artifactId>
+        <version>${reactive-streams-tck.version}</version>
+      </dependency>
+      <!-- JUnit runs the cases of the TCK, which then need only the assertions of TestNG. -->
+      <dependency>
+        <groupId>org.testng</groupId>
+        <artifactId>testng</artifactId>
+        <version>${testng.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>
