@@ -157,6 +157,34 @@ final class DashboardIT {
   }
 
   @Test
+  void replicatedStateAppearsWithItsFirstUseAndShowsAPausedWorker(@TempDir Path directory)
+      throws IOException {
+    try (var browser = new Browser();
+        var installation = new Installation(directory)) {
+      startCluster(installation, browser, QUICK_START, "");
+      // The dashboard asks for this after the shards and the state.
+      browser.awaitText("healing", "Self-healing: ");
+      assertThat(browser.count("section[hidden]")).isEqualTo(4);
+
+      installation.cusinart(QUICK_START, "state incr visits").awaitExit(0);
+      browser.awaitText(
+          "state",
+          "(node-\\d\\s+[1-9][0-9.,]* (Ki)?B of [0-9.]+ [MG]iB\\s+reports no issues\\s*){3}");
+
+      String pid = clusterFile(installation).at("/nodes/2/pid").asText();
+      installation.exec("sh", "-c", "kill -STOP " + pid).awaitExit(0);
+      try {
+        browser.awaitText("state", "node-3\\s.*cannot be reached");
+        browser.saveScreenshots("state");
+      } finally {
+        ProcessHandle.of(Long.parseLong(pid)).ifPresent(ProcessHandle::destroyForcibly);
+      }
+      assertThat(browser.count("section[hidden]")).isEqualTo(3);
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  @Test
   void theProgramOfTheReadmeFinishesAlthoughANodeIsKilled(@TempDir Path directory)
       throws IOException {
     try (var browser = new Browser();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The reply to {@code /api/overview}. Immutable. All times except those of events are milliseconds
  * on the dashboard's clock.
  *
- * @param topics the latest reply for jobs, programs, healing, shards, logs and files
+ * @param topics the latest reply for jobs, programs, healing, state, shards, logs and files
  */
 record Overview(
     long now, Cluster cluster, List<Lane.View> lanes, Changes changes, Map<String, Topic> topics) {

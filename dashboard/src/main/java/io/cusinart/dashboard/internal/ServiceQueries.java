@@ -3,6 +3,7 @@ package io.cusinart.dashboard.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.cusinart.core.internal.blocks.BlockUsage;
 import io.cusinart.core.internal.faults.WorkerFailures;
+import io.cusinart.core.internal.memory.MemoryReport;
 import io.cusinart.core.jobs.JobReporter;
 import io.cusinart.dashboard.internal.AdminClient.QueryException;
 import java.util.ArrayList;
@@ -13,8 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Sends the queries of {@code cusinart jobs}, {@code status}, {@code heal}, {@code shards}, {@code
- * log list} and {@code files status}. Thread-safe; methods block. The replies go to the page as
- * they are, so this module depends on none of these services.
+ * log list} and {@code files status}. Thread-safe; methods block. The replies of optional services
+ * go to the page as they are, so this module depends on none of these services.
  */
 final class ServiceQueries {
 
@@ -62,15 +63,31 @@ final class ServiceQueries {
             .collect(Collectors.joining(", "));
     state.topicReceived("shards", shards.rows(), silent.isEmpty() ? "" : "no reply from " + silent);
 
+    providerOf(MemoryReport.SERVICE, inventories).ifPresent(this::pollReplicatedState);
     for (Source source : SOURCES) {
-      Optional<NodeRow> provider =
-          inventories.entrySet().stream()
-              .filter(each -> each.getValue().services().contains(source.service()))
-              .map(Map.Entry::getKey)
-              .findFirst();
-      provider.ifPresentOrElse(
-          node -> poll(source, node.address()),
-          () -> state.topicReceived(source.topic(), null, ""));
+      providerOf(source.service(), inventories)
+          .ifPresentOrElse(
+              node -> poll(source, node.address()),
+              () -> state.topicReceived(source.topic(), null, ""));
+    }
+  }
+
+  private static Optional<NodeRow> providerOf(String service, Map<NodeRow, Inventory> inventories) {
+    return inventories.entrySet().stream()
+        .filter(each -> each.getValue().services().contains(service))
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  /** Asks for the memory budget, because a command of the service would start the service. */
+  private void pollReplicatedState(NodeRow worker) {
+    try {
+      MemoryReport[] reports =
+          admin.query(
+              worker.address(), MemoryReport.SERVICE, "list", Map.of(), MemoryReport[].class);
+      state.topicReceived("state", StateUsage.of(List.of(reports)), "");
+    } catch (QueryException failed) {
+      state.topicReceived("state", null, failed.reason());
     }
   }
 

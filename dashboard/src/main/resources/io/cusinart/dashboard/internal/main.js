@@ -76,6 +76,18 @@ function render() {
   for (const name of ["jobs", "programs", "sharedResults", "healing", "shards", "logs", "files"]) {
     update(byId(name), tables.topic(topics[name], now, tables[name]));
   }
+  update(byId("state"), tables.topic(topics.state, now, (usages) => tables.replicatedState(usages, cluster, lanes)));
+  revealServices(topics);
+}
+
+/** Shows the panels of the services that run. They then stay, so that an outage does not hide them. */
+function revealServices(topics) {
+  // Every cluster is asked for these two, so a failed query does not show that they are in use.
+  const used = ["state", "shards"].filter((name) => topics[name]?.data?.length > 0);
+  const enabled = ["logs", "files"].filter((name) => topics[name]?.data || topics[name]?.problem);
+  for (const name of [...used, ...enabled]) {
+    byId(`${name}-section`).hidden = false;
+  }
 }
 
 function showConnection(state, problem) {

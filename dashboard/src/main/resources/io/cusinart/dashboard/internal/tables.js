@@ -36,13 +36,17 @@ export function topic(latest, now, render) {
   return [warning, ...(latest.problem && latest.data === null ? [] : render(latest.data))];
 }
 
-export function nodes(cluster, lanes, failures) {
-  const rows = cluster.nodes.toSorted((a, b) => b.worker - a.worker).map((node) => {
+function nodeRows(cluster, lanes) {
+  return cluster.nodes.toSorted((a, b) => b.worker - a.worker).map((node) => {
     const lane = lanes.find((each) => each.node === node.name);
     // The cluster may not have noticed yet what the dashboard has.
     const silent = node.state === "up" && lane?.outages.at(-1)?.end === null;
     return { ...node, lane, state: silent ? "no reply" : node.state, load: silent ? null : node.load };
   });
+}
+
+export function nodes(cluster, lanes, failures) {
+  const rows = nodeRows(cluster, lanes);
   const ofLoad = (cell) => (node) => (node.load ? cell(node.load) : "");
   const issue = (each) => element("div", { class: each.blocking ? "bad" : "warning" }, `${each.check}: ${each.text}`);
   const avoided = (node) => (node.issues.some((each) => each.check === "avoided") ? [" ", badge("avoided", "warning")] : []);
@@ -62,6 +66,32 @@ export function nodes(cluster, lanes, failures) {
     ["Failed", failed, "number"],
     ["Health", (node) => (node.issues.length > 0 ? node.issues.map(issue) : node.load ? "no issues" : ""), "text"],
   ], rows, "No node has replied yet.");
+}
+
+/** Each worker's copy of the replicated state, with the findings of its two health checks. */
+export function replicatedState(usages, cluster, lanes) {
+  const labels = new Map([["replication", "lag"], ["state", "memory"]]);
+  const rows = nodeRows(cluster, lanes)
+    .filter((node) => node.worker && node.state !== "left")
+    .map((node) => ({ ...node, usage: usages.find((each) => each.node === node.name) }));
+  const size = ({ usage }) =>
+    usage ? [progress(usage.bytes, usage.limitBytes), `${bytes(usage.bytes)} of ${bytes(usage.limitBytes)}`] : "–";
+  const health = (node) => {
+    if (BAD.includes(node.state)) {
+      return [stateBadge(node.state), " This worker cannot be reached, so it falls behind when others write."];
+    }
+    const issues = node.issues.filter((each) => labels.has(each.check))
+      .map((each) => element("div", {}, badge(labels.get(each.check), each.blocking ? "bad" : "warning"), ` ${each.text}`));
+    if (issues.length > 0) {
+      return issues;
+    }
+    return node.usage ? "reports no issues" : [badge("no report", "warning"), " This worker replies late, or does not run replicated state."];
+  };
+  return limitedTable([
+    ["Worker", (node) => node.name, "text"],
+    ["Size and limit", size],
+    ["Health", health, "text"],
+  ], rows, "No worker is up.");
 }
 
 /** The results that stay on the workers. A cluster that has had none shows no table. */
@@ -159,12 +189,12 @@ export function shards(list) {
     ["Term", (shard) => shard.term, "number"],
     ["Replicas", (shard) => shard.replicas.map(replica).join(", "), "text"],
     ["Health", (shard) => (shard.note ? element("span", { class: "warning" }, shard.note) : "complete"), "text"],
-  ], problemsFirst, "No service of this cluster has shards.");
+  ], problemsFirst, "No worker that replies has shards.");
 }
 
 export function logs(reply) {
   if (reply === null) {
-    return [note("The commit log is not running. Enable it with --service log.")];
+    return [note("No worker that replies runs the commit log.")];
   }
   const rows = reply.logs.flatMap((log) => (log.groups.length > 0 ? log.groups : [null]).map((group) => ({ log, group })));
   const lag = ({ group }) =>
@@ -181,7 +211,7 @@ export function logs(reply) {
 
 export function files(store) {
   if (store === null) {
-    return [note("The file store is not running. Enable it with --service files.")];
+    return [note("No worker that replies runs the file store.")];
   }
   const problems = [
     store.lostKeys.length > 0 ? `Objects with lost data: ${count(store.lostKeys.length)}.` : "",
