@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.sharding.entity.Due;
 import io.cusinart.sharding.entity.Entities;
 import io.cusinart.sharding.entity.Entity;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +24,12 @@ import org.junit.jupiter.api.parallel.Resources;
 @Timeout(120)
 final class EntitiesCommandTest extends CommandFixture {
 
-  record Account(long cents) implements Entity<Account, Long, Long> {
+  record Account(long cents) implements Entity<Account, Long, Long>, Due {
+
+    @Override
+    public Optional<Instant> dueAt() {
+      return Optional.of(cents > 100 ? Instant.EPOCH : Instant.MAX);
+    }
 
     @Override
     public Next<Account, Long> on(Long more) {
@@ -48,6 +56,10 @@ final class EntitiesCommandTest extends CommandFixture {
       assertThat(out.lines()).containsExactly("{\"cents\":500}");
       run("entities", at, "list", "account");
       assertThat(out.lines()).containsExactly("alice", "bob");
+      run("entities", at, "overdue");
+      assertThat(out).containsPattern("account +1970-01-01T00:00:00Z +alice").doesNotContain("bob");
+      run("entities", at, "overdue", "acount");
+      assertThat(err).contains("no entity has the type [acount]; the types are [account]");
       run("entities", at);
       assertThat(out).containsPattern("account +2");
       assertThat(run("entities", at, "list")).isEqualTo(ExitStatus.MISUSED);

@@ -5,12 +5,14 @@ import io.cusinart.cli.remote.Endpoint;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.sharding.BackupFile;
+import io.cusinart.sharding.entity.DueEntity;
 import io.cusinart.sharding.entity.EntityAdmin;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +30,7 @@ import picocli.CommandLine.Spec;
       "",
       "  count           prints the number of entities of each type",
       "  list TYPE       prints the ids",
+      "  overdue [TYPE]  prints the entities whose due time has passed",
       "  show TYPE ID    prints the stored state as JSON",
       "  delete TYPE ID  deletes the entity",
       "  backup FILE     writes a copy of all entities",
@@ -38,11 +41,13 @@ import picocli.CommandLine.Spec;
 public final class EntitiesCommand implements Callable<Integer> {
 
   private static final int PAGE_SIZE = 1_000;
+  private static final String OVERDUE_ROW = "%-24s %-24s %s%n";
 
   /** The actions, with the number of their arguments. */
   private enum Action {
     COUNT(0),
     LIST(1),
+    OVERDUE(1),
     SHOW(2),
     DELETE(2),
     BACKUP(1),
@@ -76,7 +81,8 @@ public final class EntitiesCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (arguments.size() != action.arity) {
+    boolean allTypes = action == Action.OVERDUE && arguments.isEmpty();
+    if (arguments.size() != action.arity && !allTypes) {
       throw new ParameterException(
           spec.commandLine(),
           "wrong number of arguments for " + action.name().toLowerCase(Locale.ROOT));
@@ -96,6 +102,7 @@ public final class EntitiesCommand implements Callable<Integer> {
         entities.count().forEach((type, count) -> out.printf("%-24s %s%n", type, count));
       }
       case LIST -> list(entities, arguments.getFirst(), out);
+      case OVERDUE -> listOverdue(entities, out);
       case SHOW ->
           out.println(
               entities.show(arguments.getFirst(), arguments.getLast()).orElseThrow(this::notFound));
@@ -123,6 +130,26 @@ public final class EntitiesCommand implements Callable<Integer> {
         !page.isEmpty() && !out.checkError();
         page = entities.list(type, page.getLast(), PAGE_SIZE)) {
       page.forEach(out::println);
+    }
+  }
+
+  private void listOverdue(EntityAdmin entities, PrintWriter out) {
+    Set<String> known = entities.count().keySet();
+    if (!known.containsAll(arguments)) {
+      // This is no error, because the last entity of a type may have expired.
+      spec.commandLine()
+          .getErr()
+          .printf("no entity has the type [%s]; the types are %s%n", arguments.getFirst(), known)
+          .flush();
+    }
+    out.printf(OVERDUE_ROW, "TYPE", "DUE", "ID");
+    for (String type : arguments.isEmpty() ? known : arguments) {
+      DueEntity after = null;
+      do {
+        List<DueEntity> page = entities.due(type, after, PAGE_SIZE);
+        page.forEach(each -> out.printf(OVERDUE_ROW, type, each.time(), each.id()));
+        after = page.size() < PAGE_SIZE ? null : page.getLast();
+      } while (after != null && !out.checkError());
     }
   }
 

@@ -85,13 +85,14 @@ public final class Entities implements AutoCloseable {
                 Optional.ofNullable(opened.getNow(null))
                     .flatMap(all -> all.findDiskShortage(EntityCatalog.shardOf(all, key))),
             settings.keyRetention(),
-            node.scheduler()::execute);
+            node.scheduler());
+    var dueHealth = new DueTaskHealth();
     this.shards =
         RaftShards.openNamed(
             node,
             "entities",
             settings.shards(),
-            () -> new EntityStore(context),
+            () -> new EntityStore(context, dueHealth),
             StoreOperation.VERSION);
     opened.complete(shards);
     this.catalog = new EntityCatalog(shards, node.scheduler()::execute);
@@ -101,6 +102,9 @@ public final class Entities implements AutoCloseable {
     registrations.add(inMemory);
     registrations.add(node.addHealthCheck("entity-memory", memory::issue));
     registrations.add(node.addHealthCheck(SlowCommands.CHECK, slow::issue));
+    registrations.add(
+        node.addHealthCheck(
+            DueTaskHealth.CHECK, () -> dueHealth.issue(node.scheduler().currentTimeMillis())));
     registrations.add(node.admin().register(EntityAdmin.SERVICE, commands));
     registrations.add(node.provide(Entities.class, this));
   }

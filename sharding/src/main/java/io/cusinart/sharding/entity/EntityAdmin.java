@@ -2,6 +2,7 @@ package io.cusinart.sharding.entity;
 
 import io.cusinart.core.operator.OperatorClient;
 import io.cusinart.sharding.BackupFile;
+import io.cusinart.sharding.entity.EntityCommands.Overdue;
 import io.cusinart.sharding.entity.StoreOperation.Counts;
 import io.cusinart.sharding.entity.StoreOperation.Export;
 import io.cusinart.sharding.entity.StoreOperation.Ids;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +52,13 @@ public final class EntityAdmin {
   /** Returns a page of ids, like {@link EntityType#list}. */
   public List<String> list(String type, @Nullable String after, int limit) {
     return call("list", new EntityCommands.Listing(type, after, limit), Ids.class).ids();
+  }
+
+  /** Returns a page of the entities that are due, like {@link EntityType#due}. */
+  public List<DueEntity> due(String type, @Nullable DueEntity after, int limit) {
+    var listing =
+        new EntityCommands.OverdueListing(type, after == null ? null : Overdue.of(after), limit);
+    return Stream.of(call("overdue", listing, Overdue[].class)).map(Overdue::toEntity).toList();
   }
 
   /** Returns the stored form of a state as JSON; empty if the entity does not exist. */

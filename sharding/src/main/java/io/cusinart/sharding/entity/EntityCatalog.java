@@ -10,18 +10,25 @@ import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreOperation.Count;
 import io.cusinart.sharding.entity.StoreOperation.Counts;
 import io.cusinart.sharding.entity.StoreOperation.Delete;
+import io.cusinart.sharding.entity.StoreOperation.DuePage;
 import io.cusinart.sharding.entity.StoreOperation.Export;
 import io.cusinart.sharding.entity.StoreOperation.Ids;
 import io.cusinart.sharding.entity.StoreOperation.Item;
+import io.cusinart.sharding.entity.StoreOperation.LeaseDue;
+import io.cusinart.sharding.entity.StoreOperation.Leased;
+import io.cusinart.sharding.entity.StoreOperation.ListDue;
 import io.cusinart.sharding.entity.StoreOperation.ListIds;
 import io.cusinart.sharding.entity.StoreOperation.Page;
+import io.cusinart.sharding.entity.StoreOperation.ReadUnlessHosted;
 import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import io.cusinart.sharding.entity.StoreOperation.Restore;
 import io.cusinart.sharding.entity.StoreReply.Refused;
 import io.cusinart.sharding.entity.StoreReply.Replied;
 import io.cusinart.sharding.entity.StoreReply.State;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -72,6 +79,15 @@ final class EntityCatalog {
         .thenApply(State.class::cast);
   }
 
+  /** Reads a state; empty if the leader may be able to execute the commands of this definition. */
+  CompletionStage<Optional<State>> readUnlessHosted(String key, int fingerprint) {
+    return decode(key, shards.query(shardOf(key), new ReadUnlessHosted(key, fingerprint).encode()))
+        .thenApply(reply ->
+            reply instanceof Replied(byte[] state)
+                ? Optional.of((State) StoreReply.decode(state))
+                : Optional.empty());
+  }
+
   CompletionStage<Boolean> delete(String key) {
     return execute(new Delete(key)).thenApply(reply -> dataOf(reply).length > 0);
   }
@@ -86,16 +102,39 @@ final class EntityCatalog {
         });
   }
 
-  CompletionStage<List<String>> list(String type, @Nullable String after, int limit) {
+  private static void checkListing(String type, int limit) {
     if (limit < 1 || limit > MAX_LISTED) {
       throw new RuntimeFailure.Invalid(
           "the limit must be 1 to %s but is %s; list the entities in pages"
               .formatted(MAX_LISTED, limit));
     }
     EntityDefinition.requireValidType(type);
+  }
+
+  CompletionStage<List<String>> list(String type, @Nullable String after, int limit) {
+    checkListing(type, limit);
     return queryAll(new ListIds(type, after == null ? "" : after + '\0', limit), Ids.class)
         .thenApply(replies ->
             replies.stream().flatMap(each -> each.ids().stream()).sorted().limit(limit).toList());
+  }
+
+  CompletionStage<List<DueEntity>> due(String type, @Nullable DueEntity after, int limit) {
+    checkListing(type, limit);
+    var query =
+        after == null
+            ? new ListDue(type, 0, "", limit)
+            : new ListDue(type, DueTimeCodec.toMillis(after.time()), after.id() + '\0', limit);
+    return queryAll(query, DuePage.class)
+        .thenApply(pages ->
+            pages.stream()
+                .flatMap(page -> page.entities().stream())
+                .sorted(Comparator.comparing(DueEntity::time).thenComparing(DueEntity::id))
+                .limit(limit)
+                .toList());
+  }
+
+  CompletionStage<Leased> lease(int shard, LeaseDue request) {
+    return queryShard(shard, request, Leased.class);
   }
 
   CompletionStage<Page> export(int shard, Export position) {

@@ -12,6 +12,7 @@ import io.cusinart.sharding.entity.StoreOperation.Export;
 import io.cusinart.sharding.entity.StoreOperation.Ids;
 import io.cusinart.sharding.entity.StoreOperation.Item;
 import io.cusinart.sharding.entity.StoreOperation.Restore;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,20 @@ final class EntityCommands implements Admin.Handler {
   record Selection(String type, String id) {}
 
   record Listing(String type, @Nullable String after, int limit) {}
+
+  /** A {@link DueEntity} with its time in milliseconds. */
+  record Overdue(String id, long millis, long version) {
+
+    static Overdue of(DueEntity entity) {
+      return new Overdue(entity.id(), DueTimeCodec.toMillis(entity.time()), entity.version());
+    }
+
+    DueEntity toEntity() {
+      return new DueEntity(id, Instant.ofEpochMilli(millis), version);
+    }
+  }
+
+  record OverdueListing(String type, @Nullable Overdue after, int limit) {}
 
   record Cursor(int shard, Export position) {}
 
@@ -59,13 +74,14 @@ final class EntityCommands implements Admin.Handler {
         switch (command.verb()) {
           case "count" -> catalog.count().thenApply(Counts::new);
           case "list" -> list(fromJson(json, Listing.class));
+          case "overdue" -> listOverdue(fromJson(json, OverdueListing.class));
           case "show" -> show(keyOf(fromJson(json, Selection.class)));
           case "delete" -> catalog.delete(keyOf(fromJson(json, Selection.class)));
           case "backup" -> backup(fromJson(json, Cursor.class));
           case "restore" -> restore(fromJson(json, byte[].class));
           default ->
               throw new RuntimeFailure.Invalid(
-                  "entities have no command [%s], only count, list, show, delete, backup and restore"
+                  "entities have no command [%s], only count, list, overdue, show, delete, backup and restore"
                       .formatted(command.verb()));
         };
     return reply.thenApply(EntityCommands::toJson);
@@ -77,6 +93,13 @@ final class EntityCommands implements Admin.Handler {
 
   private CompletionStage<Ids> list(Listing listing) {
     return catalog.list(listing.type(), listing.after(), listing.limit()).thenApply(Ids::new);
+  }
+
+  private CompletionStage<List<Overdue>> listOverdue(OverdueListing listing) {
+    Overdue after = listing.after();
+    return catalog
+        .due(listing.type(), after == null ? null : after.toEntity(), listing.limit())
+        .thenApply(page -> page.stream().map(Overdue::of).toList());
   }
 
   private CompletionStage<?> show(String key) {

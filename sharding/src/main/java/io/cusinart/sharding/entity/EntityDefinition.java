@@ -159,7 +159,10 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
             : states.decode(key, stored.data());
     Next<S, R> next = run(idOf(key), loaded.state(), command);
     S state = next.state();
-    byte[] encoded = state == null ? new byte[0] : states.encode(key, state, loaded.unknown());
+    byte[] encoded =
+        state == null
+            ? new byte[0]
+            : DueTimeCodec.append(key, state, states.encode(key, state, loaded.unknown()));
     return new Outcome<>(key, stored.version(), encoded, next.deletes(), next.reply());
   }
 }

@@ -27,6 +27,12 @@ final class EntityHost {
     definitions.put(definition.type(), new Hosted(definition, definition.fingerprint()));
   }
 
+  /** Returns true if the type of an entity is declared here with this fingerprint. */
+  boolean hosts(String key, int fingerprint) {
+    Hosted hosted = definitions.get(EntityDefinition.typeOf(key));
+    return hosted != null && hosted.fingerprint() == fingerprint;
+  }
+
   /**
    * Executes a command. Returns empty, which leaves the command to its caller, if the type is
    * unknown or different here, command or reply cannot travel, or the entity throws.

@@ -12,6 +12,7 @@ import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.ProtocolFailure;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -51,6 +52,7 @@ final class EntityStateCodec<S> {
     }
   }
 
+  private final Class<S> type;
   private final RecordFormat<S> format;
   private final Migration migration;
 
@@ -65,8 +67,14 @@ final class EntityStateCodec<S> {
             .containedTypeOrUnknown(0)
             .getRawClass();
     boolean isSupertype = Entity.class.isAssignableFrom(declared) && declared.isInstance(initial);
-    this.format = new RecordFormat<>((Class<S>) (isSupertype ? declared : own), own);
+    this.type = (Class<S>) (isSupertype ? declared : own);
+    this.format = new RecordFormat<>(type, own);
     this.migration = requireNonNull(migration, "migration");
+  }
+
+  /** Returns false if it is certain that no state implements {@link Due}. */
+  boolean mayBeDue() {
+    return Due.class.isAssignableFrom(type) || !Modifier.isFinal(type.getModifiers());
   }
 
   Migration migration() {

@@ -3,6 +3,7 @@ package io.cusinart.sharding.entity;
 import io.cusinart.core.records.RecordFormat;
 import io.cusinart.core.services.Mailboxes;
 import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.PassiveStateMachine;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
@@ -10,11 +11,16 @@ import io.cusinart.sharding.entity.StoreCommand.Update;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreOperation.Count;
 import io.cusinart.sharding.entity.StoreOperation.Counts;
+import io.cusinart.sharding.entity.StoreOperation.DuePage;
 import io.cusinart.sharding.entity.StoreOperation.Export;
 import io.cusinart.sharding.entity.StoreOperation.Ids;
 import io.cusinart.sharding.entity.StoreOperation.KeyedRequest;
+import io.cusinart.sharding.entity.StoreOperation.LeaseDue;
+import io.cusinart.sharding.entity.StoreOperation.Leased;
+import io.cusinart.sharding.entity.StoreOperation.ListDue;
 import io.cusinart.sharding.entity.StoreOperation.ListIds;
 import io.cusinart.sharding.entity.StoreOperation.Page;
+import io.cusinart.sharding.entity.StoreOperation.ReadUnlessHosted;
 import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import io.cusinart.sharding.entity.StoreOperation.Restore;
 import io.cusinart.sharding.entity.StoreReply.Replied;
@@ -61,7 +67,12 @@ final class EntityStore implements PassiveStateMachine {
       Supplier<CompletionStage<Boolean>> upgraded,
       Function<String, Optional<String>> diskShortage,
       Duration keyRetention,
-      Executor threads) {}
+      Scheduler scheduler) {
+
+    Executor threads() {
+      return scheduler::execute;
+    }
+  }
 
   private final Context context;
   private final Mailboxes mailboxes;
@@ -72,8 +83,13 @@ final class EntityStore implements PassiveStateMachine {
   /** Also read by the threads that execute commands. */
   private volatile EntityTable table = new EntityTable();
 
-  EntityStore(Context context) {
+  private final DueTaskHealth dueHealth;
+  private DueLeases leases;
+
+  EntityStore(Context context, DueTaskHealth dueHealth) {
     this.context = context;
+    this.dueHealth = dueHealth;
+    this.leases = new DueLeases(table.dueIndex(), dueHealth);
     this.mailboxes = new Mailboxes(context.threads(), MAX_WAITING, MAX_WAITING_PER_ENTITY);
   }
 
@@ -193,6 +209,8 @@ final class EntityStore implements PassiveStateMachine {
     if (!StoreCommand.isRequest(query)) {
       return CompletableFuture.completedStage(query(query, timeMillis));
     }
+    // Due times are wall-clock times, whereas the group's time stands still in an outage.
+    long now = context.scheduler().currentTimeMillis();
     return switch (StoreCommand.decode(query)) {
       case Request request -> {
         State confirmed = table.stateOf(request.key());
@@ -201,6 +219,11 @@ final class EntityStore implements PassiveStateMachine {
       }
       case Count _ -> encodeAsync(table.count(), Counts.class);
       case ListIds list -> encodeAsync(table.list(list), Ids.class);
+      case ListDue list -> encodeAsync(table.dueIndex().list(list, now), DuePage.class);
+      case LeaseDue request -> encodeAsync(leases.handle(request, now), Leased.class);
+      case ReadUnlessHosted(String key, int fingerprint)
+          when !context.host().hosts(key, fingerprint) ->
+          CompletableFuture.completedStage(new Replied(table.stateOf(key).encode()).encode());
       case Export position -> encodeAsync(table.export(position, timeMillis), Page.class);
       default -> CompletableFuture.completedStage(State.NONE.encode());
     };
@@ -239,5 +262,6 @@ final class EntityStore implements PassiveStateMachine {
   @Override
   public void restore(InputStream snapshot) throws IOException {
     table = EntityTable.readFrom(snapshot);
+    leases = new DueLeases(table.dueIndex(), dueHealth);
   }
 }

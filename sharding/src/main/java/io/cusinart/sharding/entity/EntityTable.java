@@ -14,8 +14,11 @@ import io.cusinart.sharding.entity.StoreOperation.Export;
 import io.cusinart.sharding.entity.StoreOperation.Ids;
 import io.cusinart.sharding.entity.StoreOperation.Item;
 import io.cusinart.sharding.entity.StoreOperation.KeyedRequest;
+import io.cusinart.sharding.entity.StoreOperation.LeaseDue;
+import io.cusinart.sharding.entity.StoreOperation.ListDue;
 import io.cusinart.sharding.entity.StoreOperation.ListIds;
 import io.cusinart.sharding.entity.StoreOperation.Page;
+import io.cusinart.sharding.entity.StoreOperation.ReadUnlessHosted;
 import io.cusinart.sharding.entity.StoreOperation.Refusal;
 import io.cusinart.sharding.entity.StoreOperation.Restore;
 import io.cusinart.sharding.entity.StoreReply.Conflict;
@@ -54,6 +57,7 @@ final class EntityTable {
   private final NavigableMap<String, State> states = new ConcurrentSkipListMap<>();
   private final Map<String, Long> counts = new TreeMap<>();
   private final Receipts receipts = new Receipts();
+  private final DueIndex dueIndex = new DueIndex();
   private final AtomicLong stateBytes = new AtomicLong();
 
   /**
@@ -70,12 +74,19 @@ final class EntityTable {
     return receipts;
   }
 
+  DueIndex dueIndex() {
+    return dueIndex;
+  }
+
   long sizeBytes() {
     return stateBytes.get() + receipts.sizeBytes();
   }
 
   static long sizeOf(String key, String idempotencyKey, byte[] data) {
-    long overhead = idempotencyKey.isEmpty() ? OVERHEAD_BYTES : 2L * OVERHEAD_BYTES;
+    long overhead =
+        idempotencyKey.isEmpty()
+            ? OVERHEAD_BYTES + DueIndex.sizeOf(key, data)
+            : 2L * OVERHEAD_BYTES;
     return data.length == 0
         ? 0
         : overhead + 2L * (key.length() + idempotencyKey.length()) + data.length;
@@ -125,7 +136,8 @@ final class EntityTable {
       case Delete(String key) -> new Replied(delete(key) ? new byte[] {1} : new byte[0]);
       case Restore(List<Item> items) -> restore(items, timeMillis);
       case Refusal refusal -> new Refused(refusal);
-      case Request _, Count _, ListIds _, Export _ -> State.NONE;
+      case Request _, Count _, ListIds _, Export _, ListDue _, LeaseDue _, ReadUnlessHosted _ ->
+          State.NONE;
     };
   }
 
@@ -177,6 +189,7 @@ final class EntityTable {
 
   private void put(String key, State state) {
     stateBytes.addAndGet(growthOf(key, StoreOperation.NO_KEY, state.data()));
+    dueIndex.put(key, state);
     if (states.put(key, state) == null) {
       counts.merge(EntityDefinition.typeOf(key), 1L, Long::sum);
     }
@@ -185,6 +198,7 @@ final class EntityTable {
   private boolean delete(String key) {
     State deleted = states.remove(key);
     if (deleted != null) {
+      dueIndex.remove(key);
       versionFloor = Math.max(versionFloor, deleted.version());
       stateBytes.addAndGet(-sizeOf(key, StoreOperation.NO_KEY, deleted.data()));
       counts.computeIfPresent(

@@ -1,6 +1,8 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Registration;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -70,9 +72,48 @@ public interface EntityType<C, R> {
     return unsupported("list");
   }
 
+  /**
+   * Returns the entities that are {@link Due} now, ordered by time and id, with one query to each
+   * shard. A page with fewer entities than the limit is the last.
+   *
+   * @param after the last entity of the previous page; null for the first page
+   * @param limit maximum number of entities, 1 to 10,000
+   */
+  default CompletableFuture<List<DueEntity>> due(@Nullable DueEntity after, int limit) {
+    return unsupported("due");
+  }
+
+  /**
+   * Runs a task for each entity that is or becomes {@link Due}, on virtual threads of this process,
+   * until the registration or the node is closed. Closing interrupts the running tasks, and does
+   * not wait for them.
+   *
+   * <p>All callers for one type share the work. An entity has one task at a time, except after a
+   * timeout, a lost connection or a change of its shard's leader. A task that throws, leaves its
+   * entity unchanged, or is interrupted after one minute is reported, and retried with a backoff.
+   *
+   * @throws RuntimeFailure.Invalid if the entities are in memory, their state cannot be {@code
+   *     Due}, or a task with shipped code has declared them
+   */
+  default Registration runWhenDue(DueTask task) {
+    return runWhenDue(Duration.ofMinutes(1), task);
+  }
+
+  /**
+   * Runs a task for each due entity, like {@link #runWhenDue(DueTask)}.
+   *
+   * @param timeout positive time after which a task is interrupted
+   */
+  default Registration runWhenDue(Duration timeout, DueTask task) {
+    throw needsStored("runWhenDue");
+  }
+
   private static <T> CompletableFuture<T> unsupported(String operation) {
-    return CompletableFuture.failedFuture(
-        new RuntimeFailure.Invalid(
-            operation + " needs stored entities; declare the type with Entities.stored"));
+    return CompletableFuture.failedFuture(needsStored(operation));
+  }
+
+  private static RuntimeFailure needsStored(String operation) {
+    return new RuntimeFailure.Invalid(
+        operation + " needs stored entities; declare the type with Entities.stored");
   }
 }

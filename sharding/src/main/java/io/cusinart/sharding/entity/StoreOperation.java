@@ -1,8 +1,10 @@
 package io.cusinart.sharding.entity;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.HealthIssue;
 import io.cusinart.core.services.RecordCodec;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +37,10 @@ sealed interface StoreOperation extends StoreCommand {
           Refusal.class,
           Count.class,
           ListIds.class,
-          Export.class);
+          Export.class,
+          ListDue.class,
+          LeaseDue.class,
+          ReadUnlessHosted.class);
 
   @Override
   default String key() {
@@ -121,7 +126,7 @@ sealed interface StoreOperation extends StoreCommand {
 
     static final Refusal NOT_UPGRADED =
         new Refusal(
-            "deletion, idempotency keys, listing and backups of entities need all workers upgraded; finish the upgrade",
+            "deletion, idempotency keys, due times, listing and backups of entities need all workers upgraded; finish the upgrade",
             true);
 
     /** Rejects a message that lacks a component. */
@@ -149,6 +154,34 @@ sealed interface StoreOperation extends StoreCommand {
 
     static final Export START = new Export("", NO_KEY, 0);
   }
+
+  /** Queries the {@link DuePage} of a type that begins at a time and an id. */
+  record ListDue(String type, long fromMillis, String fromId, int limit)
+      implements StoreOperation {}
+
+  /**
+   * Ends and renews the leases of a caller, and asks for up to {@code limit} {@link Leased}
+   * entities. It is a query, since leases are not replicated.
+   */
+  record LeaseDue(String type, long holder, List<TaskEnd> ended, List<String> running, int limit)
+      implements StoreOperation {}
+
+  /** Queries a state, unless the leader has declared its type with this fingerprint. */
+  record ReadUnlessHosted(String key, int fingerprint) implements StoreOperation {}
+
+  /** The end of the task for a version of an entity, with its failure if it had one. */
+  record TaskEnd(String id, long version, @Nullable String failure) {
+
+    /** Returns one line that can be encoded, even if the cut divides a surrogate pair. */
+    static String shorten(String text, int maxChars) {
+      return new String(HealthIssue.oneLine(text, maxChars).getBytes(UTF_8), UTF_8);
+    }
+  }
+
+  /** The newly leased entities, and a warning for each ended task that has failed. */
+  record Leased(List<DueEntity> entities, List<String> warnings) {}
+
+  record DuePage(List<DueEntity> entities) {}
 
   /** The number of entities of each type. */
   record Counts(Map<String, Long> byType) {}

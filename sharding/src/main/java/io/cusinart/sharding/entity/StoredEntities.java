@@ -1,6 +1,7 @@
 package io.cusinart.sharding.entity;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.services.Registration;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreCommand.Save;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,11 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
   private final EntityCatalog catalog;
   private final EntityClient client;
   private final Duration keyRetention;
+
+  /**
+   * True after a leader has declined a request, which costs a log entry, until one has the type.
+   */
+  private volatile boolean declined;
 
   StoredEntities(
       EntityDefinition<S, C, R> definition,
@@ -95,6 +102,43 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
     return client.track(() -> catalog.list(definition.type(), after, limit));
   }
 
+  @Override
+  public CompletableFuture<List<DueEntity>> due(@Nullable DueEntity after, int limit) {
+    return client.track(() -> catalog.due(definition.type(), after, limit));
+  }
+
+  @Override
+  public Registration runWhenDue(Duration timeout, DueTask task) {
+    if (definition.objects().isShipped()) {
+      throw new RuntimeFailure.Invalid(
+          "a shipped task cannot call runWhenDue for [%s], which would outlive its build; call it in main or in a plugin"
+              .formatted(definition.type()));
+    }
+    if (!definition.states().mayBeDue()) {
+      throw new RuntimeFailure.Invalid(
+          "the entities [%s] are never due; let their state implement Due"
+              .formatted(definition.type()));
+    }
+    var work = new DueWork(definition.type(), timeout, task);
+    List<DuePoller> pollers =
+        IntStream.range(0, catalog.shardCount()).mapToObj(shard -> newPoller(work, shard)).toList();
+    var closed = new CompletableFuture<Void>();
+    Registration registration =
+        () -> {
+          pollers.forEach(DuePoller::close);
+          closed.complete(null);
+        };
+    // A tracked stage fails when the node closes its entities.
+    var _ = client.track(() -> closed).whenComplete((_, _) -> registration.close());
+    pollers.forEach(DuePoller::poll);
+    return registration;
+  }
+
+  private DuePoller newPoller(DueWork work, int shard) {
+    return new DuePoller(
+        work, definition.clock(), request -> client.track(() -> catalog.lease(shard, request)));
+  }
+
   private String keyOf(String id) {
     return EntityDefinition.keyOf(definition.type(), id);
   }
@@ -128,6 +172,21 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
 
     CompletionStage<R> start() {
       checkDeadline();
+      if (idempotencyKey.isEmpty() && definition.objects().isShipped()) {
+        return readAndExecute();
+      }
+      if (idempotencyKey.isEmpty() && declined) {
+        return catalog
+            .readUnlessHosted(key, fingerprint)
+            .thenCompose(state -> {
+              declined = state.isPresent();
+              return state.map(this::execute).orElseGet(this::askLeader);
+            });
+      }
+      return askLeader();
+    }
+
+    private CompletionStage<R> askLeader() {
       Optional<byte[]> encoded = encode(command);
       int code = encoded.isEmpty() ? 0 : fingerprint ^ definition.fingerprintOf(command);
       if (!idempotencyKey.isEmpty()) {
@@ -147,7 +206,10 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
       return switch (reply) {
         case Replied(byte[] value) -> CompletableFuture.completedStage(decodeReply(value));
         case Conflict _ -> start();
-        case State _ -> readAndExecute();
+        case State _ -> {
+          declined = true;
+          yield readAndExecute();
+        }
         case Refused(Refusal refusal) -> throw refusal.toFailure();
         case Saved _ ->
             throw new RuntimeFailure.Indeterminate(

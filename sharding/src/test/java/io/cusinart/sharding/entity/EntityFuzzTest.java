@@ -8,7 +8,11 @@ import io.cusinart.core.records.UnknownComponents;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreOperation.Item;
+import io.cusinart.sharding.entity.StoreOperation.LeaseDue;
+import io.cusinart.sharding.entity.StoreOperation.ListDue;
+import io.cusinart.sharding.entity.StoreOperation.ReadUnlessHosted;
 import io.cusinart.sharding.entity.StoreOperation.Refusal;
+import io.cusinart.sharding.entity.StoreOperation.TaskEnd;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,6 +54,10 @@ final class EntityFuzzTest {
             new StoreOperation.Restore(List.of(new Item("t/a", "", DATA, 0))),
             Refusal.NOT_UPGRADED,
             new StoreOperation.ListIds("t", "a", 1),
+            new ListDue("t", 1, "a", 1),
+            new LeaseDue("t", 1, List.of(new TaskEnd("a", 1, "failure")), List.of("b"), 1),
+            new ReadUnlessHosted("t/a", 5),
+            new StoreCommand.Save("t/a", 0, DueLeasesTest.stateDueAt(Instant.EPOCH)),
             StoreOperation.Export.START);
 
     Fuzz.of(

@@ -40,7 +40,8 @@ final class EntityStoreTest {
             () -> CompletableFuture.completedStage(upgraded),
             _ -> Optional.empty(),
             settings.keyRetention(),
-            node.scheduler()::execute));
+            node.scheduler()),
+        new DueTaskHealth());
   }
 
   private String apply(StoreCommand command) {
