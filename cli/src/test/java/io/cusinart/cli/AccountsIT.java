@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first program of the guide to entities, on a new cluster of real processes. */
+/** The smallest program of the guide to entities, on a new cluster of real processes. */
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
 final class AccountsIT {
