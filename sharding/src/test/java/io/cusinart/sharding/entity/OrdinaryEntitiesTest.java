@@ -109,9 +109,13 @@ final class OrdinaryEntitiesTest {
         Entities.open(cluster.addClient().services()).stored("register", TextRegister.EMPTY);
     cluster.await(registers.ask("a", new Append("1")));
     cluster.node(1).pause();
+    var keyed = registers.ask("{a}b", new Append("2"), "key");
 
     assertThatThrownBy(() -> cluster.await(registers.ask("a", new Append("2"))))
-        .hasCauseInstanceOf(RuntimeFailure.Indeterminate.class)
+        .hasCauseInstanceOf(RuntimeFailure.Unavailable.class)
         .hasMessageContaining("[register/a]");
+    assertThatThrownBy(() -> cluster.await(keyed))
+        .hasCauseInstanceOf(RuntimeFailure.Indeterminate.class)
+        .hasMessageContaining("[register/{a}b]");
   }
 }
