@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,14 @@ final class LambdaSerializer extends Serializer<Object> {
   private final WireClasses classes;
   private final ClassPolicy policy;
   private final Map<Class<?>, List<ComponentSerializer>> variablesByClass = new HashMap<>();
+
+  private @Nullable Header lastHeader;
+  private @Nullable Method lastFactory;
+
+  /** The names that identify a lambda within its class, and their encoding. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Header(
+      byte[] encoded, BiFunction<Class<?>, @Nullable Object[], SerializedLambda> form) {}
 
   LambdaSerializer(ObjectPath path, WireClasses classes, ClassPolicy policy) {
     this.path = path;
@@ -105,6 +114,18 @@ final class LambdaSerializer extends Serializer<Object> {
   @Override
   public Object read(Kryo kryo, Input input, Class<? extends Object> type) {
     Class<?> capturingClass = classes.readCapturingClass(input);
+    Header header = lastHeader;
+    // The tasks of a job repeat one lambda, whose names cost more to decode than its values.
+    if (header == null || !((GuardedInput) input).skipIfNext(header.encoded(), 0)) {
+      header = readHeader(input);
+      lastHeader = header;
+    }
+    return deserialize(
+        capturingClass, header.form().apply(capturingClass, readCapturedValues(kryo, input)));
+  }
+
+  private Header readHeader(Input input) {
+    int start = input.position();
     String functionalInterface = readText(input);
     checkInterface(functionalInterface);
     String interfaceMethod = readText(input);
@@ -114,19 +135,20 @@ final class LambdaSerializer extends Serializer<Object> {
     String implMethod = readText(input);
     String implSignature = readText(input);
     String instantiated = readText(input);
-    var form =
-        new SerializedLambda(
-            capturingClass,
-            functionalInterface,
-            interfaceMethod,
-            interfaceSignature,
-            implKind,
-            implClass,
-            implMethod,
-            implSignature,
-            instantiated,
-            readCapturedValues(kryo, input));
-    return deserialize(capturingClass, form);
+    return new Header(
+        Arrays.copyOfRange(input.getBuffer(), start, input.position()),
+        (capturingClass, captured) ->
+            new SerializedLambda(
+                capturingClass,
+                functionalInterface,
+                interfaceMethod,
+                interfaceSignature,
+                implKind,
+                implClass,
+                implMethod,
+                implSignature,
+                instantiated,
+                captured));
   }
 
   private @Nullable Object[] readCapturedValues(Kryo kryo, Input input) {
@@ -145,22 +167,32 @@ final class LambdaSerializer extends Serializer<Object> {
     return captured;
   }
 
-  private static Object deserialize(Class<?> capturingClass, SerializedLambda form) {
-    String name = "lambda %s at %s".formatted(form.getImplMethodName(), capturingClass.getName());
+  private Object deserialize(Class<?> capturingClass, SerializedLambda form) {
     try {
-      Method maker =
-          capturingClass.getDeclaredMethod("$deserializeLambda$", SerializedLambda.class);
-      maker.setAccessible(true);
-      return maker.invoke(null, form);
+      return factoryOf(capturingClass).invoke(null, form);
     } catch (InvocationTargetException e) {
       throw UnsupportedTypeException.withCause(
-          UnsupportedTypeException.oneLine(name)
-              + " is not known here; run one version on every node",
+          describe(capturingClass, form) + " is not known here; run one version on every node",
           e.getTargetException());
     } catch (ReflectiveOperationException | RuntimeException e) { // InaccessibleObjectException
       throw UnsupportedTypeException.withCause(
-          UnsupportedTypeException.oneLine(name) + " cannot be created", e);
+          describe(capturingClass, form) + " cannot be created", e);
     }
+  }
+
+  private Method factoryOf(Class<?> capturingClass) throws NoSuchMethodException {
+    Method factory = lastFactory;
+    if (factory == null || factory.getDeclaringClass() != capturingClass) {
+      factory = capturingClass.getDeclaredMethod("$deserializeLambda$", SerializedLambda.class);
+      factory.setAccessible(true);
+      lastFactory = factory;
+    }
+    return factory;
+  }
+
+  private static String describe(Class<?> capturingClass, SerializedLambda form) {
+    return UnsupportedTypeException.oneLine(
+        "lambda %s at %s".formatted(form.getImplMethodName(), capturingClass.getName()));
   }
 
   /** Returns the return type of a lambda, with the type arguments of its declaration. */

@@ -51,12 +51,12 @@ public final class UserObjectCodec {
   private final CompletableFuture<SharedHandle.Store> store = new CompletableFuture<>();
   private volatile BooleanSupplier allowsBuildClasses = () -> false;
 
-  private UserObjectCodec(
-      SerializationSettings settings, ClassPolicy policy, ClassLoader loader, int pooled) {
+  private UserObjectCodec(SerializationSettings settings, ClassPolicy policy, ClassLoader loader) {
     this.settings = settings;
     this.policy = policy;
     this.serializers = new ValueSerializers(loader);
-    this.idleSessions = new SessionPool(pooled);
+    // A thread that runs a batch uses up to three: for inputs, results and the computation.
+    this.idleSessions = new SessionPool(4 * Runtime.getRuntime().availableProcessors());
   }
 
   /**
@@ -67,9 +67,8 @@ public final class UserObjectCodec {
    * @throws IllegalArgumentException if the allow-list has an invalid entry
    */
   public static UserObjectCodec create(SerializationSettings settings, ClassLoader loader) {
-    int pooled = 2 * Runtime.getRuntime().availableProcessors();
     return new UserObjectCodec(
-        settings, ClassPolicy.of(settings.allow()), ProgramClassLoader.of(loader), pooled);
+        settings, ClassPolicy.of(settings.allow()), ProgramClassLoader.of(loader));
   }
 
   /**
@@ -104,9 +103,7 @@ public final class UserObjectCodec {
   }
 
   private UserObjectCodec withPolicy(ClassPolicy other) {
-    var codec =
-        new UserObjectCodec(
-            settings, other, serializers.loader(), 2 * Runtime.getRuntime().availableProcessors());
+    var codec = new UserObjectCodec(settings, other, serializers.loader());
     codec.allowBuildClassesWhen(() -> allowsBuildClasses.getAsBoolean());
     return codec;
   }
