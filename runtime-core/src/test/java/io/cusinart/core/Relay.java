@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,8 +52,10 @@ public final class Relay implements AutoCloseable {
 
   /** Resets all connections, like a killed process. New connections are still accepted. */
   public void cut() {
-    sockets.forEach(Relay::reset);
-    sockets.clear();
+    // A peer may connect again before the last socket is reset.
+    List<Socket> open = List.copyOf(sockets);
+    open.forEach(Relay::reset);
+    open.forEach(sockets::remove);
     dropping = false;
   }
 
