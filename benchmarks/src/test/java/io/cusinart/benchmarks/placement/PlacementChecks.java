@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -146,6 +147,7 @@ final class PlacementChecks {
 
   /** A fault harms the tasks in the worker's window, a few until it is avoided, and the probes. */
   private void checkHarm() {
+    LongPredicate waits = waitsForSoundWorkers();
     for (int i = 0; i < cluster.plans.size(); i++) {
       int index = i;
       WorkerPlan worker = cluster.plans.get(i);
@@ -155,6 +157,7 @@ final class PlacementChecks {
               .filter(start -> start.worker() == index)
               .mapToLong(InputRun.Start::nanos)
               .filter(nanos -> worker.has(Kind.BROKEN, nanos) || worker.has(Kind.HANGING, nanos))
+              .filter(waits)
               .sorted()
               .toArray();
       if (times.length > 0 && !hasBadInputs() && 2 * sound.size() >= cluster.plans.size()) {
@@ -170,6 +173,18 @@ final class PlacementChecks {
         }
       }
     }
+  }
+
+  /** A job that finds all sound workers busy waits for them only for seconds (decision 0039). */
+  private LongPredicate waitsForSoundWorkers() {
+    long firstSoundStart =
+        job.inputs.stream()
+            .flatMap(input -> input.starts.stream())
+            .filter(start -> cluster.plans.get(start.worker()).faults().isEmpty())
+            .mapToLong(InputRun.Start::nanos)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return nanos -> nanos < job.startedNanos + 2 * SECOND || nanos >= firstSoundStart;
   }
 
   /** Failures that have ended by themselves on another worker look like a run of bad inputs. */
