@@ -87,7 +87,11 @@ void main(String[] args) throws InterruptedException {
       }
       // The accounts are read one by one, so the total counts only if two readings agree.
       List<Account> before, all = List.of();
+      var deadline = Instant.now().plus(Duration.ofMinutes(2));
       do {
+        if (Instant.now().isAfter(deadline)) {
+          throw new IllegalStateException("work is still pending after 2 minutes; see `cusinart entities overdue`");
+        }
         Thread.sleep(500);
         before = all;
         all = ids.stream().map(id -> accounts.ask(id, new Read()).join()).toList();
