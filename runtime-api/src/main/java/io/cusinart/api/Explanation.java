@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param task the task
  * @param state one word: placing, running, waiting, or the name of the outcome
  * @param declaredCpu processor time estimated by {@code estimateCost}; zero if it gave none
- * @param predictedRun run time on an average node, predicted by the cost model
+ * @param predictedRun run time on an average node, predicted by the cost model; zero until the task
+ *     has been placed
  * @param placements the placement of each attempt, in order; if there are many, the first and the
  *     latest ones
  * @param waitingFor the reason why the task has no node yet
@@ -35,7 +36,10 @@ public record Explanation(
     var text = new StringBuilder();
     text.append("task ").append(task).append(" is ").append(state);
     text.append("; declared ").append(millis(declaredCpu));
-    text.append(", predicted ").append(millis(predictedRun)).append('\n');
+    if (!placements.isEmpty() || !predictedRun.isZero()) {
+      text.append(", predicted ").append(millis(predictedRun));
+    }
+    text.append('\n');
     for (int i = 0; i < placements.size(); i++) {
       append(text, i + 1, placements.get(i));
     }

@@ -151,9 +151,11 @@ final class SharedResultsTest {
       TaskHandle<Integer> clock = engine.submit(gate.heldTask(), 0, brief);
 
       assertThat(dependent.explain().waitingFor()).contains("the result of " + slow.task().id());
+      assertThat(dependent.explain().toString()).doesNotContain("predicted");
       assertThatThrownBy(clock::join).hasMessageContaining("DEADLINE");
       gate.open();
       assertThat(dependent.join()).isEqualTo(21);
+      assertThat(dependent.explain().toString()).contains("predicted");
     }
   }
 

@@ -56,6 +56,6 @@ final class CompletedTaskHistoryTest {
   @Test
   void traceOfACompletedTaskIsReadableText() {
     assertThat(task(1, 1).trace().get().toString())
-        .isEqualTo("task t-7-1 is completed; declared 0.00 ms, predicted 0.00 ms\nage 5 ms\n");
+        .isEqualTo("task t-7-1 is completed; declared 0.00 ms\nage 5 ms\n");
   }
 }
