@@ -36,8 +36,8 @@ final class TomlParser {
    */
   private static final int MAX_DEPTH = 8;
 
-  /** The zeros of a run beyond the 18 that a {@code long} can have. */
-  private static final Pattern EXCESS_ZEROS = Pattern.compile("(?<=0{18})0+");
+  /** The digits of a run beyond the 18 that begin with its first two adjacent zeros. */
+  private static final Pattern EXCESS_DIGITS = Pattern.compile("(?<=00\\d{16})\\d+");
 
   private final String file;
 
@@ -57,9 +57,9 @@ final class TomlParser {
               "%s: a settings file may have at most %d brackets [ and {; remove some"
                   .formatted(file, MAX_BRACKETS)));
     }
-    // In an array, the parser needs quadratic time for a number's leading zeros, which are invalid.
-    // A text with shorter runs of zeros has the same syntax errors, so it is checked first.
-    String shortened = EXCESS_ZEROS.matcher(text).replaceAll("");
+    // In an array, the parser reads a whole number again for each leading zero, which is invalid.
+    // A text with shorter runs of digits has the same syntax errors, so it is checked first.
+    String shortened = EXCESS_DIGITS.matcher(text).replaceAll("");
     TomlParseResult result = parse(file, shortened);
     if (!result.hasErrors() && !shortened.equals(text)) {
       result = parse(file, text);
