@@ -16,6 +16,7 @@ import io.cusinart.api.TaskHandle;
 import io.cusinart.core.settings.NodeSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Closes nodes: repeatedly, from several threads, from their own tasks, and observed by other
@@ -43,6 +45,8 @@ final class NodeCloseTest {
   private static final AtomicReference<Cusinart> NODE = new AtomicReference<>();
 
   private final TaskGate gate = TaskGate.create();
+
+  @RegisterExtension final LogRecorder log = new LogRecorder("io.cusinart.core.node.NodeShutdown");
 
   record Node() implements DistributedComputation<Integer, String> {
     @Override
@@ -196,6 +200,22 @@ final class NodeCloseTest {
     node.close();
 
     assertThat(closed).containsExactly("chat", "state, DRAINING");
+  }
+
+  @Test
+  void interruptedCloseReportsTheInterruptInsteadOfATimeout() throws Exception {
+    var serviceClosed = new CompletableFuture<Boolean>();
+    Cusinart node = NODE.get();
+    node.services().beforeLeaving(serviceClosed::join);
+
+    Thread.currentThread().interrupt();
+    node.close();
+    boolean stillInterrupted = Thread.interrupted();
+    serviceClosed.complete(true);
+    node.whenEnded().toCompletableFuture().get(30, TimeUnit.SECONDS);
+
+    assertThat(stillInterrupted).isTrue();
+    assertThat(log.lines()).singleElement().asString().contains("was interrupted");
   }
 
   /**

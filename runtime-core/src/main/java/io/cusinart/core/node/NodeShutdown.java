@@ -215,6 +215,11 @@ final class NodeShutdown {
         finishTasks(components().settings().kernel().execution().drainTimeout());
         awaitHandovers();
         runCloseActions();
+        if (wasInterrupted()) {
+          LOG.warn(
+              "Node [{}] leaves without waiting for its shards and services, because the thread that closes it was interrupted",
+              name());
+        }
       }
       leave(exitCalled ? EXIT_LEAVE_TIMEOUT : LEAVE_TIMEOUT);
     } finally {
@@ -242,7 +247,9 @@ final class NodeShutdown {
           }
         };
     check.run();
-    if (!awaitDone(handedOver, HANDOVER_TIMEOUT, check) && handedOver.getCount() > 0) {
+    if (!awaitDone(handedOver, HANDOVER_TIMEOUT, check)
+        && handedOver.getCount() > 0
+        && !wasInterrupted()) {
       LOG.warn(
           "Node [{}] has not handed over its shards within [{}], and leaves anyway",
           name(),
@@ -268,10 +275,14 @@ final class NodeShutdown {
       var timeout =
           Duration.ofNanos(
               Math.clamp(deadlineNanos - System.nanoTime(), 0, ACTION_TIMEOUT.toNanos()));
-      if (!awaitDone(closed, timeout)) {
+      if (!awaitDone(closed, timeout) && !wasInterrupted()) {
         LOG.warn("The services on node [{}] did not close within [{}]", name(), timeout);
       }
     }
+  }
+
+  private static boolean wasInterrupted() {
+    return Thread.currentThread().isInterrupted();
   }
 
   private static void runCloseAction(Runnable service) {
