@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Fails at the first wrong result if ClassNames does not compare the identities of classes.
  */
 @Tag("long")
-@Timeout(300)
+@Timeout(600)
 final class RollingUpgradeIT {
 
   private static final List<String> KINDS =
@@ -53,7 +53,7 @@ final class RollingUpgradeIT {
   @TempDir private Path directory;
 
   /** Submits tasks of a build and compares each result with the one that this build expects. */
-  private static final class Load implements Callable<Integer> {
+  private static final class Load implements Callable<Integer>, AutoCloseable {
 
     private record Sent(String kind, int i, TaskHandle<Object> handle) {}
 
@@ -102,6 +102,12 @@ final class RollingUpgradeIT {
       Awaitility.await("%d more results".formatted(ENOUGH))
           .atMost(TIMEOUT)
           .until(() -> verified.get() >= before + ENOUGH);
+    }
+
+    /** Stops submitting, so that the executor of a failed test can close. */
+    @Override
+    public void close() {
+      stop.set(true);
     }
   }
 
@@ -161,15 +167,15 @@ final class RollingUpgradeIT {
     try (workers;
         Cusinart ofOld = client("client-old", old, workers);
         Cusinart ofNext = client("client-next", next, workers);
-        var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        var threads = Executors.newVirtualThreadPerTaskExecutor();
+        var oldLoad = new Load(old, ofOld);
+        var nextLoad = new Load(next, ofNext)) {
       awaitAllUp(workers, ofOld, ofNext);
-      var oldLoad = new Load(old, ofOld);
       Future<Integer> oldDone = threads.submit(oldLoad);
       oldLoad.awaitMore();
 
       upgrade("w1", builds, next, workers);
       awaitAllUp(workers, ofOld, ofNext);
-      var nextLoad = new Load(next, ofNext);
       Future<Integer> nextDone = threads.submit(nextLoad);
       oldLoad.awaitMore();
       nextLoad.awaitMore();

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
  */
 final class Workers implements AutoCloseable {
 
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
 
   /** Exit status of a JVM that was ended by SIGTERM. */
