@@ -191,6 +191,8 @@ final class LocalClusterSupervisorTest {
       NodeStatus again = StartRequests.startAgain(directory, "node-1", TIMEOUT);
 
       assertThat(again.state()).isEqualTo(NodeStatus.State.UP);
+      // The request reads cluster.json, which the supervisor writes before it updates its status.
+      supervisor.awaitAllUp(TIMEOUT);
       assertThat(supervisor.nodes()).containsExactly(again);
       assertThatThrownBy(() -> StartRequests.startAgain(directory, "node-1", TIMEOUT))
           .isInstanceOf(RuntimeFailure.Invalid.class)
