@@ -69,12 +69,12 @@ final class DrawnScenariosTest {
   }
 
   /**
-   * These have a rare tie of sending times, more hanging inputs than the budget for hedges, and
-   * short tasks on a hanging worker.
+   * These have a rare tie of sending times, more hanging inputs than the budget for hedges, short
+   * tasks on a hanging worker, and a queue for two tasks on the only sound worker.
    */
   @ParameterizedTest
   @Tag("long")
-  @ValueSource(longs = {1798797881787L, 1798797885299L, 1798800003411L, 1798800009824L})
+  @ValueSource(longs = {1798797881787L, 1798797885299L, 1798800003411L, 1798800009824L, 20271207L})
   void rareScenariosPassAllChecks(long seed) {
     assertThat(runAndCheck(seed).jobs).isNotEmpty();
   }

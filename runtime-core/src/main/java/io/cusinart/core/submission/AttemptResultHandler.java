@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -40,6 +41,7 @@ final class AttemptResultHandler {
   private final WaitTimes waits;
   private final ResultSizes resultSizes;
   private final CostRecorder costs;
+  final RefusedTasks refused;
   final IndependentRetries retries;
   private final AtomicLong reusedBySingleTasks = new AtomicLong();
 
@@ -58,6 +60,7 @@ final class AttemptResultHandler {
     this.failures = failures;
     this.waits = waits;
     this.retries = new IndependentRetries(dependencies.stateMachines(), driver, environment);
+    this.refused = new RefusedTasks(driver);
     this.costs = new CostRecorder(dependencies.costs(), environment.nanoTime());
   }
 
@@ -100,7 +103,22 @@ final class AttemptResultHandler {
         recordUnread(entry, 1, result);
         recordRun(entry, key, timing, 1);
       }
-      driver.perform(entry, action, result);
+      if (outcome instanceof AttemptResult.Refused) {
+        performAfterRefusal(entry, action);
+      } else {
+        refused.attemptEnded(entry, key.incarnation());
+        driver.perform(entry, action, result);
+      }
+    }
+  }
+
+  private void performAfterRefusal(PendingTask entry, TaskAction action) {
+    // The task forgets who has refused it when it begins to wait.
+    Set<Long> tried = entry.machine.triedNodes();
+    boolean mayWait = entry.machine.mayWaitForRoom();
+    driver.perform(entry, action, Payload.EMPTY);
+    if (mayWait && entry.machine.isParked() && !entry.machine.hasEnded()) {
+      refused.add(entry, tried);
     }
   }
 
@@ -331,6 +349,7 @@ final class AttemptResultHandler {
   private void finishBatch(
       PendingTask entry, AttemptKey key, Results results, Timing timing, boolean last) {
     recordRun(entry, key, timing, Math.max(1, results.first() + results.count()));
+    refused.attemptEnded(entry, key.incarnation());
     if (!last) {
       // Other attempts have already completed all remaining elements of this one.
       driver.revoke(entry, key.number(), key.incarnation());

@@ -419,6 +419,7 @@ public final class PendingTasks {
   /** Sets the action that has {@link #dispatchHeld} called soon. It must not block. */
   public void onDispatchNeeded(Runnable action) {
     parts.queue.setDrainer(action);
+    parts.results.refused.setResender(action);
   }
 
   /** Has the held tasks offered to the workers soon. */
@@ -426,8 +427,9 @@ public final class PendingTasks {
     parts.queue.requestDrain();
   }
 
-  /** Sends held tasks to the workers that have capacity. May run a user's strategy. */
+  /** Sends held and refused tasks to the workers that have capacity. May run a user's strategy. */
   public void dispatchHeld() {
+    parts.results.refused.resend();
     parts.queue.drain(parts.driver::offer);
   }
 

@@ -63,6 +63,7 @@ final class SubmitterParts {
   void forgetEnded(PendingTask entry) {
     if (entries.remove(entry.id) != null) {
       inFlight.release(entry.task);
+      results.refused.remove(entry);
     }
   }
 }
