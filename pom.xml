@@ -76,11 +76,13 @@
 
     <!-- Build -->
     <errorprone.version>2.50.0</errorprone.version>
-    <!-- Tests are analysed only with -Plong, as in .ci/run, because that takes four times as long as compiling them. -->
-    <errorprone.excluded>.*/(generated-sources|src/test)/.*</errorprone.excluded>
     <!-- The checks other than NullAway also run only with -Plong, because they triple the time of compilation. -->
     <errorprone.selection>-XepDisableAllChecks</errorprone.selection>
-    <compiler.checks>-Xplugin:ErrorProne ${errorprone.selection} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec -XepExcludedPaths:${errorprone.excluded}</compiler.checks>
+    <compiler.checks>-Xplugin:ErrorProne ${errorprone.selection} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec -XepExcludedPaths:.*/generated-sources/.*</compiler.checks>
+    <!-- Tests are analysed only with -Plong, as in .ci/run, because that takes four times as long as compiling them. -->
+    <compiler.test.checks>-g</compiler.test.checks>
+    <!-- Set by the profile huge-pages. An argument of the compiler cannot be empty. -->
+    <compiler.jvm.pages>-XX:-UseLargePages</compiler.jvm.pages>
     <nullaway.version>0.13.8</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
@@ -99,8 +101,10 @@
     <long.runs/>
     <!-- Surefire and Failsafe would add an engine for TestNG, which only the Reactive Streams TCK brings. -->
     <testNGArtifactName>none:none</testNGArtifactName>
-    <!-- Set by the profile fast. -->
-    <test.fast>false</test.fast>
+    <!-- Tests with generated inputs try a tenth of their seeds, except in the profiles slow and long. -->
+    <test.fast>true</test.fast>
+    <!-- Set by the profiles slow and long. Without their tests, creating a cache takes longer than it saves. -->
+    <test.aot-caches/>
     <!-- The seed of all tests with generated inputs. -->
     <cusinart.test.seed>1</cusinart.test.seed>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
@@ -351,15 +355,19 @@
             <!-- A compilation ends before the optimizing JIT compiler has paid off. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-Xms512m</arg>
+            <arg>-J-Xms1g</arg>
+            <arg>-J-XX:MetaspaceSize=256m</arg>
+            <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+            <arg>-J${compiler.jvm.pages}</arg>
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>-Xdoclint:all,-missing</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>${compiler.checks}</arg>
           </compilerArgs>
+          <compilerArgument>${compiler.checks}</compilerArgument>
+          <testCompilerArgument>${compiler.test.checks}</testCompilerArgument>
           <annotationProcessorPaths>
             <path>
               <groupId>com.google.errorprone</groupId>
@@ -391,7 +399,7 @@
             <cusinart.test.seed>${cusinart.test.seed}</cusinart.test.seed>
             <test.fast>${test.fast}</test.fast>
             <test.long-runs>${long.runs}</test.long-runs>
-            <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
+            <test.aot-caches>${test.aot-caches}</test.aot-caches>
           </systemPropertyVariables>
           <excludedGroups>${excluded.test.groups}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
@@ -421,7 +429,7 @@
           <systemPropertyVariables>
             <cusinart.test.seed>${cusinart.test.seed}</cusinart.test.seed>
             <test.long-runs>${long.runs}</test.long-runs>
-            <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
+            <test.aot-caches>${test.aot-caches}</test.aot-caches>
           </systemPropertyVariables>
           <skipTests>${skipTests}</skipTests>
           <failIfNoTests>${integration.tests.required}</failIfNoTests>
@@ -576,7 +584,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- No static analysis, no tests that start nodes or processes, and a tenth of the seeds. -->
+      <!-- No static analysis, and no tests that start nodes or processes. -->
       <id>fast</id>
       <properties>
         <compiler.checks>-g</compiler.checks>
@@ -584,7 +592,6 @@
         <excluded.test.groups>long,slow,cluster</excluded.test.groups>
         <!-- The first pattern is Surefire's default. The architecture tests are static analysis. -->
         <surefire.excludes>**/*$*,**/*ArchitectureTest.java</surefire.excludes>
-        <test.fast>true</test.fast>
       </properties>
     </profile>
     <profile>
@@ -618,7 +625,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Saves a few percent of the tests' CPU time. Only JVMs for Linux know the option. -->
+      <!-- Saves a few percent of the CPU time of compilers and tests. Only JVMs for Linux know the option. -->
       <id>huge-pages</id>
       <activation>
         <file>
@@ -627,14 +634,17 @@
       </activation>
       <properties>
         <test.jvm.pages>-XX:+UseTransparentHugePages</test.jvm.pages>
+        <compiler.jvm.pages>-XX:+UseTransparentHugePages</compiler.jvm.pages>
       </properties>
     </profile>
     <profile>
-      <!-- Also the test classes that take ten seconds or more. .ci/run uses it. -->
+      <!-- Also the tests with the tag slow, and all seeds. .ci/run uses it. -->
       <id>slow</id>
       <properties>
         <excluded.test.groups>long</excluded.test.groups>
         <slow.tests>true</slow.tests>
+        <test.fast>false</test.fast>
+        <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
       </properties>
     </profile>
     <profile>
@@ -643,8 +653,10 @@
       <properties>
         <excluded.test.groups/>
         <slow.tests>true</slow.tests>
+        <test.fast>false</test.fast>
+        <test.aot-caches>${maven.multiModuleProjectDirectory}/target/aot-caches</test.aot-caches>
         <cusinart.test.seed>${maven.build.timestamp}</cusinart.test.seed>
-        <errorprone.excluded>.*/generated-sources/.*</errorprone.excluded>
+        <compiler.test.checks>${compiler.checks}</compiler.test.checks>
         <errorprone.selection/>
         <long.runs>${maven.multiModuleProjectDirectory}/target/long-runs-${maven.build.timestamp}.txt</long.runs>
       </properties>

@@ -14,6 +14,7 @@
 
   <properties>
     <integration.tests.required>true</integration.tests.required>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

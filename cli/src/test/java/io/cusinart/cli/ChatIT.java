@@ -14,9 +14,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code cusinart chat} in processes of its own, with users connected to them. */
+@Tag("slow")
 final class ChatIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code main} of a submitted program behaves as it does under {@code java}. */
+@Tag("slow")
 final class ProgramIT {
   private static final String APP =
       """

@@ -41,7 +41,7 @@ final class StateSimulationTest {
 
   @Test
   void allKindsAgreeWithTheModel() {
-    simulate(4);
+    simulate(TestSeed.count(4));
   }
 
   @Test

@@ -37,6 +37,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
  */
 @Tag("cluster")
 @Timeout(120)
+@Tag("slow")
 final class FilesCompatibilityTest {
 
   private static final String B = "sample";

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that a rule that no longer detects anything is noticed.
  */
 @Tag("pure")
+@Tag("slow")
 final class ArchitectureTest {
 
   private static final String CORE = "io.cusinart.core";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A worker that cannot write its shared results to disk. */
 @Tag("cluster")
+@Tag("slow")
 final class BrokenDiskTest {
 
   private static final int BYTES = 200_000;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ final class ClusterTagTest {
   }
 
   @Test
+  @Tag("slow")
   void unitTestsThatStartNodesOrProcessesAreTagged() throws IOException {
     List<Source> sources = readTestSources();
     // The examples in this class match the rule.

@@ -34,9 +34,11 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractMatchingBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the conventions of the code base. Every rule is also run on a class that violates it. */
+@Tag("slow")
 final class HouseRulesTest {
 
   private static final Set<String> MAY_BLOCK =

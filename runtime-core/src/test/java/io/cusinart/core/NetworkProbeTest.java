@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the probe of a running node on real sockets. */
 @Tag("cluster")
+@Tag("slow")
 final class NetworkProbeTest {
 
   @Test

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * introduced is listed with its size and a reason. It must not grow, and when it shrinks its entry
  * must be lowered or removed, so the lists only get shorter.
  */
+@Tag("slow")
 final class SizesTest {
 
   private static final int MAX_METHOD_LINES = 50;

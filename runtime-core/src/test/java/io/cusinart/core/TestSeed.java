@@ -41,7 +41,7 @@ public final class TestSeed implements TestWatcher {
     return new Random(new SplittableRandom(seed).nextLong());
   }
 
-  /** Returns the number of seeds to try: all of them, or a tenth in the profile {@code fast}. */
+  /** Returns the number of seeds to try: a tenth in a build without the slow tests, or else all. */
   public static int count(int all) {
     return Boolean.getBoolean("test.fast") ? Math.ceilDiv(all, 10) : all;
   }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,6 +40,7 @@ final class TextRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void textForProgramsDoesNotDependOnTheLocale() throws IOException {
     var violations = new ArrayList<String>();
     for (Path module : modules()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ final class WireNumbersTest {
   }
 
   @Test
+  @Tag("slow")
   void streamsHaveUniqueMagicNumbers() {
     Map<String, Integer> magics =
         magics(

@@ -105,6 +105,7 @@ final class CrashSimulationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 5, 100})
+  @Tag("slow")
   void severalBadInputsFailNoOther(int workers) {
     for (long seed : seeds(workers)) {
       var _ = runJob(workers, seed, 5);
@@ -114,6 +115,7 @@ final class CrashSimulationTest {
   /** Only the first bad input is among those that were sent before any worker has died. */
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 9})
+  @Tag("slow")
   void laterBadInputsEndNoMajority(int workers) {
     for (long seed : seeds(workers)) {
       var random = new SplittableRandom(seed);

@@ -35,6 +35,7 @@ final class LineDecoderTest {
       List.of("\n", "\r\n", "\r\u0000", "\u00c2\u0085", "\u00e2\u0080\u00a8", "\u00e2\u0080\u00a9");
 
   @Test
+  @Tag("slow")
   void aMillionRandomLinesInRandomPiecesAreCutWhereTheyEnd() {
     long first = TestSeed.get();
     for (long seed = first; seed < first + LINES / LINES_PER_CONNECTION; seed++) {

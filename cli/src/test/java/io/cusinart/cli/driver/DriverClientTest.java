@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Commands for programs to an embedded node, which runs none. */
 @Tag("cluster")
+@Tag("slow")
 final class DriverClientTest {
 
   @Test

@@ -134,6 +134,7 @@ final class DashboardTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeWithTlsShowsTheTaskOfAnExitedClientAccordingToTheCallersRoles(@TempDir Path directory)
       throws IOException, GeneralSecurityException {
     var authority = TestAuthority.create("test");

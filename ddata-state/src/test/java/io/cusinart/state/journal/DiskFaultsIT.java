@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the journal of real processes on real disks when either fails. */
 @Tag("scaled")
+@Tag("slow")
 final class DiskFaultsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

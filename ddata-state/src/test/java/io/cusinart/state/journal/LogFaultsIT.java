@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * tests have both.
  */
 @Tag("scaled")
+@Tag("slow")
 final class LogFaultsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -36,6 +36,7 @@ final class ReplicationSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void seedRepeatsItsScenarioExactly() throws IOException {
     assertThat(run(TestSeed.get()).fingerprint()).isEqualTo(run(TestSeed.get()).fingerprint());
   }

@@ -121,8 +121,8 @@ public record JavaCommand(
     if (cache != null) {
       return withAotCache(Path.of(cache));
     }
-    @Nullable String folder = System.getProperty(AotCaches.FOLDER);
-    return folder == null ? this : AotCaches.speedUp(this, Path.of(folder));
+    String folder = System.getProperty(AotCaches.FOLDER, "");
+    return folder.isEmpty() ? this : AotCaches.speedUp(this, Path.of(folder));
   }
 
   /** Returns this command with the given AOT cache, if that exists by now. */

@@ -111,6 +111,7 @@ final class DowningPolicyTest {
   }
 
   @Test
+  @Tag("slow")
   void anySingleBadLinkRemovesOnlyItsYoungerEnd() {
     for (int workers = 1; workers <= 7; workers++) {
       for (int younger = 1; younger < workers + 2; younger++) {

@@ -27,6 +27,7 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** A restarted node receives gossip for its predecessor as soon as it has bound its port. */
 @Tag("cluster")
+@Tag("slow")
 final class GossipDuringStartTest {
   private final List<ActorSystem> systems = new ArrayList<>();
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /** A worker that is a member already, but has not created its services yet. */
 @Tag("cluster")
 @Timeout(180)
+@Tag("slow")
 final class StartingWorkerTest {
 
   private static final Duration SOON = Duration.ofSeconds(60);

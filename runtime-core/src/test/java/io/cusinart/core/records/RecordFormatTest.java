@@ -117,6 +117,7 @@ final class RecordFormatTest {
   }
 
   @Test
+  @Tag("slow")
   void recordsOfRandomShapesReadBackEqual(@TempDir Path directory) throws Exception {
     long seed = TestSeed.get();
     int count = Integer.getInteger("shapes", 150);

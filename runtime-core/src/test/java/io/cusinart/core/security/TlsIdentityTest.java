@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,6 +99,7 @@ final class TlsIdentityTest {
 
   /** Turns red when LoadedIdentity does not compare key and certificate. */
   @Test
+  @Tag("slow")
   void privateKeyOfAnotherCertificateIsRejected() throws Exception {
     authority.write(directory, authority.issue(Order.of("a")));
     var other = authority.issue(Order.of("a"));

@@ -22,6 +22,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the exact error messages of encoding, which users need in order to fix their classes. */
@@ -249,6 +250,7 @@ class EncodingErrorsTest {
   }
 
   @Test
+  @Tag("slow")
   void valueThatExpandsExponentiallyIsRejectedQuickly() {
     Object shared = 1L;
     for (int i = 0; i < 60; i++) {

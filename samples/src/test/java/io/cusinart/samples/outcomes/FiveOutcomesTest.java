@@ -3,10 +3,12 @@ package io.cusinart.samples.outcomes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cusinart.samples.CommandResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(90)
+@Tag("slow")
 class FiveOutcomesTest {
 
   @Test

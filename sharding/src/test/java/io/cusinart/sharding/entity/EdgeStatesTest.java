@@ -58,6 +58,7 @@ import org.junit.jupiter.api.Test;
 
 /** Stores {@link EdgeValues} in states, whose body is also that of a {@code RecordCodec}. */
 @Tag("scaled")
+@Tag("slow")
 final class EdgeStatesTest {
 
   /** The places in which a value can have a declared type. */

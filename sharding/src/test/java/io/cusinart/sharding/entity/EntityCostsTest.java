@@ -70,6 +70,7 @@ final class EntityCostsTest {
   }
 
   @Test
+  @Tag("slow")
   void hundredDueAmong300000AreFoundWithOneQueryToEachShard() {
     byte[] due = DueLeasesTest.stateDueAt(Instant.EPOCH);
     byte[] later = DueLeasesTest.stateDueAt(Instant.MAX);

@@ -48,6 +48,7 @@ final class StoredEntitiesTest {
   }
 
   @Test
+  @Tag("slow")
   void historyIsLinearizableUnderPausesPartitionsAndBrokenConnections() {
     for (long seed = 1; seed <= 6; seed++) {
       var faulty = new SimulatedCluster(3, seed);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * begins with another seed, and {@code -Dseeds=N} runs more.
  */
 @Tag("pure")
+@Tag("slow")
 final class SimulatedOperationsTest {
 
   private static final int MAX_NODES = 7;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the founding of shards, and a drain, on real nodes in this JVM. */
 @Tag("cluster")
 @Tag("required")
+@Tag("slow")
 final class StoreFoundingTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -47,6 +47,7 @@ final class ShardedResultStoreTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("slow")
   void eachKeyHasOneWinnerThroughFaultsAndARestartOfAllNodes(long seed) {
     var cluster = new SimulatedCluster(3, seed);
     List<ResultStore> stores = openAll(cluster);
