@@ -41,6 +41,6 @@ final class FullQueuesTest {
     assertThat(cluster.refusals).isBetween(1, 3 * workers * clients * INPUTS);
     long idealNanos = input.nanos() * INPUTS * clients / (4L * workers);
     // A client that has no task on a worker does not see it become free, and waits for a second.
-    assertThat(cluster.clock.nanoTime()).isLessThan(2 * idealNanos + (clients - 1) * 2 * SECOND);
+    assertThat(cluster.clock.nanoTime()).isLessThan(2 * idealNanos + 2 * SECOND * (clients - 1));
   }
 }
