@@ -94,12 +94,12 @@ final class CrashSimulationTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 5, 100})
-  void oneBadInputFailsAloneAndEndsOnlyOneWorker(int workers) {
+  void oneBadInputFailsAloneAndEndsOnlyTwoWorkers(int workers) {
     for (long seed : seeds(workers)) {
       assertThat(
               runJob(workers, seed, 1).crashes.stream().map(ClusterModel.Crash::worker).distinct())
           .as("seed %d", seed)
-          .hasSize(1);
+          .hasSize(Math.min(2, workers));
     }
   }
 
@@ -112,7 +112,7 @@ final class CrashSimulationTest {
     }
   }
 
-  /** Only the first bad input is among those that were sent before any worker has died. */
+  /** The first job's bad input is convicted, and the second job's confines the computation. */
   @ParameterizedTest
   @ValueSource(ints = {3, 4, 5, 9})
   @Tag("slow")
@@ -120,9 +120,14 @@ final class CrashSimulationTest {
     for (long seed : seeds(workers)) {
       var random = new SplittableRandom(seed);
       ClusterModel cluster = newCluster(workers, seed);
-      IntStream bad = IntStream.concat(IntStream.of(0), random.ints(8, 16 * workers, 20 * workers));
-      List<Input> inputs = drawInputs(20 * workers, 500 * MILLI, bad, random);
-      cluster.addProgram(0, 0, List.of(new JobPlan("job", TaskGroup.Kind.STREAM, PATIENT, inputs)));
+      int count = 20 * workers;
+      List<JobPlan> jobs =
+          IntStream.of(1, 1, 8)
+              .mapToObj(bad -> drawInputs(count, 500 * MILLI, random.ints(bad, 0, count), random))
+              .map(inputs -> new JobPlan("job", TaskGroup.Kind.STREAM, PATIENT, inputs))
+              .toList();
+      cluster.addProgram(0, 0, jobs.subList(0, 1));
+      cluster.addProgram(0, 60 * SECOND, jobs.subList(1, 3));
       runAndCheckOutcomes(cluster, seed);
       for (ClusterModel.Crash crash : cluster.crashes) {
         // A new worker is ready at the next health check, which comes at a full second.

@@ -3,6 +3,7 @@ package io.cusinart.core.submission;
 import io.cusinart.api.NodeState;
 import io.cusinart.core.internal.context.StateSession;
 import io.cusinart.core.internal.placement.ComputationHealth;
+import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
 import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.internal.placement.Standing;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
@@ -60,7 +61,7 @@ final class AttemptPlacer {
     this.session = session;
     this.dependencies = dependencies;
     this.windows = new WorkerWindows(dependencies.settings().blockingThreads());
-    this.crashes = new CrashRestrictions(dependencies.views(), windows, environment);
+    this.crashes = new CrashRestrictions(dependencies.views(), windows, failures, environment);
     this.binding =
         new LateBinding(windows, dependencies.outstanding(), dependencies.costs(), failures);
   }
@@ -106,6 +107,21 @@ final class AttemptPlacer {
   Set<Long> suspectsOf(PendingTask entry) {
     ComputationHealth health = failures.of(entry.task.name());
     return health == null ? Set.of() : health.suspects();
+  }
+
+  /** Returns the workers to which the task would not go if it were recalled. */
+  Set<Long> unwantedBy(PendingTask entry) {
+    if (!crashes.mayApplyTo(entry)) {
+      return suspectsOf(entry);
+    }
+    ClusterView view = dependencies.views().view();
+    var unwanted = new HashSet<Long>();
+    view.nodes().forEach(node -> unwanted.add(node.info().incarnation()));
+    if (crashes.of(entry) != Restriction.ALONE) {
+      ClusterView allowed = crashes.narrow(entry, view, eligibleFor(entry, view, Set.of()));
+      allowed.nodes().forEach(node -> unwanted.remove(node.info().incarnation()));
+    }
+    return unwanted;
   }
 
   /** Returns whether the task avoids this worker, because an eligible one has a better record. */

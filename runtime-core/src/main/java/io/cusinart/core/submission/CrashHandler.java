@@ -25,6 +25,9 @@ final class CrashHandler {
   /** A longer gap between sweeps is a pause of this process, in which it cannot see a restart. */
   private static final long MAX_STEP_NANOS = 2_000_000_000;
 
+  /** An exit status that shows a kill ends a wait sooner, and needs no warning. */
+  private static final long WARN_AFTER_NANOS = 500_000_000;
+
   private final SubmitterEnvironment environment;
   private final PendingTasks.Dependencies dependencies;
   private final Collection<PendingTask> entries;
@@ -65,14 +68,18 @@ final class CrashHandler {
   /** Records a death in the tasks of the worker, and fails the one that has caused it. */
   void workerDied(WorkerDeath death) {
     var lost = new ArrayList<PendingTask>();
-    var computations = new HashSet<String>();
+    var losses = new HashSet<CrashPolicy.Loss>();
+    var unresolved = new HashSet<WorkerDeath>();
     int inputs = 0;
     long ranNanos = 0;
     for (PendingTask entry : entries) {
       synchronized (entry) {
+        List<WorkerDeath> earlier = entry.machine.blame().deaths();
+        unresolved.addAll(earlier);
         if (entry.machine.mayHaveCaused(death)) {
           lost.add(entry);
-          computations.add(entry.task.name());
+          boolean hadSucceeded = restrictions.hasSucceeded(entry, death.incarnation());
+          losses.add(new CrashPolicy.Loss(entry.task.name(), hadSucceeded, !earlier.isEmpty()));
           inputs += CrashRestrictions.inputsOf(entry);
           Charge sent = entry.charges.only();
           ranNanos =
@@ -81,11 +88,15 @@ final class CrashHandler {
       }
     }
     if (!lost.isEmpty()) {
-      restrictions.policy().workerDied(death, computations, ranNanos);
+      restrictions.policy().workerDied(death, losses, ranNanos, unresolved);
     }
     for (PendingTask entry : lost) {
       synchronized (entry) {
-        if (entry.machine.workerDied(death, inputs == 1)) {
+        if (death.isDueToMachine()) {
+          warnings.machineCrashes(entry.task, death);
+        }
+        if (entry.machine.workerDied(death, inputs == 1 && awaitsEarlierWorker(entry))) {
+          restrictions.policy().inputConvicted(entry.task.name(), entry.machine.blame().deaths());
           warnings.causedCrash(entry, death);
           // The rest of the cluster may be too small to confirm these deaths.
           entry
@@ -96,6 +107,14 @@ final class CrashHandler {
         }
       }
     }
+  }
+
+  /**
+   * Returns whether a task was repeated before its last worker has returned. Only then can the
+   * waiting inputs of other submitters be ruled out as the cause of its second death.
+   */
+  private static boolean awaitsEarlierWorker(PendingTask entry) {
+    return entry.machine.blame().deaths().stream().anyMatch(WorkerDeath::isAwaited);
   }
 
   /** Lets time pass. Returns the tasks that were split off batches, which must be submitted. */
@@ -114,7 +133,7 @@ final class CrashHandler {
             .toList();
     policy.update(elapsedNanos, up, views::isReady);
     var parts = new ArrayList<PendingTask>();
-    for (PendingTask entry : policy.isActive() ? entries : List.<PendingTask>of()) {
+    for (PendingTask entry : entries) {
       synchronized (entry) {
         parts.addAll(review(entry, policy));
       }
@@ -124,10 +143,10 @@ final class CrashHandler {
 
   private List<PendingTask> review(PendingTask entry, CrashPolicy policy) {
     Restriction restriction = restrictions.of(entry);
-    for (WorkerDeath death : entry.machine.blame().deaths()) {
-      if (death.cause() == WorkerDeath.Cause.CRASHED) {
-        warnings.crashed(entry.task, death);
-      }
+    if (restriction == Restriction.WAITING && entry.ticket != null) {
+      policy
+          .findAwaited(restrictions.describe(entry), WARN_AFTER_NANOS)
+          .ifPresent(death -> warnings.awaitsRestart(entry, death));
     }
     entry
         .machine
@@ -144,7 +163,7 @@ final class CrashHandler {
     if (DispatchQueue.restrictionOf(entry.ticket) != restriction) {
       // The task must not wait behind those to which its earlier restriction still applies.
       driver.applyEvent(entry, TaskStateMachine::retryPlacement);
-    } else if (CrashRestrictions.needsSplit(entry, restriction) && !policy.awaitsRestart()) {
+    } else if (CrashRestrictions.needsSplit(entry, restriction)) {
       return BatchSplitter.separate(entry, dependencies.stateMachines(), environment.nanoTime());
     }
     return List.of();

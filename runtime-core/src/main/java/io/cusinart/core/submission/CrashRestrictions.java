@@ -3,13 +3,16 @@ package io.cusinart.core.submission;
 import io.cusinart.api.NodeId;
 import io.cusinart.core.internal.placement.CrashPolicy;
 import io.cusinart.core.internal.placement.CrashPolicy.Restriction;
+import io.cusinart.core.internal.placement.FailureStreaks;
 import io.cusinart.core.internal.placement.SubmitterEnvironment;
 import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.scheduling.ClusterView;
 import io.cusinart.core.scheduling.NodeView;
 import io.cusinart.core.scheduling.WorkerWindows;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Applies the {@link CrashPolicy} to placements. Thread-safe. Methods that take a task need its
@@ -19,12 +22,17 @@ final class CrashRestrictions {
   private final SubmitterEnvironment environment;
   private final ClusterViewBuilder views;
   private final WorkerWindows windows;
+  private final FailureStreaks failures;
   private volatile CrashPolicy policy = new CrashPolicy();
 
   CrashRestrictions(
-      ClusterViewBuilder views, WorkerWindows windows, SubmitterEnvironment environment) {
+      ClusterViewBuilder views,
+      WorkerWindows windows,
+      FailureStreaks failures,
+      SubmitterEnvironment environment) {
     this.environment = environment;
     this.views = views;
+    this.failures = failures;
     this.windows = windows;
   }
 
@@ -43,18 +51,23 @@ final class CrashRestrictions {
   }
 
   Restriction of(PendingTask entry) {
-    if (!mayApplyTo(entry)) {
-      return Restriction.NONE;
-    }
+    return mayApplyTo(entry) ? policy.restrictionOf(describe(entry)) : Restriction.NONE;
+  }
+
+  CrashPolicy.Task describe(PendingTask entry) {
     // The timeout of a task in a group does not run while it is held.
     boolean urgent = entry.group == null && mustNotWaitOnSuspicion(entry);
-    return policy.restrictionOf(
-        new CrashPolicy.Task(
-            entry.task.name(),
-            entry.machine.blame().deaths(),
-            entry.group != null && entry.group.isMap(),
-            entry.machine.isAtLastAttempt(),
-            urgent));
+    return new CrashPolicy.Task(
+        entry.task.name(),
+        entry.lane().depth(),
+        entry.machine.blame().deaths(),
+        entry.machine.isAtLastAttempt(),
+        urgent);
+  }
+
+  /** Returns whether a worker's process has completed a task of this computation. */
+  boolean hasSucceeded(PendingTask entry, long incarnation) {
+    return failures.hasSucceeded(entry.task.name(), incarnation);
   }
 
   /** A task whose timeout runs waits only for an exit status, and for half of that timeout. */
@@ -66,7 +79,7 @@ final class CrashRestrictions {
 
   /** A hedge cannot wait, so it could not keep to a restriction or avoid a reserved worker. */
   boolean allowsHedge(PendingTask entry) {
-    return !mayApplyTo(entry) || !(policy.hasReservations() || of(entry).awaitsRestart());
+    return !mayApplyTo(entry) || !(policy.hasReservations() || of(entry).isSuspicion());
   }
 
   /** Returns whether this is a batch whose elements must be retried as separate tasks. */
@@ -83,8 +96,19 @@ final class CrashRestrictions {
   ClusterView narrow(PendingTask entry, ClusterView view, List<NodeView> eligible) {
     Restriction restriction = of(entry);
     int depth = entry.lane().depth();
-    List<NodeId> names = eligible.stream().map(node -> node.info().id()).toList();
-    Set<NodeId> allowed = Set.copyOf(policy.select(restriction, depth, names));
+    List<CrashPolicy.Worker> workers =
+        eligible.stream()
+            .map(NodeView::info)
+            .map(node ->
+                new CrashPolicy.Worker(
+                    node.id(),
+                    hasSucceeded(entry, node.incarnation()),
+                    view.self().equals(Optional.of(node.id()))))
+            .toList();
+    Set<NodeId> allowed =
+        policy.select(describe(entry), restriction, workers).stream()
+            .map(CrashPolicy.Worker::id)
+            .collect(Collectors.toSet());
     boolean alone = restriction == Restriction.ALONE;
     // Only the thread that drains the queue sends such a task, so two never find one worker idle.
     if (alone && (entry.ticket == null || needsSplit(entry, restriction))) {

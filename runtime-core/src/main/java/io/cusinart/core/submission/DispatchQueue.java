@@ -153,7 +153,7 @@ final class DispatchQueue {
     var ticket = new HeldTasks.Ticket<>(entry, flow, sizeOf(entry), entry.id.sequence(), nanos);
     boolean deferred = awaitsLookAhead(entry);
     entry.startHold(ticket, nowNanos);
-    if (constraint.restriction().awaitsRestart()) {
+    if (constraint.restriction() == Restriction.WAITING) {
       entry.waitingFor = "a restarted worker, because a task of its computation may crash the JVM";
     }
     countUnsent(entry, 1);

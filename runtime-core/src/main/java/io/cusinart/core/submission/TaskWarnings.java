@@ -70,10 +70,24 @@ final class TaskWarnings {
     }
   }
 
-  void crashed(EncodedTask task, WorkerDeath death) {
-    if (isFirst("crash " + death.incarnation() + " " + task.name())) {
+  void awaitsRestart(PendingTask entry, WorkerDeath death) {
+    boolean lost = !entry.machine.blame().deaths().isEmpty();
+    if (isFirst((lost ? "lost " : "confined ") + death.incarnation() + " " + entry.task.name())) {
       log.warn(
-          "Node [{}] has crashed while it had tasks of [{}]; they wait for its restart, and then run there one at a time",
+          "Node [{}] has {} while it had tasks of [{}]; {}",
+          death.node(),
+          death.cause() == WorkerDeath.Cause.CRASHED ? "crashed" : "died",
+          nameOf(entry.task),
+          lost
+              ? "one of them may be the cause, so they wait for its restart before they are repeated"
+              : "an earlier input has crashed nodes, so all such tasks wait for the restart, and then use a minority of the workers");
+    }
+  }
+
+  void machineCrashes(EncodedTask task, WorkerDeath death) {
+    if (isFirst("machine " + death.node() + " " + task.name())) {
+      log.warn(
+          "Node [{}] keeps dying before it completes a task of [{}]; its tasks move at once; check the native libraries and the memory of its machine",
           death.node(),
           nameOf(task));
     }

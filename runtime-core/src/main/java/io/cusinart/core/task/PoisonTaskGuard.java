@@ -16,8 +16,8 @@ import java.util.stream.Stream;
  * <p>Nodes that were leaving the cluster do not count, nor do nodes on which the task was only
  * queued. To distinguish these cases, nodes report the start of every attempt except the first.
  *
- * <p>A supervised worker returns, so its tasks can be run there one at a time. Its death therefore
- * fails only the task that is singled out in this way.
+ * <p>A supervised worker returns, so tasks that were lost twice can be run there one at a time. Its
+ * death therefore fails only the task that is singled out in this way.
  */
 public final class PoisonTaskGuard {
 
@@ -85,7 +85,7 @@ public final class PoisonTaskGuard {
   /**
    * Records the death of the supervised worker of an attempt. Returns whether it may have started.
    *
-   * @param conclusive whether it was the worker's only input, or cannot be repeated
+   * @param conclusive whether no other input can be the cause, or it cannot be repeated
    */
   boolean workerDied(WorkerDeath death, Attempt attempt, boolean conclusive) {
     boolean started = mayHaveKilled(attempt);

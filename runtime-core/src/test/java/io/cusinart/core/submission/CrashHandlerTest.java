@@ -8,6 +8,7 @@ import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import io.cusinart.api.NodeState;
 import io.cusinart.api.Options;
+import io.cusinart.api.Target;
 import io.cusinart.core.internal.placement.WorkerDeath;
 import io.cusinart.core.internal.placement.WorkerDeath.Cause;
 import io.cusinart.core.protocol.AttemptKey;
@@ -27,6 +28,7 @@ final class CrashHandlerTest extends SubmitterFixture {
   private static final long AGAIN = 11;
   private static final NodeInfo OTHER = TestNodes.worker("w2", B, NodeState.UP);
   private static final NodeId VICTIM = new NodeId("w1");
+  private static final Options PINNED = Options.DEFAULT.withTarget(Target.node("w1"));
 
   private final long startNanos = System.nanoTime();
   private long seconds;
@@ -36,8 +38,12 @@ final class CrashHandlerTest extends SubmitterFixture {
   }
 
   private void restart() {
-    victimIsUp(AGAIN);
-    views.recordReady(AGAIN);
+    restartAs(AGAIN);
+  }
+
+  private void restartAs(long incarnation) {
+    victimIsUp(incarnation);
+    views.recordReady(incarnation);
     pass(1);
   }
 
@@ -86,21 +92,18 @@ final class CrashHandlerTest extends SubmitterFixture {
     assertThat(targets()).isEmpty();
 
     pass(2);
-    assertThat(targets()).containsExactly(B);
+    assertThat(targets()).containsExactly(B, B, B);
   }
 
   @Test
-  void tasksWaitUntilTheWorkerIsReadyAndAreSerializedOnlyBriefly() {
+  void tasksWaitUntilTheWorkerIsReadyAndThenRunOnAnother() {
     loseThreeTasks(Cause.CRASHED);
     victimIsUp(AGAIN);
     pass(5);
     assertThat(targets()).isEmpty();
 
     restart();
-    assertThat(targets()).containsExactly(AGAIN);
-
-    pass(12);
-    assertThat(targets()).containsExactly(AGAIN, AGAIN, AGAIN);
+    assertThat(targets()).containsExactly(B, B, B);
   }
 
   @Test
@@ -113,7 +116,7 @@ final class CrashHandlerTest extends SubmitterFixture {
   }
 
   @Test
-  void newSingleTasksWaitOnlyAfterAProvenCrash() {
+  void newTasksDoNotWait() {
     startOnVictim(Options.DEFAULT);
     WorkerDeath death = die(A, Cause.UNKNOWN);
     submit(1, Options.DEFAULT);
@@ -121,7 +124,7 @@ final class CrashHandlerTest extends SubmitterFixture {
 
     death.recordCause(Cause.CRASHED);
     submit(1, Options.DEFAULT);
-    assertThat(targets()).containsExactly(B);
+    assertThat(targets()).containsExactly(B, B);
   }
 
   @Test
@@ -135,16 +138,57 @@ final class CrashHandlerTest extends SubmitterFixture {
     assertThat(sent()).extracting(AttemptKey::task).containsExactly(urgent.id);
   }
 
-  @Test
-  void computationUsesAllWorkersAgainAfterAQuietPeriod() {
-    startOnVictim(Options.DEFAULT.withDelivery(Delivery.atMostOnce()));
+  /** Leaves the victim up and ready as AGAIN + 1. */
+  private void convictAnInput() {
+    startOnVictim(PINNED.withDelivery(Delivery.atLeastOnce(2)));
     var _ = die(A, Cause.CRASHED);
     restart();
+    tasks.progressReported(sent().getFirst(), 0, "", VICTIM);
+    var _ = die(AGAIN, Cause.CRASHED);
+    assertThat(outcomes).singleElement().asString().contains("2 nodes died");
+    restartAs(AGAIN + 1);
+  }
+
+  @Test
+  void crashAfterAConvictionConfinesTheComputationUntilAQuietPeriod() {
+    convictAnInput();
+    submit(1, PINNED.withDelivery(Delivery.atMostOnce()));
+    var _ = die(AGAIN + 1, Cause.CRASHED);
     submit(8, Options.DEFAULT.withTimeout(Duration.ofHours(1)));
-    assertThat(targets()).containsOnly(AGAIN);
+    assertThat(targets()).isEmpty();
+
+    restartAs(AGAIN + 2);
+    assertThat(targets()).containsOnly(AGAIN + 2);
 
     pass(601);
     assertThat(targets()).contains(B);
+  }
+
+  @Test
+  void convictionExpires() {
+    convictAnInput();
+    pass(601);
+    submit(1, PINNED.withDelivery(Delivery.atMostOnce()).withTimeout(Duration.ofHours(1)));
+    var _ = die(AGAIN + 1, Cause.CRASHED);
+    submit(1, Options.DEFAULT);
+
+    assertThat(targets()).containsExactly(B);
+  }
+
+  @Test
+  void tasksMoveAtOnceFromAMachineThatCrashesWithHarmlessInputs() {
+    startOnVictim(Options.DEFAULT);
+    var _ = die(A, Cause.CRASHED);
+    restart();
+    tasks.attemptEnded(
+        sent().getFirst(), new AttemptResult.Returned(), new Reply.Timing(0, 0), Payload.EMPTY);
+    workers(
+        List.of(TestNodes.worker("w1", AGAIN, NodeState.UP), OTHER.withState(NodeState.SUSPECTED)),
+        4);
+    submit(1, Options.DEFAULT);
+    var _ = die(AGAIN, Cause.CRASHED);
+
+    assertThat(targets()).containsExactly(B);
   }
 
   @Test
@@ -169,12 +213,12 @@ final class CrashHandlerTest extends SubmitterFixture {
     restart();
     pass(60);
 
-    assertThat(targets()).containsExactly(AGAIN);
+    assertThat(targets()).containsExactly(B);
   }
 
   @Test
   void retryThatWaitedBehindTheTaskOfAnotherSubmitterIsNeitherBlamedNorCounted() {
-    startOnVictim(Options.DEFAULT.withDelivery(Delivery.atLeastOnce(2)));
+    startOnVictim(PINNED.withDelivery(Delivery.atLeastOnce(2)));
     var _ = die(A, Cause.CRASHED);
     restart();
     assertThat(requests(Request.RunTask.class).getFirst().memoryBytes()).isEqualTo(1L << 29);
@@ -185,7 +229,7 @@ final class CrashHandlerTest extends SubmitterFixture {
 
   @Test
   void resubmittedTaskKeepsItsDeaths() {
-    PendingTask first = startOnVictim(Options.DEFAULT);
+    PendingTask first = startOnVictim(PINNED);
     var _ = die(A, Cause.CRASHED);
     tasks.abandonAll("the lease has ended");
     var next = new CrashHandlerTest();
@@ -198,7 +242,10 @@ final class CrashHandlerTest extends SubmitterFixture {
     next.pass(1);
     next.tasks.progressReported(next.sent().getFirst(), 0, "", VICTIM);
     var _ = next.die(AGAIN, Cause.CRASHED);
+    next.restartAs(AGAIN + 1);
+    next.tasks.progressReported(next.sent().getFirst(), 0, "", VICTIM);
+    var _ = next.die(AGAIN + 1, Cause.CRASHED);
 
-    assertThat(next.outcomes).singleElement().asString().contains("2 nodes died", "(w1, w1)");
+    assertThat(next.outcomes).singleElement().asString().contains("3 nodes died", "(w1, w1, w1)");
   }
 }

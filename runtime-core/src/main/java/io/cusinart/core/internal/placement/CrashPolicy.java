@@ -6,20 +6,23 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.cusinart.api.NodeId;
 import io.cusinart.api.NodeInfo;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * Decides where tasks may run after a supervised worker has died, so that a task that crashes the
- * JVM is identified without ending a second worker. Pure and thread-safe. Time advances only with
- * {@link #update}.
+ * JVM is identified while only one worker is down at a time. Pure and thread-safe. Time advances
+ * only with {@link #update}.
  *
- * <p>The tasks of the dead worker wait for its restart, and then run there one at a time. The other
- * tasks of their computations may be just as harmful, so they wait too, and then use a minority of
- * the workers for a while.
+ * <p>The lost tasks wait for the restart, and are then repeated on other workers, which tells a bad
+ * machine from a bad input. A task that is lost again runs alone on that second worker. All other
+ * tasks continue, unless their computation ends further workers after an input was convicted.
  */
 public final class CrashPolicy {
 
@@ -28,14 +31,8 @@ public final class CrashPolicy {
 
   private static final long MAX_WAIT_NANOS = SECONDS.toNanos(30);
 
-  /** Limits the time for which one death serializes tasks, which may each take hours. */
-  private static final long SERIAL_NANOS = SECONDS.toNanos(10);
-
   private static final long MIN_CONFINED_NANOS = SECONDS.toNanos(30);
   private static final long MAX_CONFINED_NANOS = MINUTES.toNanos(10);
-
-  /** The smallest cluster that keeps a majority when a second worker dies. */
-  private static final int SURVIVES_TWO_DEATHS = 5;
 
   private static final int MAX_REMEMBERED = 256;
 
@@ -45,15 +42,15 @@ public final class CrashPolicy {
     EXEMPT,
     /** All workers except one that is reserved for a task that runs alone. */
     NONE,
-    /** A minority of the workers. */
-    MINORITY,
-    /** The restarted worker. */
-    RESTARTED,
-    /** The restarted worker, while it has no other task. */
+    /** No worker, until a dead one has returned. */
+    WAITING,
+    /** Like NONE, but without hedges, and only a minority if the computation is confined. */
+    SUSPECTED,
+    /** One worker, while it has no other task. */
     ALONE;
 
-    /** Returns whether the task waits while a dead worker is expected back. */
-    public boolean awaitsRestart() {
+    /** Returns whether the task is treated as one that may crash the JVM. */
+    public boolean isSuspicion() {
       return this != EXEMPT && this != NONE;
     }
   }
@@ -61,68 +58,94 @@ public final class CrashPolicy {
   /**
    * A task to be placed.
    *
+   * @param depth its depth of nesting
    * @param deaths the deaths of workers that had it
-   * @param ofJob whether it is one of many inputs of a job
    * @param lastAttempt whether it could not be repeated after another death
    * @param urgent whether further waiting endangers its deadline
    */
   public record Task(
       String computation,
+      int depth,
       List<WorkerDeath> deaths,
-      boolean ofJob,
       boolean lastAttempt,
-      boolean urgent) {}
+      boolean urgent) {
+
+    /** Returns whether this task belongs on the worker, which it has seen die last. */
+    private boolean isIsolatedOn(NodeId node) {
+      return deaths.size() > 1 && deaths.getLast().node().equals(node);
+    }
+
+    private boolean dependsOn(WorkerDeath death) {
+      return deaths.contains(death) || isIsolatedOn(death.node());
+    }
+
+    private boolean wasLostWith(NodeId node) {
+      return deaths.stream().anyMatch(each -> each.node().equals(node));
+    }
+  }
+
+  /**
+   * A worker that is eligible for a task.
+   *
+   * @param hasSucceeded whether its process has completed a task of the computation
+   * @param isSubmitter whether its crash would also end the task's caller
+   */
+  public record Worker(NodeId id, boolean hasSucceeded, boolean isSubmitter) {}
+
+  /**
+   * Tasks of one computation that a dead worker had.
+   *
+   * @param hadSucceeded whether the dead process had completed such a task
+   * @param lostBefore whether these tasks have seen an earlier death
+   */
+  public record Loss(String computation, boolean hadSucceeded, boolean lostBefore) {}
 
   /** Each depth of nesting has its own reservations, so that no parent excludes its children. */
   private record Reservation(NodeId node, int depth) {}
 
   private static final class Incident {
     final WorkerDeath death;
-    final Set<String> computations;
+    final Set<String> confined = new HashSet<>();
     final long confinedNanos;
-    boolean awaited = true;
 
     /** The time since the death while the worker is awaited, and then since the end of the wait. */
     long ageNanos;
 
-    Incident(WorkerDeath death, Set<String> computations, long ranNanos) {
+    Incident(WorkerDeath death, long ranNanos) {
       this.death = death;
-      this.computations = Set.copyOf(computations);
       this.confinedNanos = Math.clamp(2 * ranNanos, MIN_CONFINED_NANOS, MAX_CONFINED_NANOS);
     }
 
-    void advance(long elapsedNanos, List<NodeInfo> up, LongPredicate ready) {
+    boolean isAway(List<NodeInfo> up, LongPredicate ready) {
+      return death.isAwaited()
+          && up.stream()
+              .noneMatch(each -> each.id().equals(death.node()) && ready.test(each.incarnation()));
+    }
+
+    void advance(long elapsedNanos, List<NodeInfo> up, boolean allAreBack) {
       ageNanos += elapsedNanos;
-      boolean back = false;
-      for (NodeInfo worker : up) {
-        if (worker.incarnation() == death.incarnation()) {
-          death.recordCause(WorkerDeath.Cause.REFUTED);
-        } else {
-          back |= worker.id().equals(death.node()) && ready.test(worker.incarnation());
-        }
+      if (up.stream().anyMatch(each -> each.incarnation() == death.incarnation())) {
+        death.recordCause(WorkerDeath.Cause.REFUTED);
       }
       long limitNanos = death.isCrash() ? MAX_WAIT_AFTER_CRASH_NANOS : MAX_WAIT_NANOS;
-      if (awaited && (back || ageNanos >= limitNanos)) {
-        awaited = false;
+      if (death.isAwaited() && (allAreBack || ageNanos >= limitNanos)) {
+        death.endWait();
         ageNanos = 0;
       }
     }
 
-    boolean isSerial() {
-      return awaited || ageNanos < SERIAL_NANOS;
+    boolean confines(Task task) {
+      return confined.contains(task.computation()) && death.mayBeDueToInput();
     }
 
     boolean isOver() {
       return death.cause() == WorkerDeath.Cause.REFUTED
-          || (!isSerial() && (!death.isCrash() || ageNanos >= confinedNanos));
+          || (!death.isAwaited() && ageNanos >= confinedNanos);
     }
   }
 
   private final List<Incident> incidents = new ArrayList<>();
-
-  /** The workers that have died; the latest is last. */
-  private final List<NodeId> victims = new ArrayList<>();
-
+  private final CrashHistory history = new CrashHistory();
   private Set<Reservation> reserved = new HashSet<>();
   private Set<Reservation> renewed = new HashSet<>();
   private int workers;
@@ -135,22 +158,44 @@ public final class CrashPolicy {
 
   /** Returns whether {@link #update} has anything to do. */
   public synchronized boolean needsUpdate() {
-    return active || !incidents.isEmpty();
+    return active || !incidents.isEmpty() || history.hasConvictions();
   }
 
   /**
    * Records a death.
    *
-   * @param computations those of the tasks that the worker had
-   * @param ranNanos the longest time for which it had one of them
+   * @param ranNanos the longest time for which the worker had one of the lost tasks
+   * @param unresolved the earlier deaths whose lost tasks have not all ended
    */
-  public synchronized void workerDied(WorkerDeath death, Set<String> computations, long ranNanos) {
-    incidents.add(new Incident(death, computations, ranNanos));
-    victims.remove(death.node());
-    victims.add(death.node());
-    incidents.subList(0, Math.max(0, incidents.size() - MAX_REMEMBERED)).clear();
-    victims.subList(0, Math.max(0, victims.size() - MAX_REMEMBERED)).clear();
-    active |= death.mayBeCrash();
+  public synchronized void workerDied(
+      WorkerDeath death, Set<Loss> losses, long ranNanos, Set<WorkerDeath> unresolved) {
+    var incident = new Incident(death, ranNanos);
+    var earlier = new HashSet<WorkerDeath>();
+    for (Loss loss : losses) {
+      history.recordDeath(loss.computation(), death, loss.hadSucceeded()).ifPresent(earlier::add);
+      if (history.findConviction(loss.computation()).isPresent()) {
+        incident.confined.add(loss.computation());
+        active = true;
+      }
+    }
+    if (!earlier.isEmpty() && losses.stream().noneMatch(Loss::lostBefore)) {
+      // This worker may never be ready, so the tasks that it has lost before stop waiting for it.
+      incidents.stream()
+          .filter(each -> each.death.node().equals(death.node()) && each.confined.isEmpty())
+          .forEach(each -> each.death.endWait());
+      if (!unresolved.containsAll(earlier)) {
+        death.blameMachine();
+      }
+    }
+    incidents.add(incident);
+    if (incidents.size() > MAX_REMEMBERED) {
+      incidents.removeFirst().death.endWait();
+    }
+  }
+
+  /** Records that one input of a computation has caused these deaths. */
+  public synchronized void inputConvicted(String computation, List<WorkerDeath> deaths) {
+    history.recordConviction(computation, deaths);
   }
 
   /**
@@ -160,17 +205,28 @@ public final class CrashPolicy {
    * @param ready tests if an incarnation has reported that it is ready
    */
   public synchronized void update(long elapsedNanos, List<NodeInfo> up, LongPredicate ready) {
-    incidents.forEach(each -> each.advance(elapsedNanos, up, ready));
+    history.advance(elapsedNanos);
+    boolean allAreBack = incidents.stream().noneMatch(each -> each.isAway(up, ready));
+    incidents.forEach(each -> each.advance(elapsedNanos, up, allAreBack));
     incidents.removeIf(Incident::isOver);
     workers = up.size();
     reserved = renewed;
     renewed = new HashSet<>();
-    active = !reserved.isEmpty() || incidents.stream().anyMatch(each -> each.death.mayBeCrash());
+    active = !reserved.isEmpty() || incidents.stream().anyMatch(each -> !each.confined.isEmpty());
   }
 
-  /** Returns whether a dead worker is expected back. */
-  public synchronized boolean awaitsRestart() {
-    return incidents.stream().anyMatch(each -> each.awaited);
+  /** Returns a death that makes the task wait, and is at least this old. */
+  public synchronized Optional<WorkerDeath> findAwaited(Task task, long minAgeNanos) {
+    return incidents.stream()
+        .filter(each -> each.ageNanos >= minAgeNanos)
+        .filter(each -> each.confines(task) || task.dependsOn(each.death))
+        .map(each -> each.death)
+        .filter(death -> death.isAwaited() && death.mayBeDueToInput())
+        .findFirst();
+  }
+
+  private boolean isConfined(Task task) {
+    return incidents.stream().anyMatch(each -> each.confines(task));
   }
 
   /** Returns the restriction that applies to a task now. */
@@ -179,62 +235,80 @@ public final class CrashPolicy {
     if (task.urgent() && deaths.stream().noneMatch(WorkerDeath::isCrash)) {
       return Restriction.EXEMPT;
     }
-    if (deaths.size() > 1) {
+    if (findAwaited(task, 0).isPresent()) {
+      return Restriction.WAITING;
+    }
+    boolean suspected = deaths.stream().anyMatch(WorkerDeath::mayBeDueToInput);
+    if (deaths.size() > 1 || (suspected && task.lastAttempt())) {
       return Restriction.ALONE;
     }
-    if (deaths.stream().anyMatch(WorkerDeath::mayBeCrash)) {
-      boolean alone = task.lastAttempt() || incidents.stream().anyMatch(Incident::isSerial);
-      return alone ? Restriction.ALONE : Restriction.RESTARTED;
-    }
-    return incidents.stream().anyMatch(each -> confines(each, task))
-        ? Restriction.MINORITY
-        : Restriction.NONE;
-  }
-
-  /** Without evidence of a crash, only a job is confined, and only if the majority is at stake. */
-  private boolean confines(Incident incident, Task task) {
-    boolean small = workers + (incident.awaited ? 1 : 0) < SURVIVES_TWO_DEATHS;
-    return incident.computations.contains(task.computation())
-        && (incident.death.isCrash() || (incident.death.mayBeCrash() && task.ofJob() && small));
+    return suspected || isConfined(task) ? Restriction.SUSPECTED : Restriction.NONE;
   }
 
   /**
    * Returns those of a task's eligible workers that it may use now; empty if it must wait. For a
    * task that runs alone, this reserves the worker, and the caller must wait until it is idle.
    */
-  public synchronized List<NodeId> select(
-      Restriction restriction, int depth, List<NodeId> eligible) {
-    if (restriction == Restriction.EXEMPT) {
+  public synchronized List<Worker> select(
+      Task task, Restriction restriction, List<Worker> eligible) {
+    return switch (restriction) {
+      case EXEMPT -> preferOthers(task, eligible);
+      case NONE, SUSPECTED ->
+          preferOthers(task, confine(task, eligible)).stream()
+              .filter(each -> !reserved.contains(new Reservation(each.id(), task.depth())))
+              .toList();
+      case WAITING -> {
+        if (task.deaths().size() > 1) {
+          reserve(task.deaths().getLast().node(), task.depth());
+        }
+        yield List.of();
+      }
+      case ALONE -> {
+        Worker worker = chooseForIsolation(task, confine(task, eligible));
+        reserve(worker.id(), task.depth());
+        yield List.of(worker);
+      }
+    };
+  }
+
+  /** A confined computation uses a minority, beginning with the worker of its conviction. */
+  private List<Worker> confine(Task task, List<Worker> eligible) {
+    if (!isConfined(task)) {
       return eligible;
     }
-    if (restriction.awaitsRestart() && awaitsRestart()) {
-      if (restriction == Restriction.ALONE) {
-        reserve(victims.getLast(), depth);
-      }
-      return List.of();
-    }
-    List<NodeId> allowed =
-        switch (restriction) {
-          case EXEMPT, NONE -> eligible;
-          case MINORITY -> latestVictimsOf(eligible, Math.max(1, (workers - 1) / 2));
-          case RESTARTED, ALONE -> latestVictimsOf(eligible, 1);
-        };
-    if (restriction == Restriction.ALONE) {
-      allowed.forEach(node -> reserve(node, depth));
-      return allowed;
-    }
-    return allowed.stream()
-        .filter(node -> !reserved.contains(new Reservation(node, depth)))
+    Optional<NodeId> first = history.findConviction(task.computation());
+    return eligible.stream()
+        .sorted(
+            Comparator.comparing((Worker each) -> !first.equals(Optional.of(each.id())))
+                .thenComparing(Worker::id))
+        .limit(Math.max(1, (workers - 1) / 2))
         .toList();
   }
 
-  /** Workers that have not died follow in the order of their names, as on every other submitter. */
-  private List<NodeId> latestVictimsOf(List<NodeId> eligible, int count) {
-    Comparator<NodeId> latestFirst = Comparator.comparingInt(node -> -victims.indexOf(node));
-    return eligible.stream()
-        .sorted(latestFirst.thenComparing(Comparator.naturalOrder()))
-        .limit(count)
-        .toList();
+  /** A lost task is repeated where a second death would be evidence against its input. */
+  private List<Worker> preferOthers(Task task, List<Worker> eligible) {
+    if (task.deaths().isEmpty()) {
+      return eligible;
+    }
+    List<Worker> sound =
+        prefer(
+            eligible,
+            each -> each.hasSucceeded() || !history.hasDied(task.computation(), each.id()));
+    List<Worker> others = prefer(sound, each -> !task.wasLostWith(each.id()));
+    return task.deaths().getLast().mayBeDueToInput()
+        ? prefer(prefer(others, each -> !each.isSubmitter()), Worker::hasSucceeded)
+        : others;
+  }
+
+  /** The worker of a second death has just restarted, so it has little to finish or to lose. */
+  private Worker chooseForIsolation(Task task, List<Worker> eligible) {
+    List<Worker> restarted = prefer(eligible, each -> task.isIsolatedOn(each.id()));
+    return Collections.min(preferOthers(task, restarted), Comparator.comparing(Worker::id));
+  }
+
+  private static List<Worker> prefer(List<Worker> all, Predicate<Worker> wanted) {
+    List<Worker> some = all.stream().filter(wanted).toList();
+    return some.isEmpty() ? all : some;
   }
 
   /** Returns whether any worker is reserved for a task that runs alone. */

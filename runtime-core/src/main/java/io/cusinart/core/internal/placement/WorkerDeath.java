@@ -24,6 +24,8 @@ public final class WorkerDeath {
   private final long incarnation;
   private final boolean statusRecorded;
   private volatile Cause cause = Cause.UNKNOWN;
+  private volatile boolean awaited = true;
+  private volatile boolean dueToMachine;
 
   /**
    * Creates a death of unknown cause.
@@ -63,12 +65,31 @@ public final class WorkerDeath {
     }
   }
 
+  /** Returns whether the worker is still expected back. */
+  public boolean isAwaited() {
+    return awaited;
+  }
+
+  void endWait() {
+    awaited = false;
+  }
+
+  /** Returns whether the worker seems to die whatever the input, so that no input is suspected. */
+  public boolean isDueToMachine() {
+    return dueToMachine;
+  }
+
+  void blameMachine() {
+    dueToMachine = true;
+    endWait();
+  }
+
   boolean isCrash() {
     return cause == Cause.CRASHED;
   }
 
-  boolean mayBeCrash() {
+  boolean mayBeDueToInput() {
     Cause known = cause;
-    return known == Cause.UNKNOWN || known == Cause.CRASHED;
+    return !dueToMachine && (known == Cause.UNKNOWN || known == Cause.CRASHED);
   }
 }
