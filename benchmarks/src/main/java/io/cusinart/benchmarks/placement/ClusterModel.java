@@ -69,6 +69,7 @@ final class ClusterModel {
   Supplier<RetryBudget> moveBudgets = () -> new RetryBudget(0);
   Function<Options, TaskStateMachine> stateMachines = TaskStateMachine::new;
   WorkerDeath.Cause crashEvidence = WorkerDeath.Cause.CRASHED;
+  boolean recordsExitStatus = true;
 
   private final Map<Integer, ModelWorker> members = new TreeMap<>();
   private final Map<Integer, SubmitterNode> clients = new HashMap<>();
@@ -159,20 +160,26 @@ final class ClusterModel {
         clock.after(REMOVAL_NANOS, worker::kill);
         replace(worker, REMOVAL_NANOS, nanos);
       }
-      case SLOW, BROKEN, HANGING, LOSSY -> {} // Bodies and links look these up.
+      case KILLED -> endSupervised(worker, WorkerDeath.Cause.KILLED, nanos);
+      case SLOW, BROKEN, HANGING, LOSSY, CRASHING -> {} // Bodies and links look these up.
     }
   }
 
-  /** Ends a supervised worker. Submitters learn of it after its last replies. */
   void crash(ModelWorker worker) {
+    endSupervised(worker, crashEvidence, clock.random().nextLong(SECOND / 10, 5 * SECOND));
+  }
+
+  /** Ends a supervised worker. Submitters learn of it after its last replies. */
+  private void endSupervised(ModelWorker worker, WorkerDeath.Cause cause, long restartNanos) {
     worker.kill();
     long noticeNanos = 2 * worker.plan.delayNanos();
-    long restartNanos = clock.random().nextLong(SECOND / 10, 5 * SECOND);
     crashes.add(new Crash(worker.index, clock.nanoTime(), clock.nanoTime() + restartNanos));
     for (SubmitterNode submitter : submitters) {
-      var death = new WorkerDeath(worker.id, worker.incarnation, true);
+      var death = new WorkerDeath(worker.id, worker.incarnation, recordsExitStatus);
       clock.after(noticeNanos, () -> submitter.tasks.workerDied(death));
-      clock.after(2 * noticeNanos, () -> death.recordCause(crashEvidence));
+      if (recordsExitStatus) {
+        clock.after(2 * noticeNanos, () -> death.recordCause(cause));
+      }
     }
     replace(worker, noticeNanos, restartNanos);
   }
@@ -227,6 +234,10 @@ final class ClusterModel {
     submitter.updateMembers(List.copyOf(members.values()));
     submitters.add(submitter);
     return submitter;
+  }
+
+  List<ModelWorker> liveWorkers() {
+    return members.values().stream().filter(ModelWorker::isAlive).toList();
   }
 
   boolean isSmall() {

@@ -92,6 +92,10 @@ final class ModelAttempt implements PoolRules.Task {
   }
 
   void start() {
+    if (!worker.hasMemory(task.memoryBytes())) {
+      clock.after(ClusterModel.SWEEP_NANOS, this::startIfQueued);
+      return;
+    }
     phase = Phase.RUNNING;
     startedNanos = clock.nanoTime();
     sentNanos = startedNanos;
@@ -99,6 +103,12 @@ final class ModelAttempt implements PoolRules.Task {
       link.reply(new Reply.Reported(task.key(), 0, ""));
     }
     startBody();
+  }
+
+  private void startIfQueued() {
+    if (isQueued() && worker.isAlive()) {
+      start();
+    }
   }
 
   private void startBody() {
@@ -113,6 +123,8 @@ final class ModelAttempt implements PoolRules.Task {
     } else if (worker.plan.has(WorkerPlan.Kind.BROKEN, now)) {
       input.harmed = true;
       runBody(0, JobPlan.End.THROWS);
+    } else if (worker.plan.has(WorkerPlan.Kind.CRASHING, now)) {
+      runBody(0, JobPlan.End.CRASHES);
     } else if (children == null) {
       runBody(worker.startRun(input), input.plan.end());
     } else {

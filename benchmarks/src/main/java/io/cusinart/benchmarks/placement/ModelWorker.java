@@ -70,6 +70,20 @@ final class ModelWorker {
     return alive;
   }
 
+  /** Returns whether declared memory fits beside that of the attempts that have started. */
+  boolean hasMemory(long bytes) {
+    return bytes == 0
+        || attempts.values().stream()
+                .filter(each -> !each.isQueued())
+                .mapToLong(each -> each.task.memoryBytes())
+                .sum()
+            < HEAP_BYTES - bytes;
+  }
+
+  boolean hasIdleThread() {
+    return cpu.idle() > 0;
+  }
+
   SubmitterNode submitter() {
     if (submitter == null) {
       submitter = cluster.addSubmitter(incarnation, this);

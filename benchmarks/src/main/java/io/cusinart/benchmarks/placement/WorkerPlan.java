@@ -32,7 +32,11 @@ record WorkerPlan(
     /** The process is killed, or has not joined yet. A new one starts when the fault ends. */
     DEAD,
     /** The process drains and leaves. A new one starts when the fault ends. */
-    DRAINED
+    DRAINED,
+    /** A supervised process is killed. A new one starts when the fault ends. */
+    KILLED,
+    /** Every task crashes the process at once, and a supervisor starts it again. */
+    CRASHING
   }
 
   /** A fault that lasts from one time to another. */

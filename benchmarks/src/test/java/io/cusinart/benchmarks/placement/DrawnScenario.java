@@ -15,6 +15,7 @@ import io.cusinart.core.submission.TaskGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -83,7 +84,7 @@ final class DrawnScenario {
   }
 
   private List<WorkerPlan> drawWorkers() {
-    List<Kind> all = List.of(Kind.values());
+    List<Kind> all = List.copyOf(EnumSet.range(Kind.SLOW, Kind.DRAINED));
     List<Kind> kinds =
         oneOf(
             List.of(

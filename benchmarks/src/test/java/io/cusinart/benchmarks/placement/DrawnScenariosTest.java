@@ -14,18 +14,30 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the real submitter in scenarios that are drawn from consecutive seeds. */
 final class DrawnScenariosTest {
 
   private static final int FIXED_SEEDS = 40;
+  private static final int FIXED_SEEDS_OF_DEATHS = Boolean.getBoolean("test.fast") ? 4 : 40;
+
+  private static String describeRepetition(long seed) {
+    return "repeat DrawnScenariosTest#newSeedsPassAllChecks with -Dcusinart.test.seed=%s -Dcusinart.test.simulation-minutes=0"
+        .formatted(seed);
+  }
+
+  private static void checkBystanders(DrawnDeaths.Cause cause, long seed) {
+    ClusterModel cluster = DrawnDeaths.draw(cause, seed);
+    assertThat(BystanderChecks.runAndCheck(cluster).stream().limit(3))
+        .as("%s; %s in %s", describeRepetition(seed), cause, cluster.plans)
+        .isEmpty();
+  }
 
   private static ClusterModel runAndCheck(long seed) {
     ClusterModel cluster = DrawnScenario.draw(seed);
-    String repeat =
-        "repeat DrawnScenariosTest#newSeedsPassAllChecks with -Dcusinart.test.seed=%s -Dcusinart.test.simulation-minutes=0"
-            .formatted(seed);
+    String repeat = describeRepetition(seed);
     assertThatCode(cluster::run).as(repeat).doesNotThrowAnyException();
     assertThat(
             Stream.of(OutcomeChecks.check(cluster), PlacementChecks.check(cluster))
@@ -52,6 +64,12 @@ final class DrawnScenariosTest {
     assertThat(refusals).isPositive();
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void supervisedDeathsStopNoHealthyWorkerAndFailNoInnocentInput(DrawnDeaths.Cause cause) {
+    LongStream.rangeClosed(1, FIXED_SEEDS_OF_DEATHS).forEach(seed -> checkBystanders(cause, seed));
+  }
+
   /** Runs at least the first seed, so that a duration of 0 repeats exactly that one. */
   @Test
   @Tag("long")
@@ -63,6 +81,9 @@ final class DrawnScenariosTest {
     long began = System.nanoTime();
     long seed = first;
     do {
+      for (DrawnDeaths.Cause cause : DrawnDeaths.Cause.values()) {
+        checkBystanders(cause, seed);
+      }
       runAndCheck(seed++);
     } while (System.nanoTime() - began < minutes * 60 * SECOND);
     System.out.println("the submitter has passed the seeds " + first + " to " + (seed - 1));

@@ -1,0 +1,89 @@
+package io.cusinart.benchmarks.placement;
+
+import static io.cusinart.benchmarks.placement.EventClock.MILLI;
+import static io.cusinart.benchmarks.placement.EventClock.SECOND;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.benchmarks.placement.JobPlan.End;
+import io.cusinart.core.task.TaskOutcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks that the deaths of supervised workers delay only lost inputs, and fail only bad ones. */
+final class BystanderChecks {
+
+  private static final long INTERVAL_NANOS = 100 * MILLI;
+  private static final long MAX_IDLE_NANOS = SECOND;
+
+  private final ClusterModel cluster;
+  private final Map<Long, Long> idleNanos = new HashMap<>();
+  private final List<String> found = new ArrayList<>();
+
+  private BystanderChecks(ClusterModel cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Runs a cluster, and returns the violations. */
+  static List<String> runAndCheck(ClusterModel cluster) {
+    var checks = new BystanderChecks(cluster);
+    checks.watchWorkers();
+    cluster.run().allInputs().forEach(checks::checkOutcome);
+    checks.checkCrashesOfInput();
+    checks.found.addAll(OutcomeChecks.check(cluster));
+    return checks.found;
+  }
+
+  private void watchWorkers() {
+    List<InputRun> pending =
+        cluster
+            .allInputs()
+            .filter(each -> each.outcome == null && !each.job.isCancelled())
+            .toList();
+    boolean waits = pending.stream().anyMatch(input -> input.sent.isEmpty());
+    for (ModelWorker worker : cluster.liveWorkers()) {
+      if (!waits || !worker.hasIdleThread() || mayIsolate(worker, pending)) {
+        idleNanos.remove(worker.incarnation);
+      } else if (idleNanos.merge(worker.incarnation, INTERVAL_NANOS, Long::sum) == MAX_IDLE_NANOS) {
+        found.add(
+            "idle worker: %s at %s, while an input has never been sent"
+                .formatted(worker.id, cluster.clock.nanoTime()));
+      }
+    }
+    cluster.clock.after(INTERVAL_NANOS, this::watchWorkers);
+  }
+
+  /** An input that was lost twice runs alone, on one of the workers that have died with it. */
+  private boolean mayIsolate(ModelWorker worker, List<InputRun> pending) {
+    return pending.stream()
+        .filter(input -> input.sent.size() > 1)
+        .map(input -> input.sent.stream().filter(this::isLost).map(InputRun.Sent::worker).toList())
+        .anyMatch(dead -> dead.size() > 1 && dead.contains(worker.index));
+  }
+
+  private boolean isLost(InputRun.Sent sent) {
+    return cluster.crashes.stream()
+        .anyMatch(crash -> crash.worker() == sent.worker() && crash.restartNanos() > sent.nanos());
+  }
+
+  private void checkOutcome(InputRun input) {
+    boolean blamed = input.outcome instanceof TaskOutcome.Failed(RuntimeFailure.NodesDied _);
+    if (blamed != (input.plan.end() == End.CRASHES)) {
+      found.add((blamed ? "innocent input is blamed: " : "bad input is not named: ") + input);
+    } else if (!blamed && !input.isCompleted() && !input.job.isCancelled()) {
+      found.add("lost input: " + input);
+    }
+  }
+
+  /** The stores keep their quorum if a bad input ends only one worker at a time. */
+  private void checkCrashesOfInput() {
+    if (cluster.plans.stream().allMatch(worker -> worker.faults().isEmpty())) {
+      for (int i = 1; i < cluster.crashes.size(); i++) {
+        if (cluster.crashes.get(i).nanos() < cluster.crashes.get(i - 1).restartNanos()) {
+          found.add("two workers are down at once: " + cluster.crashes);
+        }
+      }
+    }
+  }
+}
