@@ -32,7 +32,7 @@ final class JobsBenchCommand implements Callable<Integer> {
       paramLabel = "A,B",
       description =
           "Any of equal, slow, slowdown, undeclared, declared, submitters, noop, long, fail,"
-              + " fail_retry, hang, hang_retry, far, join, kill. Default: all except long, which"
+              + " fail_retry, hang, hang_retry, far, join, restart, kill. Default: all except long, which"
               + " takes six minutes per system, and far, which needs a network namespace.")
   private @Nullable String scenarios;
 

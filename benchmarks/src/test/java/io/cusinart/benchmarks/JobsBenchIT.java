@@ -18,14 +18,16 @@ final class JobsBenchIT {
     var out = new StringWriter();
     var err = new StringWriter();
     String command =
-        "jobs --only cusinart --rounds 1 --seconds 5 --scenarios kill,join,noop --results none";
+        "jobs --only cusinart --rounds 1 --seconds 5 --scenarios kill,restart,join,noop --results none";
 
     int status = Main.run(command.split(" ", -1), new PrintWriter(out), new PrintWriter(err));
 
     assertThat(status).as("%s%n%s", err, out).isZero();
-    assertThat(err.toString()).containsSubsequence("no-ops [", "joined at [", "kill: ");
+    assertThat(err.toString())
+        .containsSubsequence("no-ops [", "joined at [", "joined again at ", "kill: ");
     assertThat(out.toString())
         .containsPattern("one worker is killed +x ideal +[0-9]+\\.[0-9]{2}\n")
+        .containsPattern("longest pause +ms +[0-9]")
         .doesNotContain("equal workers");
     assertThat(ProcessHandle.current().children().filter(ProcessHandle::isAlive)).isEmpty();
   }

@@ -6,6 +6,7 @@ import io.cusinart.benchmarks.harness.JobScenario;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.benchmarks.harness.TaskKind;
 import io.cusinart.benchmarks.measure.BenchJvms;
+import io.cusinart.core.internal.monitoring.SupervisorRole;
 import io.cusinart.testkit.process.FreePorts;
 import io.cusinart.testkit.process.JavaCommand;
 import io.cusinart.testkit.process.JavaProcess;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -28,11 +31,15 @@ final class PeersJvms implements AutoCloseable {
   /** Timeout of a driver process, longer than all its own timeouts together. */
   static final Duration TIMEOUT = Duration.ofMinutes(15);
 
+  /** The delay of the packaged systemd unit. */
+  private static final int RESTART_DELAY_SECONDS = 2;
+
   private final BenchJvms jvms = new BenchJvms("peers");
   private final List<JavaProcess> members = new ArrayList<>();
   private final PeersPlan plan;
   private final BenchmarkedSystem system;
   private final List<String> driverJvmArgs;
+  private boolean closed;
 
   PeersJvms(PeersPlan plan, BenchmarkedSystem system, List<String> driverJvmArgs) {
     this.plan = plan;
@@ -80,7 +87,11 @@ final class PeersJvms implements AutoCloseable {
     String ports = join(free.subList(0, nodes));
     for (int i = 1; i <= JobScenario.WORKERS; i++) {
       String number = Integer.toString(i);
-      members.add(start("worker-" + i, false, own -> List.of("worker", number, ports, own)));
+      JavaCommand command =
+          commandOf("worker-" + i, false, own -> List.of("worker", number, ports, own));
+      boolean supervised =
+          i == JobScenario.WORKERS && plan.scenarios().contains(JobScenario.RESTART);
+      members.add(supervised ? startSupervised(command) : jvms.start(command));
     }
     return start(
         "driver",
@@ -92,8 +103,25 @@ final class PeersJvms implements AutoCloseable {
                 own,
                 join(plan.scenarios()),
                 Long.toString(plan.length().toNanos()),
-                join(free.subList(nodes, free.size())),
-                Long.toString(members.getLast().pid())));
+                join(free.subList(nodes, free.size()))));
+  }
+
+  /** Restarts a worker once, so that a later scenario kills one without a supervisor. */
+  private JavaProcess startSupervised(JavaCommand command) {
+    JavaProcess first = jvms.start(command.plusJvmArgs("-D" + SupervisorRole.PROPERTY));
+    var _ =
+        first
+            .onExit()
+            .thenRunAsync(
+                () -> restart(command),
+                CompletableFuture.delayedExecutor(RESTART_DELAY_SECONDS, TimeUnit.SECONDS));
+    return first;
+  }
+
+  private synchronized void restart(JavaCommand command) {
+    if (!closed) {
+      jvms.start(command);
+    }
   }
 
   /**
@@ -147,6 +175,10 @@ final class PeersJvms implements AutoCloseable {
   }
 
   private JavaProcess start(String name, boolean driver, Arguments arguments) {
+    return jvms.start(commandOf(name, driver, arguments));
+  }
+
+  private JavaCommand commandOf(String name, boolean driver, Arguments arguments) {
     try {
       Path own = Files.createDirectory(jvms.directory().resolve(name));
       List<String> words = arguments.create(own.toString());
@@ -157,14 +189,13 @@ final class PeersJvms implements AutoCloseable {
               : JavaCommand.of(growth ? StateGrowthMain.class : PeerMain.class)
                   .withClassPath(system.classPath(plan.home()))
                   .withArgs(words);
-      return jvms.start(
-          command
-              .withName(system.title() + " " + name)
-              .plusJvmArgs(plan.setup().jvmArgs())
-              .plusJvmArgs(system.moreJvmArgs())
-              .plusJvmArgs(driver ? driverJvmArgs : List.of())
-              .plusJvmArgs("-D%s=%s".formatted(TaskKind.IN_DRIVER, driver))
-              .withDirectory(own));
+      return command
+          .withName(system.title() + " " + name)
+          .plusJvmArgs(plan.setup().jvmArgs())
+          .plusJvmArgs(system.moreJvmArgs())
+          .plusJvmArgs(driver ? driverJvmArgs : List.of())
+          .plusJvmArgs("-D%s=%s".formatted(TaskKind.IN_DRIVER, driver))
+          .withDirectory(own);
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }
@@ -175,7 +206,8 @@ final class PeersJvms implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    closed = true;
     jvms.close();
   }
 }

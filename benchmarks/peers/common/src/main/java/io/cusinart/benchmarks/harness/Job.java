@@ -58,7 +58,8 @@ public record Job(
    * Occupies the calling thread without using the CPU, so that two cores can stand in for eight.
    * Waits in a selector, because a pool may add a thread when one of its threads sleeps.
    *
-   * @return the index of the task and the number of this worker
+   * @return the index of the task, the number of this worker, and the low bits of the time in
+   *     milliseconds
    */
   public static int[] runTask(int index, int millis, long slowFrom, long failsAt)
       throws IOException, InterruptedException {
@@ -77,7 +78,18 @@ public record Job(
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    return new int[] {index, worker};
+    return new int[] {index, worker, (int) System.currentTimeMillis()};
+  }
+
+  /** Returns the longest time between two consecutive ends of completed tasks, in milliseconds. */
+  static int longestPause(List<int[]> results) {
+    List<int[]> completed = results.stream().filter(result -> result[1] != FAILED).toList();
+    int[] ends =
+        completed.stream()
+            .mapToInt(result -> result[2] - completed.getFirst()[2])
+            .sorted()
+            .toArray();
+    return IntStream.range(1, ends.length).map(i -> ends[i] - ends[i - 1]).max().orElse(0);
   }
 
   /** Returns the indexes of the tasks. */

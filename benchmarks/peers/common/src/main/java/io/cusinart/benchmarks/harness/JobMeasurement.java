@@ -31,9 +31,9 @@ final class JobMeasurement {
   private static final int POLL_MILLIS = 5;
 
   /** The figure of the scenario's metric, and one line with the measurements behind it. */
-  record Result(double figure, int failedInputs, String details) {}
+  record Result(double figure, int failedInputs, int longestPause, String details) {}
 
-  private record Completion(long start, long end, List<Integer> workers) {}
+  private record Completion(long start, long end, List<Integer> workers, int longestPause) {}
 
   private final JobScenario scenario;
   private final JobsRun.Plan plan;
@@ -45,6 +45,7 @@ final class JobMeasurement {
   private final long[] joinTimes = new long[WORKERS];
   private final List<Future<Completion>> noOps = new ArrayList<>();
   private long killTime = NEVER;
+  private long restartTime = NEVER;
   private long startNanos;
 
   JobMeasurement(
@@ -65,7 +66,7 @@ final class JobMeasurement {
       return measure();
     }
     try (var link = new SlowLink()) {
-      link.limitTrafficTo(plan.victimPid());
+      link.limitTrafficTo(workers.lastPid());
       return measure();
     }
   }
@@ -76,6 +77,7 @@ final class JobMeasurement {
     MILLISECONDS.sleep(eventTime - now());
     switch (scenario) {
       case JOIN -> addWorkers(jobs.getFirst());
+      case RESTART -> killAndAwaitRestart();
       case KILL -> killWorker();
       case NOOP -> submitNoOps();
       default -> {}
@@ -87,10 +89,11 @@ final class JobMeasurement {
       List<Long> waits =
           await(noOps).stream().map(each -> each.end() - each.start()).sorted().toList();
       return new Result(
-          waits.get(NO_OPS / 2).doubleValue(), 0, details + ", no-ops " + waits + " ms");
+          waits.get(NO_OPS / 2).doubleValue(), 0, 0, details + ", no-ops " + waits + " ms");
     }
     int failed = Collections.frequency(completions.getFirst().workers(), Job.FAILED);
-    return new Result((double) makespan / ideal(tasks), failed, details);
+    return new Result(
+        (double) makespan / ideal(tasks), failed, completions.getFirst().longestPause(), details);
   }
 
   private List<Future<Completion>> submitJobs() {
@@ -119,7 +122,7 @@ final class JobMeasurement {
     var future =
         new FutureTask<>(() -> {
           List<int[]> results = submitter.run(job);
-          return new Completion(start, now(), job.workersOf(results));
+          return new Completion(start, now(), job.workersOf(results), Job.longestPause(results));
         });
     Thread.ofPlatform().daemon().name("job").start(future);
     return future;
@@ -143,11 +146,15 @@ final class JobMeasurement {
     }
   }
 
-  private void killWorker() {
-    if (!ProcessHandle.of(plan.victimPid()).map(ProcessHandle::destroyForcibly).orElse(false)) {
-      throw new MeasurementFailure("the last worker could not be killed");
-    }
+  private void killWorker() throws IOException {
+    workers.killLast();
     killTime = now();
+  }
+
+  private void killAndAwaitRestart() throws IOException, InterruptedException {
+    killWorker();
+    workers.awaitStarted(WORKERS);
+    restartTime = now();
   }
 
   private void submitNoOps() throws InterruptedException {
@@ -179,6 +186,9 @@ final class JobMeasurement {
     if (scenario.failedInputs().isEmpty() && scenario != JobScenario.FAR) {
       cluster.add(new IdealQueue.Worker(joinTimes[WORKERS - 1], slowTime, killTime));
     }
+    if (restartTime != NEVER) {
+      cluster.add(new IdealQueue.Worker(restartTime, NEVER, NEVER));
+    }
     return IdealQueue.makespan(order, cluster, THREADS);
   }
 
@@ -192,6 +202,7 @@ final class JobMeasurement {
         IntStream.rangeClosed(1, WORKERS).mapToObj(i -> Collections.frequency(ranOn, i)).toList(),
         switch (scenario) {
           case JOIN -> ", joined at " + Arrays.toString(joinTimes) + " ms";
+          case RESTART -> ", joined again at " + restartTime + " ms";
           case DECLARED -> {
             List<Integer> longestFirst = tasks.stream().sorted(Comparator.reverseOrder()).toList();
             yield ", ideal queue with the longest first " + ideal(longestFirst) + " ms";

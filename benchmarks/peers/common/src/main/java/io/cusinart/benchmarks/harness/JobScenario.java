@@ -29,6 +29,7 @@ public enum JobScenario {
   HANG_RETRY(Metric.JOB_HANG_RETRY, Metric.JOB_HANG_RETRY_INPUTS),
   FAR(Metric.JOB_FAR),
   JOIN(Metric.JOB_JOIN),
+  RESTART(Metric.JOB_RESTART),
   KILL(Metric.JOB_KILL);
 
   /** The number of workers. */
@@ -65,6 +66,9 @@ public enum JobScenario {
 
   /** Returns all rows of the results. */
   public List<Metric> metrics() {
+    if (this == RESTART) {
+      return List.of(metric, Metric.JOB_RESTART_PAUSE);
+    }
     return failedInputs == null ? List.of(metric) : List.of(metric, failedInputs);
   }
 
@@ -118,6 +122,7 @@ public enum JobScenario {
       case UNDECLARED, DECLARED ->
           draw(30, length, () -> (int) Math.ceil(150 * Math.exp(random.nextGaussian())));
       case LONG -> draw(288, length, () -> 750 + random.nextInt(501));
+      case RESTART -> draw(240, length, () -> 150 + random.nextInt(101));
       case FAR -> draw(10, length, () -> 150 + random.nextInt(101));
       default -> draw(40, length, () -> 150 + random.nextInt(101));
     };
@@ -129,6 +134,8 @@ public enum JobScenario {
 
   /** Returns the time limit: a minute, plus twice the job's duration under static placement. */
   public Duration timeout(Duration length) {
-    return length.multipliedBy(this == LONG ? 72 : 2 * Job.SLOWDOWN).plusMinutes(1);
+    return length
+        .multipliedBy(this == LONG ? 72 : this == RESTART ? 16 : 2 * Job.SLOWDOWN)
+        .plusMinutes(1);
   }
 }

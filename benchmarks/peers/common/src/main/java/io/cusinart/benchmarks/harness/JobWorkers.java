@@ -22,6 +22,7 @@ record JobWorkers(MemberAddress address) {
   /** Runs a worker in this JVM until the process is killed. */
   void serve(JobPeer peer) throws IOException, InterruptedException {
     System.setProperty(Job.WORKER, Integer.toString(address.index()));
+    Files.writeString(marker("pid", address.index()), Long.toString(ProcessHandle.current().pid()));
     awaitStarted(address.index() - 1);
     while (true) {
       try (var _ = peer.startWorker(address)) {
@@ -46,6 +47,19 @@ record JobWorkers(MemberAddress address) {
     for (int worker = 1; worker <= count; worker++) {
       Path started = marker("started", worker);
       await("worker " + worker + " to start", () -> Files.exists(started));
+    }
+  }
+
+  /** Returns the id of the last worker's current process. */
+  long lastPid() throws IOException {
+    return Long.parseLong(Files.readString(marker("pid", address.members())));
+  }
+
+  /** Kills the last worker, which no longer counts as started. */
+  void killLast() throws IOException {
+    Files.delete(marker("started", address.members()));
+    if (!ProcessHandle.of(lastPid()).map(ProcessHandle::destroyForcibly).orElse(false)) {
+      throw new MeasurementFailure("the last worker could not be killed");
     }
   }
 

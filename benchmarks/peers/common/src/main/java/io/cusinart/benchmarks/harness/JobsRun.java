@@ -20,10 +20,8 @@ final class JobsRun {
    *
    * @param length the approximate duration of an ordinary job
    * @param submitterPorts a free port for each concurrent submitter
-   * @param victimPid the process id of the last worker
    */
-  record Plan(
-      List<JobScenario> scenarios, Duration length, List<Integer> submitterPorts, long victimPid) {}
+  record Plan(List<JobScenario> scenarios, Duration length, List<Integer> submitterPorts) {}
 
   private final JobPeer peer;
   private final MemberAddress address;
@@ -71,6 +69,9 @@ final class JobsRun {
       JobMeasurement.Result result = new JobMeasurement(scenario, plan, workers, submitters).run();
       results.put(scenario.metric(), result.figure());
       scenario.failedInputs().ifPresent(metric -> results.put(metric, result.failedInputs()));
+      if (scenario == JobScenario.RESTART) {
+        results.put(Metric.JOB_RESTART_PAUSE, result.longestPause());
+      }
       listener.accept(new DriverMessage.Note(scenario.word() + ": " + result.details()));
     } finally {
       workers.grow();

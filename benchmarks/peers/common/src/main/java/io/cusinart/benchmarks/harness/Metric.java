@@ -200,6 +200,14 @@ public enum Metric {
       Metric.RATIO,
       "three workers start their nodes in running JVMs at the event time; the ideal queue uses each"
           + " from the moment the submitter lists it"),
+  JOB_RESTART(
+      "one supervised worker is killed and restarted",
+      Metric.RATIO,
+      "in a job 6 times as long, the last worker gets SIGKILL at the event time, and a new JVM starts 2 s later, as under systemd; the ideal queue uses it once it has joined"),
+  JOB_RESTART_PAUSE(
+      "killed and restarted: longest pause",
+      "ms",
+      "the longest time between the ends of two tasks of that job, on any worker"),
   JOB_KILL(
       "one worker is killed",
       Metric.RATIO,

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
  * {@code driver PORTS DIRECTORY LENGTH-NANOS FORKED-MILLIS VICTIM PIDS}; or a member that runs the
  * counter program, {@code counter INDEX PORTS DIRECTORY LENGTH-NANOS}. Jobs have workers, {@code
  * worker INDEX PORTS DIRECTORY}, and a driver of their own, {@code jobs PORTS DIRECTORY SCENARIOS
- * LENGTH-NANOS SUBMITTER-PORTS VICTIM-PID}. A member that only reports its view of the cluster is
- * {@code scale INDEX PORTS DIRECTORY}. The driver {@code granularity} has the arguments of {@code
- * driver}. So has {@code state-client}, whose members are {@code state-member INDEX PORTS
- * DIRECTORY}. The driver {@code task-cost} has them too, followed by {@code WARM-ROUNDS}. Lists are
+ * LENGTH-NANOS SUBMITTER-PORTS}. A member that only reports its view of the cluster is {@code scale
+ * INDEX PORTS DIRECTORY}. The driver {@code granularity} has the arguments of {@code driver}. So
+ * has {@code state-client}, whose members are {@code state-member INDEX PORTS DIRECTORY}. The
+ * driver {@code task-cost} has them too, followed by {@code WARM-ROUNDS}. Lists are
  * comma-separated.
  */
 public final class PeerMain {
@@ -113,8 +113,7 @@ public final class PeerMain {
         new JobsRun.Plan(
             JobScenario.parse(args[3]),
             Duration.ofNanos(Long.parseLong(args[4])),
-            splitList(args[5]).map(Integer::valueOf).toList(),
-            Long.parseLong(args[6]));
+            splitList(args[5]).map(Integer::valueOf).toList());
     new JobsRun(peer, parseAddress(0, args[1], args[2]), plan, PeerMain::send).run();
     finish();
   }

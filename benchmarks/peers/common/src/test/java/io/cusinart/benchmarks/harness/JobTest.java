@@ -12,6 +12,18 @@ final class JobTest {
   private final Job job = new Job(List.of(10, 10), false, Job.NEVER);
 
   @Test
+  void longestPauseIgnoresTheOrderOfResultsAndAnOverflowOfTheirTimes() {
+    List<int[]> results =
+        List.of(
+            new int[] {0, 1, Integer.MIN_VALUE + 9},
+            new int[] {1, Job.FAILED},
+            new int[] {2, 1, Integer.MAX_VALUE - 700},
+            new int[] {3, 2, Integer.MAX_VALUE});
+
+    assertThat(Job.longestPause(results)).isEqualTo(700);
+  }
+
+  @Test
   void resultsMayArriveInAnyOrder() {
     assertThat(job.workersOf(List.of(new int[] {1, 3}, new int[] {0, 4}))).containsExactly(3, 4);
   }
