@@ -48,7 +48,7 @@ final class AutomaticRecovery {
   private final ShardInspector inspector;
   private final LocalReplicas replicas;
   private final MissingMembers members;
-  private final SmallerStore smaller;
+  private final InferiorStore inferior;
   private final LossWarning warning;
   private final Map<Integer, Loss> losses = new HashMap<>();
   private int workers = -1;
@@ -68,13 +68,13 @@ final class AutomaticRecovery {
     this.inspector = inspector;
     this.replicas = replicas;
     this.members = new MissingMembers(node, registry, directory);
-    this.smaller = new SmallerStore(directory, members);
+    this.inferior = new InferiorStore(directory, members);
     this.warning = new LossWarning(node, directory);
     this.workingNanos = node.scheduler().nanoTime();
   }
 
   /**
-   * Takes a step. Returns the larger store to which this one must give way, if any.
+   * Takes a step. Returns the store to which this one must give way, if any.
    *
    * @param regular true once a second
    */
@@ -100,16 +100,16 @@ final class AutomaticRecovery {
     }
     outage = describeOutage(view, now);
     warning.update(own.get());
-    Optional<ShardTable> larger = smaller.update(own.get(), view, now);
+    Optional<ShardTable> prevailing = inferior.update(own.get(), view, now);
     boolean recoverable =
         !lost.isEmpty()
-            && !smaller.isGivingWay()
+            && !inferior.isGivingWay()
             && directory.hasMetWorkers()
             && members.findUnaccounted(view).isEmpty();
     findDue(recoverable ? lost : List.of(), now).stream()
         .filter(this::isResponsibleFor)
         .forEach(this::recover);
-    return larger;
+    return prevailing;
   }
 
   private void awaitFounding(MembershipView view, long now) {

@@ -373,7 +373,7 @@ final class ShardNode {
         .log(
             "The store of [{}] on this node {}, and gives way to store [{}] of the other nodes",
             context.name(),
-            lost ? "is the smaller one, drops its data" : "is empty",
+            lost ? "is the later or the smaller one, drops its data" : "is empty",
             StoreCensus.nameOf(store));
     var _ =
         stop()

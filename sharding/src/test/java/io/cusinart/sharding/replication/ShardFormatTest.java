@@ -9,6 +9,7 @@ import io.cusinart.core.services.ProtobufReader;
 import io.cusinart.core.services.ProtobufWriter;
 import io.cusinart.core.services.ProtocolFailure;
 import io.cusinart.sharding.internal.directory.DiskHistory;
+import io.cusinart.sharding.internal.directory.Founding;
 import io.cusinart.sharding.internal.directory.MemberLocation;
 import io.cusinart.sharding.internal.directory.MemberRegistry;
 import io.cusinart.sharding.internal.directory.MemberReport;
@@ -147,6 +148,10 @@ final class ShardFormatTest {
             new MemberReport.Name(1, "a", new MemberLocation("10.0.0.1:7000", "shop:7000")));
 
     check("TableState", TableState.CODEC, state);
+    check(
+        "TableStateWithFounding",
+        TableState.CODEC,
+        new TableState(1, first, true, null, new Founding(1_800_000_000, true)));
     check("GetState", TableRequest.CODEC, new TableRequest.GetState(state.withReport(named)));
     check(
         "GetStateWithLocation",

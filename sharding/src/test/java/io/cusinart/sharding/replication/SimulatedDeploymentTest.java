@@ -277,12 +277,12 @@ final class SimulatedDeploymentTest {
 
   @ParameterizedTest
   @CsvSource({"DROPS, 1, 1", "REJECTS, 2, 2", "ACCEPTS_SILENTLY, 1, 3", "REJECTS, 4, 1"})
-  void splitIsReportedAndEndsWithTheStoreThatHasMoreData(Fault fault, int old, int added) {
+  void splitIsReportedAndEndsWithTheOriginalStore(Fault fault, int old, int added) {
     SimulatedDeployment app = start(old);
     app.fault = fault;
-    app.enlargeStoreOf(app.replicas.getFirst());
     app.addApart(added);
     app.advanceSeconds(65);
+    app.enlargeStoreOf(old == 4 ? app.replicas.getFirst() : app.replicas.getLast());
     assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
     assertThat(app.issues("seeds"))
         .hasSize(old + added)
@@ -300,11 +300,11 @@ final class SimulatedDeploymentTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 100, 1_000, 2_900, 3_100, 4_000})
   @Tag("long")
-  void pauseWhileTwoStoresMeetNeverDropsTheLarger(int millis) {
+  void pauseWhileTwoStoresMeetNeverDropsTheOriginal(int millis) {
     SimulatedDeployment app = start(2);
-    app.enlargeStoreOf(app.replicas.getFirst());
     app.addApart(3);
     app.advanceSeconds(65);
+    app.enlargeStoreOf(app.replicas.getLast());
     assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
     app.merge(app.oldest(2));
     app.cluster.advance(Duration.ofMillis(millis + app.cluster.random().nextInt(200)));
@@ -320,6 +320,40 @@ final class SimulatedDeploymentTest {
 
     assertThat(app.write()).isEqualTo(SHARDS);
     assertThat(app.issues("lost-results")).hasSize(5);
+  }
+
+  @Test
+  void originalStoreStaysAfterTheFoundersOfTheSecondWereReplaced() {
+    SimulatedDeployment app = start(1);
+    app.addApart(1);
+    app.advanceSeconds(65);
+    SimulatedNode founder = app.replicas.getLast();
+    app.enlargeStoreOf(founder);
+    app.add(1);
+    app.partition(app.oldest(1));
+    app.settle();
+    app.terminate(List.of(founder));
+
+    app.merge(app.oldest(1));
+    app.settle();
+
+    assertThat(app.write()).isEqualTo(SHARDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sizeDecidesIfTheSecondStoreKnewOfNoOtherReplica(boolean larger) {
+    SimulatedDeployment app = start(1);
+    app.delist(app.oldest(1));
+    app.addApart(1);
+    app.settle();
+    assertThat(app.writableFrom(app.replicas.getLast())).hasSize(SHARDS);
+    app.enlargeStoreOf(larger ? app.replicas.getLast() : app.replicas.getFirst());
+
+    app.merge(app.oldest(1));
+    app.settle();
+
+    assertThat(app.write()).isEqualTo(larger ? 0 : SHARDS);
   }
 
   @Test
@@ -343,7 +377,7 @@ final class SimulatedDeploymentTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void storeWithoutAMajorityGivesWayOnlyToALargerOne(boolean larger) {
+  void originalStoreWithoutAMajorityIsRecoveredAndStays(boolean larger) {
     SimulatedDeployment app = start(3);
     List<SimulatedNode> killed = app.oldest(2);
     app.addApart(2);
@@ -357,7 +391,7 @@ final class SimulatedDeploymentTest {
     app.merge(app.oldest(1));
     app.settle();
 
-    assertThat(app.write()).isEqualTo(larger ? 0 : SHARDS);
+    assertThat(app.write()).isEqualTo(SHARDS);
     assertThat(app.issues("lost-results")).hasSize(3);
   }
 

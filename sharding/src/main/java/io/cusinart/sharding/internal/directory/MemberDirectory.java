@@ -377,6 +377,7 @@ public final class MemberDirectory {
     PartitionTable known = table();
     others.put(peer, state);
     adoptTableOf(state);
+    agreement.mergeFounding(state);
     admit(peer, state);
     updateFence();
     if (before == null

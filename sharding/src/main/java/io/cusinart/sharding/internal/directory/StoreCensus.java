@@ -108,14 +108,33 @@ public record StoreCensus(Map<PeerId, TableState> states) {
   }
 
   /**
-   * Returns the largest store of the same layout, if that is another one and has all its members.
-   * The names decide between stores of one size.
+   * Returns the store of the same layout that stays, if that is another one and has all its
+   * members. It is the largest of those that yield to no original. The names decide between stores
+   * of one size.
    */
-  public Optional<ShardTable> findLarger(ShardTable own) {
+  public Optional<ShardTable> findPrevailing(ShardTable own) {
     return Stream.concat(Stream.of(own), othersWithData(own).stream())
-        .filter(each -> each.shards() == own.shards())
+        .filter(each -> each.shards() == own.shards() && !yieldsToOriginal(each))
         .max(Comparator.comparingLong(this::bytesOf).thenComparing(StoreCensus::nameOf))
         .filter(each -> !each.equals(own) && hasAllMembers(each));
+  }
+
+  /**
+   * Tests if a store was knowingly created without another one that has data. Nodes of earlier
+   * releases compare only sizes, so all must do that while one is present, or both stores could go.
+   */
+  private boolean yieldsToOriginal(ShardTable store) {
+    return states.values().stream().allMatch(each -> each.founding() != null)
+        && othersWithData(store).stream()
+            .filter(each -> each.shards() == store.shards())
+            .map(this::foundingOf)
+            .anyMatch(foundingOf(store)::yieldsTo);
+  }
+
+  private Founding foundingOf(ShardTable store) {
+    return holdersOf(store)
+        .map(each -> each.getValue().foundingOrUnknown())
+        .reduce(Founding.UNKNOWN, Founding::merge);
   }
 
   /**
@@ -143,26 +162,27 @@ public record StoreCensus(Map<PeerId, TableState> states) {
         .flatMap(row -> row.members().members().stream());
   }
 
-  /** Describes the largest and the smallest store for operators; empty unless there are several. */
+  /** Describes the store to keep and the one to give up; empty unless there are several. */
   public Optional<String> describeConflict() {
     List<ShardTable> stores =
         stores().stream()
             .sorted(
                 Comparator.<ShardTable, Content>comparing(this::contentOf)
+                    .thenComparing(each -> !yieldsToOriginal(each))
                     .thenComparingLong(this::bytesOf))
             .toList();
     if (stores.size() < 2) {
       return Optional.empty();
     }
-    ShardTable smallest = stores.getFirst();
+    ShardTable inferior = stores.getFirst();
     String advice =
-        contentOf(smallest) == Content.EMPTY && smallest.shards() == stores.getLast().shards()
+        contentOf(inferior) == Content.EMPTY && inferior.shards() == stores.getLast().shards()
             ? "An empty store gives way in a few seconds"
             : "To keep the first, back up the second and restart %s with an empty data directory"
-                .formatted(nodesOf(smallest));
+                .formatted(nodesOf(inferior));
     return Optional.of(
         "%s has other shards than %s. %s"
-            .formatted(describe(stores.getLast()), describe(smallest), advice));
+            .formatted(describe(stores.getLast()), describe(inferior), advice));
   }
 
   private String describe(ShardTable store) {

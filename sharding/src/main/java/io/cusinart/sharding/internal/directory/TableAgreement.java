@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The number of this node's disk, and its part in the agreement on the {@link ShardTable}.
@@ -57,7 +59,8 @@ public final class TableAgreement {
     Optional<TableState> found = stored.read();
     long mark = storage instanceof VolatileStorage ? VOLATILE_MARK : 0;
     this.newDisk = found.isEmpty();
-    this.own = found.orElseGet(() -> new TableState(drawMember(node) | mark, null, false));
+    TableState first = found.orElseGet(() -> new TableState(drawMember(node) | mark, null, false));
+    this.own = first.withFounding(first.foundingOrUnknown());
     if (newDisk) {
       stored.write(own);
     }
@@ -97,12 +100,19 @@ public final class TableAgreement {
 
   /** Gives the disk another number, under which it has promised nothing. */
   synchronized void becomeNewMember() {
-    update(new TableState(drawMember(node), own.accepted(), own.agreed()));
+    update(new TableState(drawMember(node), own.accepted(), own.agreed()), Founding.UNKNOWN);
   }
 
   /** Takes over the table on which another node has agreed. */
   public synchronized void adopt(ShardTable table) {
-    update(new TableState(own.member(), table, true));
+    update(new TableState(own.member(), table, true), Founding.UNKNOWN);
+  }
+
+  /** Takes in what another node of the same store knows about its creation. */
+  synchronized void mergeFounding(TableState other) {
+    if (own.agreed() && Objects.equals(own.accepted(), other.accepted())) {
+      update(own, other.foundingOrUnknown());
+    }
   }
 
   /** Carries out a request, and returns the state when it is durable. */
@@ -112,14 +122,28 @@ public final class TableAgreement {
         request instanceof TableRequest.ProposeTable(var table)
             && (table.members().size() < node.membership().now().expectedWorkers()
                 || findObstacle().isPresent());
-    TableState next = premature ? own : own.after(request);
-    update(next);
+    if (!premature && !own.agreed()) {
+      update(own.after(request), observeFounding());
+    }
+    TableState next = own;
     stored.sync(failure ->
         failure.ifPresentOrElse(reply::completeExceptionally, () -> reply.complete(next)));
     return reply;
   }
 
-  private void update(TableState next) {
+  private Founding observeFounding() {
+    return new Founding(
+        TimeUnit.MILLISECONDS.toSeconds(node.scheduler().currentTimeMillis()),
+        node.findService(OutsiderWatch.class)
+            .flatMap(OutsiderWatch::findUnmetOutsider)
+            .isPresent());
+  }
+
+  /** Stores a state. What is known about the founding is kept for as long as the table is. */
+  private void update(TableState state, Founding learned) {
+    boolean sameTable = Objects.equals(state.accepted(), own.accepted());
+    TableState next =
+        state.withFounding(sameTable ? own.foundingOrUnknown().merge(learned) : learned);
     if (!next.equals(own)) {
       stored.write(next);
       own = next;

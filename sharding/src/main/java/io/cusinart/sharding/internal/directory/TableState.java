@@ -12,19 +12,32 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the table that the node has accepted last
  * @param agreed whether all members have accepted that table, so that it never changes again
  * @param report the node's present condition; null in the log, and from earlier versions
+ * @param founding the creation of the accepted table; null from earlier versions
  */
 public record TableState(
-    long member, @Nullable ShardTable accepted, boolean agreed, @Nullable MemberReport report) {
+    long member,
+    @Nullable ShardTable accepted,
+    boolean agreed,
+    @Nullable MemberReport report,
+    @Nullable Founding founding) {
 
   /** The codec for messages and for the log. */
   public static final RecordCodec<TableState> CODEC = RecordCodec.of(TableState.class);
 
   public TableState(long member, @Nullable ShardTable accepted, boolean agreed) {
-    this(member, accepted, agreed, null);
+    this(member, accepted, agreed, null, null);
   }
 
   public TableState withReport(MemberReport newReport) {
-    return new TableState(member, accepted, agreed, newReport);
+    return new TableState(member, accepted, agreed, newReport, founding);
+  }
+
+  TableState withFounding(Founding newFounding) {
+    return new TableState(member, accepted, agreed, report, newFounding);
+  }
+
+  Founding foundingOrUnknown() {
+    return founding == null ? Founding.UNKNOWN : founding;
   }
 
   MemberReport reportOrNone() {

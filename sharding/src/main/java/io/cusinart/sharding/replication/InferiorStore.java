@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets a store without disks give way to one that has more data. It refuses writes first, and is
- * dropped once all workers have known its size for a while, so that the other store cannot give way
- * too. Not thread-safe.
+ * Lets a store without disks give way to the original, or else to one that has more data. It
+ * refuses writes first, and is dropped once all workers have known its size for a while, so that
+ * the other store cannot give way too. Not thread-safe.
  */
-final class SmallerStore {
+final class InferiorStore {
 
   /** Longer than the interval of reports, so that all accepted writes show in them. */
   private static final Duration SETTLE_PERIOD = Duration.ofSeconds(3);
@@ -24,11 +24,11 @@ final class SmallerStore {
 
   private final MemberDirectory directory;
   private final MissingMembers members;
-  private Optional<ShardTable> larger = Optional.empty();
+  private Optional<ShardTable> prevailing = Optional.empty();
   private long sinceNanos;
   private long updatedNanos;
 
-  SmallerStore(MemberDirectory directory, MissingMembers members) {
+  InferiorStore(MemberDirectory directory, MissingMembers members) {
     this.directory = directory;
     this.members = members;
   }
@@ -36,11 +36,11 @@ final class SmallerStore {
   /** Fences or unfences this node's store. Returns the store that is due to replace it. */
   Optional<ShardTable> update(ShardTable own, MembershipView view, long now) {
     Optional<ShardTable> found =
-        directory.seesOtherStore() ? findLarger(own, view) : Optional.empty();
-    if (!found.equals(larger) || now - updatedNanos > MAX_STEP.toNanos()) {
+        directory.seesOtherStore() ? findPrevailing(own, view) : Optional.empty();
+    if (!found.equals(prevailing) || now - updatedNanos > MAX_STEP.toNanos()) {
       sinceNanos = now;
     }
-    larger = found;
+    prevailing = found;
     updatedNanos = now;
     directory.fence().setGivingWay(found.isPresent());
     return found.filter(_ -> now - sinceNanos >= SETTLE_PERIOD.toNanos() && isSizeKnown());
@@ -48,16 +48,16 @@ final class SmallerStore {
 
   /** Returns whether this node's store is about to be dropped. */
   boolean isGivingWay() {
-    return larger.isPresent();
+    return prevailing.isPresent();
   }
 
   /** The nodes of a merging cluster arrive one by one, and a store looks smaller until all have. */
-  private Optional<ShardTable> findLarger(ShardTable own, MembershipView view) {
+  private Optional<ShardTable> findPrevailing(ShardTable own, MembershipView view) {
     StoreCensus census = directory.census();
     return census.isVolatile(own)
             && census.contentOf(own) != Content.EMPTY
             && members.areAllPresentOrEnded(view)
-        ? census.findLarger(own)
+        ? census.findPrevailing(own)
         : Optional.empty();
   }
 
