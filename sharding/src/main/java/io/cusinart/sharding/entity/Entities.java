@@ -19,6 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The entities of a cluster, as one node hosts and uses them. Commands end with the node.
@@ -31,6 +33,7 @@ import java.util.function.UnaryOperator;
  */
 public final class Entities implements AutoCloseable {
 
+  private static final Logger LOG = LoggerFactory.getLogger(Entities.class);
   private static final Duration MIN_IDLE = Duration.ofMillis(100);
   private static final Duration MAX_IDLE = Duration.ofDays(30);
 
@@ -44,10 +47,10 @@ public final class Entities implements AutoCloseable {
   }
 
   private final KernelServices node;
-  private final EntitySettings settings;
   private final Slot slot;
   private final EntityHost host = new EntityHost();
   private final SlowCommands slow;
+  private final EntityMemory memory;
   private final RaftShards shards;
   private final EntityCatalog catalog;
   private final EntityCommands commands;
@@ -55,6 +58,7 @@ public final class Entities implements AutoCloseable {
   private final WorkerStarter starter;
   private final Map<String, EntityClient> clients = new ConcurrentHashMap<>();
   private final List<Registration> registrations = new CopyOnWriteArrayList<>();
+  private volatile EntitySettings settings;
   private volatile boolean closed;
 
   /** The calls of {@code open} minus those of {@code close}. Guarded by the slot. */
@@ -73,7 +77,7 @@ public final class Entities implements AutoCloseable {
     this.slow = new SlowCommands(node.scheduler());
     // Added first to run last, when the shards have handed over their leadership.
     registrations.add(node.beforeLeaving(this::closeClients));
-    var memory = new EntityMemory(node, settings);
+    this.memory = new EntityMemory(node, settings);
     // Replicas start before the shards are returned.
     var opened = new CompletableFuture<RaftShards>();
     var context =
@@ -84,7 +88,7 @@ public final class Entities implements AutoCloseable {
             key ->
                 Optional.ofNullable(opened.getNow(null))
                     .flatMap(all -> all.findDiskShortage(EntityCatalog.shardOf(all, key))),
-            settings.keyRetention(),
+            () -> this.settings.keyRetention(),
             node.scheduler());
     var dueHealth = new DueTaskHealth();
     this.shards =
@@ -127,9 +131,12 @@ public final class Entities implements AutoCloseable {
   }
 
   /**
-   * Opens the entities on a node with other settings, which must be the same on all nodes.
+   * Opens the entities on a node with other settings, which must be the same on all nodes. If the
+   * service {@code entities} has started first, it adopts the memory limit and the key retention,
+   * but its shards keep their default settings.
    *
-   * @throws RuntimeFailure.Invalid if they are already open with different settings
+   * @throws RuntimeFailure.Invalid if a program has already opened them with different settings, or
+   *     the service runs with other numbers of shards or replicas
    */
   public static Entities open(KernelServices node, EntitySettings settings) {
     return acquire(node, _ -> settings);
@@ -161,14 +168,32 @@ public final class Entities implements AutoCloseable {
         entities = new Entities(node, configure.apply(EntitySettings.DEFAULT), slot);
         slot.instance = new WeakReference<>(entities);
       } else if (!configure.apply(entities.settings).equals(entities.settings)) {
-        throw new RuntimeFailure.Invalid(
-            "the entities of this node are already open with %s; pass the same settings everywhere"
-                .formatted(entities.settings));
+        entities.adoptSettings(configure.apply(entities.settings));
       }
       entities.users++;
       onOpened.accept(entities);
       return entities;
     }
+  }
+
+  /** Replaces the defaults of the service, which any client may have started before the program. */
+  private void adoptSettings(EntitySettings wanted) {
+    String earlier =
+        "start the node with Extensions.withReadyAfter, and open the entities before it is ready";
+    if (openedByProgram || !wanted.shards().space().equals(settings.shards().space())) {
+      throw new RuntimeFailure.Invalid(
+          "the entities of this node are already open with %s; %s"
+              .formatted(
+                  settings, openedByProgram ? "pass the same settings everywhere" : earlier));
+    }
+    if (!wanted.shards().equals(settings.shards())) {
+      LOG.warn(
+          "The entities were started on demand, so their shards keep {}; to apply yours, {}",
+          settings.shards(),
+          earlier);
+    }
+    settings = wanted;
+    memory.setSettings(wanted);
   }
 
   /**

@@ -39,8 +39,8 @@ final class EntityMemory {
   private record Reading(long bytes, long nanos) {}
 
   private final KernelServices node;
-  private final EntitySettings settings;
   private final NodeMemory budget;
+  private volatile EntitySettings settings;
   private @Nullable Reading share;
   private @Nullable Reading fullest;
 
@@ -48,7 +48,13 @@ final class EntityMemory {
     this.node = node;
     this.settings = settings;
     this.budget = NodeMemory.of(node);
-    budget.declareLimit(SERVICE, settings::maxMemoryBytes, 1.0 / HEAP_DIVISOR);
+    budget.declareLimit(SERVICE, () -> this.settings.maxMemoryBytes(), 1.0 / HEAP_DIVISOR);
+  }
+
+  /** Applies another limit from the next command on. */
+  synchronized void setSettings(EntitySettings next) {
+    settings = next;
+    share = null;
   }
 
   /** Returns the refusal of a command that would take a shard beyond its share. */

@@ -66,7 +66,7 @@ final class EntityStore implements PassiveStateMachine {
       EntityMemory memory,
       Supplier<CompletionStage<Boolean>> upgraded,
       Function<String, Optional<String>> diskShortage,
-      Duration keyRetention,
+      Supplier<Duration> keyRetention,
       Scheduler scheduler) {
 
     Executor threads() {
@@ -112,7 +112,8 @@ final class EntityStore implements PassiveStateMachine {
               .filter(_ -> data.length > 0 && table.receipts().find(key, idempotencyKey).isEmpty())
               .flatMap(this::run)
               .filter(commit -> commit.reply().length <= EntityStateCodec.MAX_STATE_BYTES)
-              .<StoreCommand>map(commit -> commit.withKey(idempotencyKey, context.keyRetention()))
+              .<StoreCommand>map(
+                  commit -> commit.withKey(idempotencyKey, context.keyRetention().get()))
               .orElseGet(() -> new KeyedRequest(key, idempotencyKey, 0, new byte[0]));
       case Commit commit -> commit.simplify();
       default -> command;

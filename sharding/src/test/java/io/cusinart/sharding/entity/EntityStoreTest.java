@@ -39,7 +39,7 @@ final class EntityStoreTest {
             new EntityMemory(node, settings),
             () -> CompletableFuture.completedStage(upgraded),
             _ -> Optional.empty(),
-            settings.keyRetention(),
+            settings::keyRetention,
             node.scheduler()),
         new DueTaskHealth());
   }
