@@ -110,7 +110,7 @@ final class EntityActor<S extends Entity<S, C, R>, C, R> {
     try {
       C command = definition.decodeCommand(ask.command());
       if (!(command instanceof Query)) {
-        before = ObjectSnapshot.of(state, MAX_RESTORED_PARTS);
+        before = ObjectSnapshot.of(state, MAX_RESTORED_PARTS, definition.immutables());
       }
       Next<S, R> next = definition.run(ask.id(), state, command);
       byte[] reply =

@@ -10,6 +10,7 @@ import io.cusinart.sharding.entity.EntityStateCodec.Loaded;
 import io.cusinart.sharding.entity.StoreCommand.Request;
 import io.cusinart.sharding.entity.StoreOperation.Commit;
 import io.cusinart.sharding.entity.StoreReply.State;
+import io.cusinart.sharding.internal.objects.ImmutabilityCache;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
@@ -18,10 +19,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A type of entities as a program has declared it. Immutable.
+ * A type of entities as a program has declared it. Thread-safe.
  *
  * @param initial state of an entity that has never saved one
  * @param objects codec of commands and replies
+ * @param immutables the parts of in-memory states that need not be recorded, which entities may
+ *     share
  */
 record EntityDefinition<S extends Entity<S, C, R>, C, R>(
     String type,
@@ -29,7 +32,8 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
     EntityStateCodec<S> states,
     ObjectCodec objects,
     Scheduler clock,
-    SlowCommands slow) {
+    SlowCommands slow,
+    ImmutabilityCache immutables) {
 
   /**
    * The result of a command, before its reply is encoded. The state is empty unless it is saved.
@@ -55,7 +59,8 @@ record EntityDefinition<S extends Entity<S, C, R>, C, R>(
         new EntityStateCodec<>(initial, migration),
         node.objects(),
         node.scheduler(),
-        slow);
+        slow,
+        new ImmutabilityCache());
   }
 
   static void requireValidType(String type) {

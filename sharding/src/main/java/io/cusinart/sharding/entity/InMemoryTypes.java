@@ -57,6 +57,9 @@ final class InMemoryTypes
   /** Also the time that a starting worker has to declare a type with its own idle time. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
+  /** A copy of more values takes more memory than the rest of an entity. */
+  private static final int MAX_CHEAP_VALUES = 1_000;
+
   private final KernelServices node;
   private final RaftShards table;
   private final Map<String, InMemoryEntities> regions = new ConcurrentHashMap<>();
@@ -102,6 +105,7 @@ final class InMemoryTypes
     ownCode.putIfAbsent(type, definition.code().checksum());
     if (own.put(type, idle) == null) {
       definition.initial().findSharedClass().ifPresent(shared -> warnOfSharing(type, shared));
+      warnOfLargeCopies(type, definition.initial().copiedValues());
       announce();
       startAnnouncing();
     }
@@ -113,6 +117,15 @@ final class InMemoryTypes
         "The in-memory entities [{}] share one {} of their initial state, which is not copied; if each needs its own, create it in the entity's first command",
         type,
         shared.getName());
+  }
+
+  private static void warnOfLargeCopies(String type, long values) {
+    if (values > MAX_CHEAP_VALUES) {
+      LOG.warn(
+          "The in-memory entities [{}] each get a copy of {} values of their initial state, which takes memory and slows their commands; make data that they only read immutable, as with Map.copyOf or List.copyOf, or keep it in a static field",
+          type,
+          values);
+    }
   }
 
   private InMemoryEntities regionOf(String type, Optional<Duration> idle) {

@@ -16,6 +16,7 @@ final class InitialState<S> {
 
   private final ObjectSnapshot<S> snapshot;
   private final Optional<Class<?>> sharedClass;
+  private final long copiedValues;
 
   InitialState(S declared) {
     Optional<S> copy = ObjectSnapshot.of(declared).copy();
@@ -24,6 +25,7 @@ final class InitialState<S> {
     this.snapshot = ObjectSnapshot.of(prototype);
     this.sharedClass =
         copy.isPresent() ? snapshot.findSharedClass() : Optional.of(declared.getClass());
+    this.copiedValues = copy.isPresent() ? snapshot.countCopiedParts() : 0;
   }
 
   /** Returns the program's own object, which must not be given to an entity. */
@@ -39,6 +41,11 @@ final class InitialState<S> {
   /** Returns the class of a mutable object that all results of {@link #create} have in common. */
   Optional<Class<?>> findSharedClass() {
     return sharedClass;
+  }
+
+  /** Returns the number of values that each call of {@link #create} copies. */
+  long copiedValues() {
+    return copiedValues;
   }
 
   /** Returns a saved state, or a copy if an entity has reset itself by {@code save(EMPTY, …)}. */

@@ -22,8 +22,11 @@ import io.cusinart.sharding.entity.TextRegister.Throw;
 import io.cusinart.sharding.entity.TextRegister.Transform;
 import io.cusinart.sharding.entity.TextRegister.Write;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Props;
 import org.junit.jupiter.api.AfterAll;
@@ -218,5 +221,53 @@ final class InMemoryEntitiesTest {
       notes.ask(id, "delete").join();
       assertThat(notes.ask(id, "").join()).isEmpty();
     }
+  }
+
+  record Shop(List<String> articles) implements Entity<Shop, String, Integer> {
+    @Override
+    public Next<Shop, Integer> on(String visitor) {
+      return save(new Shop(articles), articles.size());
+    }
+  }
+
+  @Test
+  void onlyALargeInitialStateThatIsCopiedCausesAWarning() {
+    List<String> articles = Collections.nCopies(5_000, "tea");
+
+    entities.getFirst().inMemory("small", new Shop(new ArrayList<>(articles.subList(0, 900))));
+    entities.getFirst().inMemory("immutable", new Shop(List.copyOf(articles)));
+    entities.getFirst().inMemory("copied", new Shop(new ArrayList<>(articles)));
+
+    assertThat(log.lines())
+        .filteredOn(line -> line.contains("initial state"))
+        .singleElement()
+        .asString()
+        .contains("[copied]", "5001 values", "Map.copyOf");
+  }
+
+  @Test
+  void immutablePartIsReadOnceForAllCommandsAndEntities() {
+    var reads = new AtomicInteger();
+    var articles =
+        new AbstractList<String>() {
+          @Override
+          public String get(int index) {
+            reads.incrementAndGet();
+            return "tea";
+          }
+
+          @Override
+          public int size() {
+            return 500;
+          }
+        };
+    var shops =
+        entities.getFirst().inMemory("shop", new Shop(Collections.unmodifiableList(articles)));
+    shops.ask("a", "ada").join();
+    reads.set(0);
+
+    assertThat(List.of("a", "a", "b")).map(id -> shops.ask(id, "bo").join()).containsOnly(500);
+
+    assertThat(reads).hasValue(0);
   }
 }

@@ -56,15 +56,14 @@ final class CollectionLayouts {
   }
 
   private static List<@Nullable Object> read(Object container) {
-    List<@Nullable Object> parts = new ArrayList<>();
-    if (container instanceof Map<?, ?> map) {
-      map.forEach((key, value) -> {
-        parts.add(key);
-        parts.add(value);
-      });
-    } else {
-      parts.addAll((Collection<?>) container);
+    if (!(container instanceof Map<?, ?> map)) {
+      return new ArrayList<@Nullable Object>((Collection<?>) container);
     }
+    List<@Nullable Object> parts = new ArrayList<>(2 * map.size());
+    map.forEach((key, value) -> {
+      parts.add(key);
+      parts.add(value);
+    });
     return parts;
   }
 

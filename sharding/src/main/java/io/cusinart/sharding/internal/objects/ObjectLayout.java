@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface ObjectLayout {
 
+  /** Returns whether a snapshot must record the content of the object itself. */
+  default boolean mutable() {
+    return this instanceof Flat;
+  }
+
   /** An object that is neither copied nor restored. */
   enum Leaf implements ObjectLayout {
     /** A value that cannot change, or code such as a lambda. */

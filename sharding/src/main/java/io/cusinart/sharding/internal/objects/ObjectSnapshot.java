@@ -28,6 +28,9 @@ public final class ObjectSnapshot<T> {
   /** Copying this many numbers of an array is counted like reading one reference. */
   private static final int NUMBERS_PER_PART = 16;
 
+  /** Later objects are tested only if they are large, since a failed test reads them twice. */
+  private static final int MAX_SMALL_TESTS = 64;
+
   /** One object of the graph. */
   private static final class Node {
     final Object value;
@@ -52,29 +55,35 @@ public final class ObjectSnapshot<T> {
   /** The nodes in breadth-first order. */
   private final List<Node> order = new ArrayList<>();
 
+  private final long maxParts;
+  private final @Nullable ImmutabilityCache immutables;
   private final boolean complete;
+  private int smallTests;
+  private int copiedObjects;
   private @Nullable Class<?> sharedClass;
 
-  private ObjectSnapshot(T root, long maxParts) {
+  private ObjectSnapshot(T root, long maxParts, @Nullable ImmutabilityCache immutables) {
     this.root = root;
-    this.complete = readAll(maxParts);
+    this.maxParts = maxParts;
+    this.immutables = immutables;
+    this.complete = readAll();
     markWhatMayChange();
   }
 
   /** Records an object of any size. */
   public static <T> ObjectSnapshot<T> of(T root) {
-    return of(root, Long.MAX_VALUE);
+    return new ObjectSnapshot<>(root, Long.MAX_VALUE, null);
   }
 
   /**
-   * Records an object. If it has more than this number of fields, elements, keys and values, the
-   * snapshot can be neither copied nor restored.
+   * Records an object in order to {@link #restore} it, and skips its immutable parts. If the rest
+   * has more than this number of fields, elements, keys and values, it cannot be restored.
    */
-  public static <T> ObjectSnapshot<T> of(T root, long maxParts) {
-    return new ObjectSnapshot<>(root, maxParts);
+  public static <T> ObjectSnapshot<T> of(T root, long maxParts, ImmutabilityCache immutables) {
+    return new ObjectSnapshot<>(root, maxParts, immutables);
   }
 
-  private boolean readAll(long maxParts) {
+  private boolean readAll() {
     try {
       add(root, ObjectLayouts.ofRoot(root), null);
       long count = 0;
@@ -94,7 +103,7 @@ public final class ObjectSnapshot<T> {
   }
 
   /** Returns the number of parts of a container without reading them, and else 0. */
-  private static long sizeOf(Object value) {
+  static long sizeOf(Object value) {
     return switch (value) {
       case Collection<?> collection -> collection.size();
       case Map<?, ?> map -> 2L * map.size();
@@ -131,6 +140,9 @@ public final class ObjectSnapshot<T> {
         sharedClass = value.getClass();
         return;
       }
+      if (canSkip(value, layout)) {
+        return;
+      }
       node = new Node(value, layout);
       nodes.put(value, node);
       order.add(node);
@@ -140,20 +152,35 @@ public final class ObjectSnapshot<T> {
     }
   }
 
+  private boolean canSkip(Object value, ObjectLayout layout) {
+    return immutables != null
+        && !layout.mutable()
+        && (sizeOf(value) >= ImmutabilityCache.MIN_PARTS || smallTests++ < MAX_SMALL_TESTS)
+        && immutables.isImmutable(value, layout, maxParts);
+  }
+
   private void markWhatMayChange() {
     var pending = new ArrayDeque<Node>();
     for (Node each : order) {
-      if (each.layout instanceof Flat
-          || (each.layout instanceof Holder holder && holder.mutable())) {
+      if (each.layout.mutable()) {
         pending.add(each);
       }
     }
     for (Node next; (next = pending.poll()) != null; ) {
       if (!next.mayChange) {
         next.mayChange = true;
+        copiedObjects++;
         pending.addAll(next.referrers);
       }
     }
+  }
+
+  /** Returns the number of fields, elements, keys and values of the objects that a copy creates. */
+  public long countCopiedParts() {
+    return order.stream()
+        .filter(each -> each.mayChange)
+        .mapToLong(each -> Math.max(sizeOf(each.value), each.parts.size()))
+        .sum();
   }
 
   /** Returns the class of an object that may change, but is neither copied nor restored. */
@@ -169,7 +196,7 @@ public final class ObjectSnapshot<T> {
   public Optional<T> copy() {
     try {
       return complete
-          ? Optional.ofNullable((T) copyOf(root, new IdentityHashMap<>(nodes.size())))
+          ? Optional.ofNullable((T) copyOf(root, new IdentityHashMap<>(copiedObjects)))
           : Optional.empty();
     } catch (RuntimeException | StackOverflowError _) { // from a constructor, or a very long chain
       return Optional.empty();

@@ -153,7 +153,7 @@ final class ObjectSnapshotTest {
       chain = new Box<>(chain);
     }
     var whole = ObjectSnapshot.of(chain);
-    var limited = ObjectSnapshot.of(chain, 1_000);
+    var limited = ObjectSnapshot.of(chain, 1_000, new ImmutabilityCache());
     end[0] = 1;
 
     assertThat(limited.restore()).isFalse();
