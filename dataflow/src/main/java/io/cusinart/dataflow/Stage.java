@@ -35,16 +35,26 @@ record Stage<R>(
     implements DistributedComputation<Partition, R>, NamedComputation {
 
   @Override
-  @SuppressWarnings("unchecked") // A copy has the class of the original.
   public R execute(Partition partition, TaskContext task) throws Exception {
     if (sink instanceof Store) {
       // Each task of mapShared decodes its own stage.
+      CaptureWarning.check(this, partition);
       return compute(partition, task);
     }
     // The tasks of mapAll share an instance, but functions may modify what they have captured.
     try (Lease own = lease(this, task)) {
-      return ((Stage<R>) own.instance()).compute(partition, task);
+      return computeWith(own, partition, task);
     }
+  }
+
+  // A copy has the class of the original. A stage that is too large to copy has its own warning.
+  @SuppressWarnings({"unchecked", "ReferenceEquality"})
+  private R computeWith(Lease lease, Partition partition, TaskContext task) throws Exception {
+    var own = (Stage<R>) lease.instance();
+    if (own != this) {
+      CaptureWarning.check(own, partition);
+    }
+    return own.compute(partition, task);
   }
 
   private static Lease lease(Object shared, TaskContext task) throws InterruptedException {
@@ -95,8 +105,7 @@ record Stage<R>(
     // The stream may outlive the leases, because no other task has these objects.
     try (Lease functions = lease(stage, task);
         Lease input = lease(partition, task)) {
-      var own = (Stage<Parts<Object>>) functions.instance();
-      return own.compute((Partition) input.instance(), task).elements();
+      return stage.computeWith(functions, (Partition) input.instance(), task).elements();
     } catch (Exception thrown) { // from the program's reader
       throw (X) thrown;
     }

@@ -6,9 +6,14 @@ import io.cusinart.api.ExecutionEngine;
 import io.cusinart.dataflow.Dataset.Ordering;
 import io.cusinart.testkit.junit.ClusterExtension;
 import io.cusinart.testkit.junit.LocalClusterExtension;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -80,5 +85,41 @@ final class CapturedObjectsTest {
             });
 
     assertThat(undisturbed.reduce(Boolean::logicalAnd)).contains(true);
+  }
+
+  private static String warningsOf(Dataset<Integer> zeros) {
+    var text = new ByteArrayOutputStream();
+    var handler = new StreamHandler(text, new SimpleFormatter());
+    Logger logger = Logger.getLogger("io.cusinart.dataflow");
+    logger.addHandler(handler);
+    try {
+      assertThat(zeros.toList()).containsOnly(0);
+    } finally {
+      logger.removeHandler(handler);
+      handler.close();
+    }
+    return text.toString(Charset.defaultCharset());
+  }
+
+  @Test
+  void manyCopiesOfALargeObjectCauseOneWarning() {
+    var table = new byte[2 << 20];
+    Dataset<Integer> read = zeros(40).map(n -> (int) table[n]);
+
+    for (Dataset<Integer> each : List.of(read, read.repartition(2))) {
+      assertThat(warningsOf(each))
+          .containsOnlyOnce("ExecutionEngine.share")
+          .contains("CapturedObjectsTest.java", "about 2 MiB");
+    }
+  }
+
+  @Test
+  void fewCopiesAndSharedValuesCauseNoWarning() {
+    var table = new byte[2 << 20];
+
+    assertThat(warningsOf(zeros(8).map(n -> (int) table[n]))).isEmpty();
+    try (var shared = engine.share(table)) {
+      assertThat(warningsOf(zeros(40).map(n -> (int) shared.get()[n]))).isEmpty();
+    }
   }
 }
