@@ -9,9 +9,20 @@ import io.cusinart.benchmarks.harness.MemberAddress;
 import io.cusinart.benchmarks.harness.PeerMain;
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.settings.NodeSettings;
+import io.cusinart.dataflow.Dataset;
+import io.cusinart.sharding.HashSpace;
+import io.cusinart.sharding.ShardSettings;
+import io.cusinart.sharding.entity.Entities;
+import io.cusinart.sharding.entity.Entity;
+import io.cusinart.sharding.entity.EntityType;
 import io.cusinart.state.ReplicatedState;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The counted operations of this project. They use only the API, so that they also run on other
@@ -27,22 +38,37 @@ public final class CusinartCounts {
   private static final int INITIAL_ELEMENTS = 20_000;
   private static final int ADDS = 100;
 
-  private final ExecutionEngine engine;
+  private static final int MEMBERS = 40_000;
+  private static final int COMMANDS = 128;
+  private static final int PRICES = 1_000;
+  private static final int PARTITIONS = 3;
 
-  private CusinartCounts(ExecutionEngine engine) {
+  private final ExecutionEngine engine;
+  private final EntityType<Integer, Long> rooms;
+
+  private CusinartCounts(ExecutionEngine engine, EntityType<Integer, Long> rooms) {
     this.engine = engine;
+    this.rooms = rooms;
   }
 
   /** Takes the argument of {@link CountsDriver#main}. */
   public static void main(String[] args) throws Exception {
     CountsDriver.exitOnFailure();
     MemberAddress address = PeerMain.parseAddress(1, args[0], ".");
-    var _ = ReplicatedState.start(Cusinart.start(NodeSettings.defaults().withPort(address.port())));
-    new CusinartCounts(Cusinart.connect(address.addresses().getFirst()).engine()).count();
+    Cusinart worker = Cusinart.start(NodeSettings.defaults().withPort(address.port()));
+    var _ = ReplicatedState.start(worker);
+    // One shard has the fewest timers, which would disturb the samples of all operations.
+    ShardSettings shards =
+        ShardSettings.DEFAULT.withSpace(new HashSpace(1, 1)).withTimeout(Duration.ofMinutes(2));
+    var rooms =
+        Entities.open(worker.services(), shards)
+            .inMemory("room", new Room(Map.copyOf(tableOf(MEMBERS)), 0));
+    new CusinartCounts(Cusinart.connect(address.addresses().getFirst()).engine(), rooms).count();
   }
 
   private void count() throws Exception {
     var noOp = new NoOp();
+    Map<String, Integer> prices = tableOf(PRICES);
     for (int added = 0; added < INITIAL_ELEMENTS; added += ADDS) {
       run(new AddElements("/" + added + "/"), ADDS);
     }
@@ -61,11 +87,40 @@ public final class CusinartCounts {
                 "set-add",
                 ADDS,
                 count -> run(new AddElements("/new/"), count),
-                count -> run(new RemoveElements("/new/"), count))));
+                count -> run(new RemoveElements("/new/"), count)),
+            new Workload("entity-command", COMMANDS, this::sendCommands),
+            new Workload("dataset-partition", PARTITIONS, count -> readPrices(prices, count))));
+  }
+
+  private static Map<String, Integer> tableOf(int size) {
+    return IntStream.range(0, size).boxed().collect(Collectors.toMap(n -> "key-" + n, n -> n));
+  }
+
+  /** With one command at a time, most bytecodes would be those of idle threads that spin. */
+  private void sendCommands(int count) {
+    CompletableFuture.allOf(
+            IntStream.range(0, count)
+                .mapToObj(n -> rooms.ask("room-" + n, 1))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+
+  private void readPrices(Map<String, Integer> prices, int partitions) {
+    var _ =
+        Dataset.of(engine, Collections.nCopies(100 * partitions, "key-7"), partitions)
+            .map(key -> prices.getOrDefault(key, 0))
+            .reduce(Integer::sum);
   }
 
   private void run(DistributedComputation<Integer, Integer> task, int count) {
     var _ = engine.submit(task, count).join();
+  }
+
+  record Room(Map<String, Integer> members, long messages) implements Entity<Room, Integer, Long> {
+    @Override
+    public Next<Room, Long> on(Integer more) {
+      return save(new Room(members, messages + more), messages);
+    }
   }
 
   record NoOp() implements DistributedComputation<Integer, Long> {
