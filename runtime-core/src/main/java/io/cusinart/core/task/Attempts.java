@@ -37,6 +37,9 @@ final class Attempts {
   /** The attempts up to this number were sent before a supervised worker of the task died. */
   private int sentBeforeDeath;
 
+  /** The number of the last attempt whose node began to leave in an orderly way; 0 if none. */
+  private int drained;
+
   private int sent;
   private int failures;
   private boolean startedSomewhere;
@@ -173,8 +176,11 @@ final class Attempts {
   }
 
   void recordDraining(long incarnation) {
-    if (outstanding().stream().anyMatch(a -> a.incarnation() == incarnation)) {
-      poisonGuard.nodeLeaving(incarnation);
+    for (Attempt attempt : outstanding()) {
+      if (attempt.incarnation() == incarnation) {
+        poisonGuard.nodeLeaving(incarnation);
+        drained = Math.max(drained, attempt.number());
+      }
     }
   }
 
@@ -233,6 +239,7 @@ final class Attempts {
     inheritDeaths(batch);
     batch.all.forEach(a -> all.add(a.outstanding() ? a.ended(End.LOST, 0, 0) : a));
     sent = batch.sent;
+    drained = batch.drained;
     uncounted = batch.uncounted;
     unsuitable = batch.unsuitable;
     startedSomewhere = true;
@@ -373,15 +380,19 @@ final class Attempts {
 
   private String describeLastLoss() {
     return all.stream()
-        .filter(a -> a.end() == End.LOST)
+        .filter(a -> a.end() == End.LOST || (a.end() == End.CANCELLED && a.number() == drained))
         .reduce((_, last) -> last)
-        .map(a ->
-            "attempt %s was lost %s node %s"
-                .formatted(
-                    a.number(),
-                    missing.contains(a.number()) ? "on its way to or from" : "with",
-                    a.node()))
+        .map(a -> "attempt %s was lost %s".formatted(a.number(), describePlaceOfLoss(a)))
         .orElse("no attempt was answered");
+  }
+
+  private String describePlaceOfLoss(Attempt lost) {
+    if (lost.number() == drained) {
+      return "with node %s, which was restarted or stopped before the task had ended"
+          .formatted(lost.node());
+    }
+    return (missing.contains(lost.number()) ? "on its way to or from node " : "with node ")
+        + lost.node();
   }
 
   List<Receipt.Attempt> toReceipt() {

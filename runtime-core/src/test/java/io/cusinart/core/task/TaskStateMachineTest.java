@@ -354,6 +354,21 @@ final class TaskStateMachineTest {
     }
 
     @Test
+    void lossInARestartSaysSo() {
+      once.nodeDraining(A);
+
+      assertThat(once.nodeGone(A).toString()).contains("with node a, which was restarted");
+    }
+
+    @Test
+    void interruptInARestartSaysSo() {
+      once.nodeDraining(A);
+
+      assertThat(endAttempt(once, 1, A, new AttemptResult.GivenUp(true)).toString())
+          .contains("with node a, which was restarted");
+    }
+
+    @Test
     void rejectedAtMostOnceTaskIsSentElsewhere() {
       assertThat(endAttempt(once, 1, A, FULL)).isEqualTo(new TaskAction.Dispatch(2, Set.of(A)));
     }
