@@ -81,11 +81,12 @@ final class HealingAgent {
         isRedirected() || usage.stuck() || issues.stream().anyMatch(HealthIssue::asksForRestart);
     sickSinceAgeNanos = sick ? Math.min(sickSinceAgeNanos, usage.ageNanos()) : Long.MAX_VALUE;
     return new WorkerCondition(
-        issues,
-        sick ? usage.ageNanos() - sickSinceAgeNanos : 0,
-        sick ? node.findObjection().orElse("") : "",
-        node.previewLoss(),
-        usage.blockingTasks() == 0 ? 0 : node.countLongBlockingTasks());
+            issues,
+            sick ? usage.ageNanos() - sickSinceAgeNanos : 0,
+            sick ? node.findObjection().orElse("") : "",
+            node.previewLoss(),
+            usage.blockingTasks() == 0 ? 0 : node.countLongBlockingTasks())
+        .withAwaitedTasks(isRedirected() ? node.countRunningTasks() : 0);
   }
 
   private boolean isRedirected() {

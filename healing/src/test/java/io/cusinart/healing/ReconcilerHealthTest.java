@@ -125,6 +125,20 @@ final class ReconcilerHealthTest {
   }
 
   @Test
+  void aSickNodeIsRedirectedAtOnceAndRestartedAfterItsRunningTasks() {
+    var platform = new SimulatedPlatform(3, ACT);
+    platform.worker(2).stuck = true;
+    platform.worker(2).longTasks = 3;
+    platform.advance(600);
+    assertThat(platform.applied).containsExactly("rejects node-2");
+    assertThat(reasonOf(platform)).endsWith("it takes no new tasks, and waits for 3 to end");
+
+    platform.worker(2).longTasks = 0;
+    platform.advance(30);
+    assertThat(platform.applied).containsExactly("rejects node-2", "RestartNode node-2");
+  }
+
+  @Test
   void anIssueThatAsksForARestartGetsOneAfterAMinuteAndTheNextAfterAnHour() {
     var platform = new SimulatedPlatform(3, ACT);
     platform.advance(60);

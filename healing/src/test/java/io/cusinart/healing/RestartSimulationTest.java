@@ -193,6 +193,42 @@ final class RestartSimulationTest {
   }
 
   @Test
+  void aWorkerThatIsUsedUpWaitsForRunningTasksButNotForQueuedOnes() {
+    second.issues = List.of(USED_UP);
+    second.tasks = 5;
+    second.runningTasks = 2;
+    three.advance(100);
+    second.request(false, 600);
+    three.advance(900);
+    assertThat(second.restarts).isZero();
+    assertThat(second.refusing).isTrue();
+    assertThat(second.warning()).contains("waits for 2 to end");
+
+    second.runningTasks = 0;
+    three.advance(5);
+    assertThat(second.restarts).isOne();
+  }
+
+  @Test
+  void aWorkerThatWaitsForTasksLetsOnlyIdleOnesGoFirst() {
+    second.issues = List.of(USED_UP);
+    three.workers.forEach(each -> each.runningTasks = 1);
+    three.advance(70);
+    three.workers.forEach(each -> each.issues = List.of(USED_UP));
+    for (int seconds = 0; seconds < 200; seconds++) {
+      three.advance(1);
+      assertThat(three.workers).map(each -> each.refusing).containsExactly(false, true, false);
+    }
+
+    three.worker(1).runningTasks = 0;
+    three.worker(3).runningTasks = 0;
+    three.advance(200);
+    assertThat(three.restarts()).containsExactly(1, 0, 1);
+    assertThat(second.refusing).isTrue();
+    assertThat(three.overlaps).isEmpty();
+  }
+
+  @Test
   void aRequestWaitsForTasksAndChangesNothingIfItExpires() {
     second.tasks = 2;
     second.request(false, 100);

@@ -73,6 +73,7 @@ final class RestartingCluster {
     boolean supervised = true;
     boolean refusing;
     int tasks;
+    int runningTasks;
     int restarts;
 
     Worker(SimulatedNode node) {
@@ -158,7 +159,12 @@ final class RestartingCluster {
 
     @Override
     public int countTasks() {
-      return tasks;
+      return tasks + runningTasks;
+    }
+
+    @Override
+    public int countRunningTasks() {
+      return runningTasks;
     }
 
     @Override

@@ -260,6 +260,11 @@ final class SimulatedPlatform implements NodeProvisioner {
     }
 
     @Override
+    public int countRunningTasks() {
+      return longTasks;
+    }
+
+    @Override
     public int countLongTasks() {
       return longTasks;
     }

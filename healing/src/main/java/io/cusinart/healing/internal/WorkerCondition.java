@@ -3,6 +3,7 @@ package io.cusinart.healing.internal;
 import io.cusinart.core.services.HealthIssue;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The health of a worker, and the consequences of stopping it. Immutable.
@@ -28,6 +29,7 @@ public record WorkerCondition(
   private static final String AVOIDED_CHECK = "avoided";
   private static final String RESTART_CHECK = "restart";
   private static final String PENDING_CHECK = "restart-pending";
+  private static final String TASKS_CHECK = "awaited-tasks";
 
   /** Copies the lists. */
   public WorkerCondition {
@@ -46,6 +48,21 @@ public record WorkerCondition(
         "",
         List.of("it runs an earlier release, which does not report the data that it holds"),
         UNKNOWN.longBlockingTasks);
+  }
+
+  /** Adds the running tasks of a redirected worker, as a warning that earlier releases ignore. */
+  public WorkerCondition withAwaitedTasks(int tasks) {
+    String text = "it takes no new tasks, and waits for %s to end".formatted(tasks);
+    List<HealthIssue> all =
+        Stream.concat(issues.stream(), Stream.of(HealthIssue.warns(TASKS_CHECK, text))).toList();
+    return tasks == 0
+        ? this
+        : new WorkerCondition(all, sickNanos, objection, losses, longBlockingTasks);
+  }
+
+  /** Returns the warning of a redirected worker whose tasks still run. */
+  public Optional<String> findAwaitedTasks() {
+    return findWarning(TASKS_CHECK);
   }
 
   /** Returns the text of an issue that only a restart fixes. */

@@ -44,6 +44,7 @@ record SickNodes(ClusterSnapshot seen, ClusterHealth health) {
       return Optional.of("it is not restarted because " + condition.objection());
     }
     return findBackoff(report, condition)
+        .or(condition::findAwaitedTasks)
         .or(() -> waitFor(seen.unsettled()))
         .or(() -> report.redirected() ? Optional.empty() : waitFor(othersInRecovery(node)));
   }

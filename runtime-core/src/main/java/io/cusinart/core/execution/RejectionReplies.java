@@ -32,6 +32,15 @@ record RejectionReplies(
         "node %s is shutting down".formatted(node));
   }
 
+  /** Rejects a task because the node restarts as soon as its tasks have ended. */
+  Reply.Refused restarting(Request.RunTask task) {
+    return reject(
+        task,
+        Outcome.Reason.SHUTTING_DOWN,
+        TimeUnit.SECONDS.toNanos(1),
+        "node %s is shutting down for a restart; see `cusinart status`".formatted(node));
+  }
+
   /** Rejects a task because the node needs its last file descriptors for itself. */
   Reply.Refused noDescriptors(Request.RunTask task) {
     return reject(

@@ -172,7 +172,7 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   /** Admits a task, or returns the rejection to send. */
   Optional<Reply.Refused> offer(Request.RunTask task, ReplySender replies) {
     if (draining || refusing) {
-      return Optional.of(rejections.closing(task));
+      return Optional.of(refusing ? rejections.restarting(task) : rejections.closing(task));
     }
     long submitter = task.key().task().submitter();
     if (departed.contains(submitter)) {
@@ -364,6 +364,11 @@ public final class WorkerPools implements AutoCloseable, RequestHandler {
   /** Returns how many attempts wait or run here. A batch counts as one. */
   public int attemptCount() {
     return attempts.size();
+  }
+
+  /** Returns how many attempts have started and are not cancelled. */
+  public int countRunningTasks() {
+    return (int) attempts.values().stream().filter(a -> a.hasStarted() && !a.cancelled()).count();
   }
 
   /** Returns summaries of the oldest attempts that wait or run here, at most this many. */

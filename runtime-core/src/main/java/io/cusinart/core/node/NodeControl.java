@@ -14,6 +14,11 @@ public interface NodeControl {
   /** Returns the usage of the cpu pool in the current incarnation; empty on a client. */
   Optional<PoolUsage> poolUsage();
 
+  /** Returns how many tasks have started and are not cancelled. */
+  default int countRunningTasks() {
+    return 0;
+  }
+
   /** Returns how many running tasks take longer than {@code cusinart.execution.drain-timeout}. */
   default int countLongTasks() {
     return 0;

@@ -25,6 +25,11 @@ record RunningNodeControl(RejoinState state, Supplier<Incarnation> current, Node
   }
 
   @Override
+  public int countRunningTasks() {
+    return current.get().components().pools().map(WorkerPools::countRunningTasks).orElse(0);
+  }
+
+  @Override
   public int countLongTasks() {
     return current.get().components().pools().map(WorkerPools::countLongTasks).orElse(0);
   }

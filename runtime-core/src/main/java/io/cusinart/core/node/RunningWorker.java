@@ -29,6 +29,11 @@ record RunningWorker(
   }
 
   @Override
+  public int countRunningTasks() {
+    return pools().map(WorkerPools::countRunningTasks).orElse(0);
+  }
+
+  @Override
   public long countEndedTasks() {
     return pools().map(each -> each.load().completed()).orElse(0L);
   }

@@ -366,6 +366,23 @@ final class WorkerPoolLimitsTest {
     assertThat(pools.countLongTasks()).isOne();
   }
 
+  @Test
+  void restartAwaitsNeitherStuckNorQueuedTasksAndIsNamedInRejections() throws Exception {
+    startStuckBodies(1);
+    offer(predicted(11, Duration.ofSeconds(1)).computing(new Gated()));
+    started.acquire();
+    offer(predicted(12, Duration.ofSeconds(1)).computing(new Gated()));
+    pools.setRefusing(true);
+
+    assertThat(pools.countRunningTasks()).isOne();
+    assertThat(
+            pools
+                .offer(predicted(13, Duration.ofSeconds(1)).computing(new Gated()), replies::add)
+                .orElseThrow()
+                .detail())
+        .contains("for a restart");
+  }
+
   /** Turns red when tasks wait for a thread that will never be free. */
   @Test
   void tasksBehindTheLastStuckBodyAreReturnedUnstarted() throws Exception {

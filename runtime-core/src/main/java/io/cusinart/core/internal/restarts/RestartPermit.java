@@ -21,7 +21,9 @@ final class RestartPermit {
 
   private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(10);
 
-  private record Grant(PeerId holder, long round, long nanos) {}
+  private static final Duration TIME_SLICE = Duration.ofSeconds(15);
+
+  private record Grant(PeerId holder, long round, long nanos, long firstNanos) {}
 
   private @Nullable Grant grant;
 
@@ -30,9 +32,19 @@ final class RestartPermit {
       PeerId claimant, long round, MembershipView view, long nowNanos) {
     Optional<PeerId> other = findHolder(view, nowNanos).filter(each -> !each.equals(claimant));
     if (other.isEmpty()) {
-      grant = new Grant(claimant, grant == null ? round : Math.max(round, grant.round()), nowNanos);
+      grant =
+          grant == null
+              ? new Grant(claimant, round, nowNanos, nowNanos)
+              : new Grant(claimant, Math.max(round, grant.round()), nowNanos, grant.firstNanos());
     }
     return other;
+  }
+
+  /** Tests if a worker has held the permit for so long that another may go first. */
+  synchronized boolean isPreemptible(PeerId holder, long nowNanos) {
+    return grant != null
+        && grant.holder().equals(holder)
+        && nowNanos - grant.firstNanos() > TIME_SLICE.toNanos();
   }
 
   /** Takes the permit back, unless a later claim has overtaken this release. */

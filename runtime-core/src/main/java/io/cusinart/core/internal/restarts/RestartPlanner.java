@@ -24,6 +24,7 @@ final class RestartPlanner {
    *
    * @param objection the reason why only a forced restart is allowed
    * @param losses what a restart would lose or interrupt, apart from tasks
+   * @param runningTasks those of the tasks that have started here and are not cancelled
    */
   record Observation(
       List<HealthIssue> issues,
@@ -31,6 +32,7 @@ final class RestartPlanner {
       Optional<String> objection,
       List<String> losses,
       int tasks,
+      int runningTasks,
       long endedTasks) {}
 
   /** A decision. */
@@ -101,7 +103,8 @@ final class RestartPlanner {
       return new Defer(seen.objection().get());
     }
     // A request must not delay a restart that would take place without it.
-    return new TakeTurn(request.reason(), 0, automatic instanceof TakeTurn ? 0 : seen.tasks());
+    int awaited = automatic instanceof TakeTurn turn ? turn.awaitedTasks() : seen.tasks();
+    return new TakeTurn(request.reason(), 0, awaited);
   }
 
   private static Optional<HealthIssue> findCause(List<HealthIssue> issues) {
@@ -126,11 +129,12 @@ final class RestartPlanner {
     }
     int futile = history.countFutile(fault.sinceMillis());
     Duration lasted = Duration.ofNanos(nowNanos - fault.sinceNanos());
+    // Queued tasks are not awaited, because they may need what only the restart frees.
     return seen.objection()
         .or(() -> usedUp ? Optional.empty() : findDisruption(seen, nowNanos))
         .or(() -> findDelay(lasted, futile, seen.automation()))
         .<Plan>map(Defer::new)
-        .orElseGet(() -> new TakeTurn(cause.get().text(), futile + 1, 0));
+        .orElseGet(() -> new TakeTurn(cause.get().text(), futile + 1, seen.runningTasks()));
   }
 
   private Optional<String> findDisruption(Observation seen, long nowNanos) {

@@ -143,7 +143,9 @@ public final class RestartService {
   }
 
   private synchronized CompletionStage<Void> step(SupervisedProcess supervised) {
-    switch (plan(supervised)) {
+    Plan next = plan(supervised);
+    turns.setReady(next instanceof TakeTurn turn && turn.awaitedTasks() == 0);
+    switch (next) {
       case Stay _ -> {
         pending = false;
         giveUpTurn();
@@ -179,6 +181,7 @@ public final class RestartService {
             objection,
             conditions.previewLosses(),
             worker.countTasks(),
+            worker.countRunningTasks(),
             worker.countEndedTasks());
     return planner.plan(seen, node.scheduler().nanoTime(), node.scheduler().currentTimeMillis());
   }

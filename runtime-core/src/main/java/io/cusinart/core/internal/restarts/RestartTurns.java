@@ -36,6 +36,7 @@ final class RestartTurns {
   private final AtomicLong round = new AtomicLong();
   private final Queue<PeerId> asked = new ConcurrentLinkedQueue<>();
   private final PeerClient<RestartMessage, Verdict> peers;
+  private volatile boolean ready;
 
   /**
    * Takes part in the protocol.
@@ -49,6 +50,14 @@ final class RestartTurns {
     this.needFor = needFor;
     this.peers =
         node.peers().register(RestartMessage.PROTOCOL, PeerHandler.blocking(this::replyTo));
+  }
+
+  /**
+   * Notes whether this worker needs only its turn to restart. If so, it preempts a worker that
+   * waits for tasks, which may take days.
+   */
+  void setReady(boolean newReady) {
+    ready = newReady;
   }
 
   /** Returns the worker that has left with this worker's permit, or is leaving with it. */
@@ -140,6 +149,12 @@ final class RestartTurns {
     if (roll.checksum() != claim.workers()
         || roll.workers().stream().map(PeerId::of).noneMatch(from::equals)) {
       return Verdict.of(view.self() + " sees other workers");
+    }
+    // Only the last claim before an exit has a history.
+    if (ready
+        && claim.history().isEmpty()
+        && permit.isPreemptible(from, node.scheduler().nanoTime())) {
+      return Verdict.of(describeHolder(view.self()));
     }
     history.merge(claim.history());
     return needFor

@@ -13,6 +13,9 @@ public interface RestartableWorker {
   /** Returns the number of tasks that wait or run here, or that this worker has submitted. */
   int countTasks();
 
+  /** Returns the number of tasks that have started here and are not cancelled. */
+  int countRunningTasks();
+
   /** Returns the number of tasks that have ended here. */
   long countEndedTasks();
 
