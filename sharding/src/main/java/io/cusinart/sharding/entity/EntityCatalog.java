@@ -102,6 +102,17 @@ final class EntityCatalog {
         });
   }
 
+  /** Returns true as soon as one shard has answered a query, and false if none does. */
+  CompletionStage<Boolean> isAnyShardAvailable() {
+    var any = new CompletableFuture<Boolean>();
+    Stream<CompletionStage<Boolean>> replies =
+        IntStream.range(0, shards.count())
+            .mapToObj(shard -> queryShard(shard, new Count(), Counts.class))
+            .map(reply -> reply.thenApply(_ -> any.complete(true)));
+    var _ = all(replies).whenComplete((_, _) -> any.complete(false));
+    return any;
+  }
+
   private static void checkListing(String type, int limit) {
     if (limit < 1 || limit > MAX_LISTED) {
       throw new RuntimeFailure.Invalid(

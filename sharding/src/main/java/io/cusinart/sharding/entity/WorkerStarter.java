@@ -43,13 +43,13 @@ final class WorkerStarter {
   }
 
   private CompletionStage<Void> startIfNeeded() {
-    CompletionStage<Void> needless = CompletableFuture.completedStage(null);
     boolean isRealClient = node instanceof ActorAccess && !workers.isWorker();
     return isRealClient && hasDefaultSettings()
         ? workers
             .isOpenOnAnyWorker()
-            .thenComposeAsync(open -> open ? needless : start(), node.scheduler()::execute)
-        : needless;
+            .thenComposeAsync(
+                open -> open ? awaitStartByOthers() : start(), node.scheduler()::execute)
+        : CompletableFuture.completedStage(null);
   }
 
   /** Tests if the workers would have this node's settings, of which the timeout is its own. */
@@ -62,6 +62,16 @@ final class WorkerStarter {
     // Asking for an open service announces it. A closed one must not be opened again.
     var _ = node.findService(Entities.class).map(_ -> node.service(Entities.class));
     return awaitLeaders(MAX_TIMEOUTS);
+  }
+
+  /**
+   * Waits for shards that another program may have started just now. Once they serve, one that is
+   * unavailable must not hold up the commands to the others.
+   */
+  CompletionStage<Void> awaitStartByOthers() {
+    return catalog
+        .isAnyShardAvailable()
+        .thenCompose(any -> awaitLeaders(any ? 0 : MAX_TIMEOUTS - 1));
   }
 
   private CompletionStage<Void> awaitLeaders(int attempts) {
