@@ -78,7 +78,7 @@ void main(String[] args) throws InterruptedException {
   var opening = new Account(1_000_000, 0, new ArrayList<>(), new HashMap<>(), new ArrayList<>());
   try (var cluster = Cusinart.connect()) {
     var accounts = Entities.open(cluster.services()).stored("bank-account", opening);
-    try (var _ = accounts.runWhenDue(due -> settle(accounts, due.id()))) {
+    try (var _ = accounts.runWhenDue(16, due -> settle(accounts, due.id()))) {
       accounts.ask("alice", new Hold(500, Instant.now().plusSeconds(3))).join();
       var random = new Random();
       for (int i = 0; i < transfers; i++) {

@@ -92,6 +92,9 @@ public interface EntityType<C, R> {
    * timeout, a lost connection or a change of its shard's leader. A task that throws, leaves its
    * entity unchanged, or is interrupted after one minute is reported, and retried with a backoff.
    *
+   * <p>The number of concurrent tasks grows until more of them finish no more per second. If they
+   * share a pool of connections or a slow server, prefer {@link #runWhenDue(int, DueTask)}.
+   *
    * @throws RuntimeFailure.Invalid if the entities are in memory, their state cannot be {@code
    *     Due}, or a task with shipped code has declared them
    */
@@ -105,6 +108,26 @@ public interface EntityType<C, R> {
    * @param timeout positive time after which a task is interrupted
    */
   default Registration runWhenDue(Duration timeout, DueTask task) {
+    throw needsStored("runWhenDue");
+  }
+
+  /**
+   * Runs a task for each due entity, like {@link #runWhenDue(DueTask)}, but only a given number at
+   * a time. The other entities wait in the store, where they cannot time out.
+   *
+   * @param concurrency the positive number of tasks that this call may run at once, such as the
+   *     size of a pool of connections. A task counts until it returns, even after its timeout
+   */
+  default Registration runWhenDue(int concurrency, DueTask task) {
+    return runWhenDue(concurrency, Duration.ofMinutes(1), task);
+  }
+
+  /**
+   * Runs a given number of tasks at a time, like {@link #runWhenDue(int, DueTask)}.
+   *
+   * @param timeout positive time after which a task is interrupted
+   */
+  default Registration runWhenDue(int concurrency, Duration timeout, DueTask task) {
     throw needsStored("runWhenDue");
   }
 

@@ -16,9 +16,9 @@ import io.cusinart.sharding.internal.objects.ObjectSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +109,15 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
 
   @Override
   public Registration runWhenDue(Duration timeout, DueTask task) {
+    return startPolling(OptionalInt.empty(), timeout, task);
+  }
+
+  @Override
+  public Registration runWhenDue(int concurrency, Duration timeout, DueTask task) {
+    return startPolling(OptionalInt.of(concurrency), timeout, task);
+  }
+
+  private Registration startPolling(OptionalInt concurrency, Duration timeout, DueTask task) {
     if (definition.objects().isShipped()) {
       throw new RuntimeFailure.Invalid(
           "a shipped task cannot call runWhenDue for [%s], which would outlive its build; call it in main or in a plugin"
@@ -119,24 +128,22 @@ final class StoredEntities<S extends Entity<S, C, R>, C, R> implements EntityTyp
           "the entities [%s] are never due; let their state implement Due"
               .formatted(definition.type()));
     }
-    var work = new DueWork(definition.type(), timeout, task);
-    List<DuePoller> pollers =
-        IntStream.range(0, catalog.shardCount()).mapToObj(shard -> newPoller(work, shard)).toList();
+    var poller =
+        new DuePoller(
+            new DueWork(definition.type(), concurrency, timeout, task),
+            definition.clock(),
+            catalog.shardCount(),
+            poll -> client.track(() -> catalog.lease(poll.shard(), poll.request())));
     var closed = new CompletableFuture<Void>();
     Registration registration =
         () -> {
-          pollers.forEach(DuePoller::close);
+          poller.close();
           closed.complete(null);
         };
     // A tracked stage fails when the node closes its entities.
     var _ = client.track(() -> closed).whenComplete((_, _) -> registration.close());
-    pollers.forEach(DuePoller::poll);
+    poller.tick();
     return registration;
-  }
-
-  private DuePoller newPoller(DueWork work, int shard) {
-    return new DuePoller(
-        work, definition.clock(), request -> client.track(() -> catalog.lease(shard, request)));
   }
 
   private String keyOf(String id) {

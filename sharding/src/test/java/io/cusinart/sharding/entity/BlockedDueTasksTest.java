@@ -2,8 +2,10 @@ package io.cusinart.sharding.entity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.cusinart.core.Cusinart;
+import io.cusinart.core.LogRecorder;
 import io.cusinart.core.settings.NodeSettings;
 import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ShardSettings;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests tasks for due entities that block, on an embedded worker. */
 @Tag("cluster")
@@ -33,6 +36,8 @@ final class BlockedDueTasksTest {
   private final EntityType<String, String> alarms = entities.stored("alarm", Alarm.initial());
   private final Semaphore started = new Semaphore(0);
   private final Semaphore interrupted = new Semaphore(0);
+
+  @RegisterExtension final LogRecorder log = new LogRecorder(DueWork.class.getName());
 
   @AfterEach
   void closeNode() {
@@ -87,6 +92,49 @@ final class BlockedDueTasksTest {
     } finally {
       released.complete(true);
     }
+  }
+
+  @Test
+  void entitiesBeyondTheConcurrencyAreLeftToOtherCallers() throws InterruptedException {
+    IntStream.range(0, 12).forEach(i -> makeDue("a" + i));
+    var others = new Semaphore(0);
+    alarms.runWhenDue(3, Duration.ofDays(1), _ -> block());
+    started.acquire(3);
+    alarms.runWhenDue(
+        1,
+        due -> {
+          alarms.ask(due.id(), "").join();
+          others.release();
+        });
+    others.acquire(9);
+
+    assertThat(started.availablePermits()).isZero();
+    assertThatThrownBy(() -> alarms.runWhenDue(0, _ -> {}))
+        .hasMessage("the concurrency of runWhenDue must be at least 1 but is 0");
+  }
+
+  @Test
+  void exceptionOfATaskIsLogged() {
+    makeDue("a");
+    alarms.runWhenDue(due -> alarms.ask(due.id(), "noon").join());
+
+    await().forever().until(() -> log.lines().size() >= 2);
+    assertThat(log.lines()).anyMatch(line -> line.contains("has thrown an exception"));
+  }
+
+  @Test
+  void tasksThatFailBecauseTheNodeClosesAreNotLogged() throws InterruptedException {
+    IntStream.range(0, 8).forEach(i -> makeDue("a" + i));
+    alarms.runWhenDue(due -> {
+      started.release();
+      while (alarms.exists(due.id()).join()) {
+        makeDue(due.id());
+      }
+    });
+    started.acquire(8);
+    node.close();
+
+    assertThat(log.lines()).noneMatch(line -> line.contains("has thrown an exception"));
   }
 
   @Test
