@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,8 +33,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Faulty programs damage a cluster with default settings, which recovers without an operator. The
- * test prints the time of each recovery and the longest pause of the key-value store.
+ * Faulty programs damage a cluster with default settings, which recovers without an operator. A
+ * correct program runs beside each, and loses a task only to a crash. The test prints the time of
+ * each recovery and the longest pause of the key-value store.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
@@ -101,6 +103,37 @@ final class HarmfulProgramsIT {
       }
       """;
 
+  /** Runs an at-most-once task on each worker, until a file exists. */
+  private static final String BYSTANDER =
+      """
+      import io.cusinart.api.*;
+      import io.cusinart.core.Cusinart;
+
+      void main(String[] arguments) {
+        DistributedComputation<String, String> work = DistributedComputation.blocking((file, task) -> {
+          IO.println("began on " + task.node());
+          while (!new File(file).exists()) Thread.sleep(200);
+          return "completed on " + task.node();
+        });
+        Options once = Options.DEFAULT.withDelivery(Delivery.atMostOnce()).withTimeout(Duration.ofHours(1));
+        try (var cluster = Cusinart.connect()) {
+          for (var each : cluster.engine().broadcast(work, new File(arguments[0]).getAbsolutePath(), once).values()) {
+            IO.println(Stages.join(each.exceptionally(failure -> "lost: " + failure)));
+          }
+        }
+      }
+      """;
+
+  private static final String END_OF_BYSTANDER = "bystander-ends";
+
+  /** Exceeds the minute before a restart plus {@code execution.drain-timeout}. */
+  private static final Duration LONG_TASK = Duration.ofSeconds(85);
+
+  /** A run of a faulty program. */
+  private interface Harm {
+    void cause() throws IOException;
+  }
+
   /** One for each input, and one for each node. */
   private static final int INCREMENTS_PER_JOB = 103;
 
@@ -112,6 +145,7 @@ final class HarmfulProgramsIT {
   void startCluster(@TempDir Path directory) throws IOException {
     installation = new Installation(directory);
     Files.writeString(installation.work().resolve("Harm.java"), PROGRAM);
+    Files.writeString(installation.work().resolve("Bystander.java"), BYSTANDER);
     Files.writeString(
         installation.work().resolve("ports.toml"), "kvs.port = 0\ndashboard.port = 0\n");
     up = cusinart("up --nodes 3 --service kvs --config ports.toml");
@@ -133,9 +167,9 @@ final class HarmfulProgramsIT {
         var writer = new KeyWriter(client)) {
       runHealthyJob();
       var _ = writer.takeLongestPause();
-      awaitRecovery("an endless loop", interruptEndlessLoop(), writer);
-      awaitRecovery("a deadlock", useUp("deadlock", 3), writer);
-      awaitRecovery("leaked descriptors", useUp("leak", 3), writer);
+      awaitRecovery("an endless loop", besideLongTasks(this::interruptEndlessLoop), writer);
+      awaitRecovery("a deadlock", besideLongTasks(() -> useUp("deadlock", 3)), writer);
+      awaitRecovery("leaked descriptors", besideLongTasks(() -> useUp("leak", 3)), writer);
       assertThat(nodes()).map(NodeStatus::restarts).containsOnly(3);
       awaitRecovery("a native crash", crash(), writer);
 
@@ -148,37 +182,60 @@ final class HarmfulProgramsIT {
   @Test
   @Timeout(1_200)
   void aSingleNodeThatIsUsedUpTakesTasksAgain() throws IOException {
-    long startNanos = useUp("leak-on-one", 1);
+    long startNanos = besideLongTasks(() -> useUp("leak-on-one", 1));
     patiently().until(this::isAtFullStrength);
     System.out.println("recovery of one node: " + secondsSince(startNanos) + " s");
     runHealthyJob();
     assertThat(nodes()).map(NodeStatus::restarts).containsExactly(0, 1, 0);
   }
 
-  /** Returns the time at which the program was stopped. */
-  private long interruptEndlessLoop() throws IOException {
+  /** Checks that the restarts wait for correct tasks, and returns the time at which those end. */
+  private long besideLongTasks(Harm harm) throws IOException {
+    Started bystander = startBystander();
+    harm.cause();
+    patiently()
+        .pollDelay(LONG_TASK)
+        .until(() -> countWorkersWith(issue -> issue.check().startsWith("restart")) > 0);
+    long endNanos = System.nanoTime();
+    assertThat(endBystander(bystander))
+        .contains("completed on node-1", "completed on node-2", "completed on node-3");
+    return endNanos;
+  }
+
+  private Started startBystander() throws IOException {
+    Files.deleteIfExists(installation.work().resolve(END_OF_BYSTANDER));
+    Started bystander = cusinart("submit Bystander.java " + END_OF_BYSTANDER);
+    for (NodeStatus each : nodes()) {
+      bystander.awaitOutput("began on " + each.name());
+    }
+    return bystander;
+  }
+
+  private String endBystander(Started bystander) throws IOException {
+    Files.createFile(installation.work().resolve(END_OF_BYSTANDER));
+    return bystander.awaitExit(0);
+  }
+
+  private void interruptEndlessLoop() throws IOException {
     Started program = cusinart("submit Harm.java loop");
     for (NodeStatus each : nodes()) {
       program.awaitOutput("began on " + each.name());
     }
     program.process().destroy();
-    long stoppedNanos = System.nanoTime();
     patiently().until(() -> countWorkersWith(issue -> issue.check().equals("runaway-tasks")) == 3);
     assertThat(printStatus()).contains("Harm.java:14");
-    return stoppedNanos;
   }
 
-  /** Runs a program until this many workers need a restart, and returns the last run's start. */
-  private long useUp(String kind, int workers) throws IOException {
+  /** Runs a program until this many workers need a restart. */
+  private void useUp(String kind, int workers) throws IOException {
     for (int run = 0; run < 10; run++) {
-      long startNanos = System.nanoTime();
       cusinart("submit Harm.java " + kind).awaitExit(0);
       if (Polling.await(
           Duration.ofSeconds(15),
           Duration.ofSeconds(1),
           () -> countWorkersWith(HealthIssue::asksForRestart) == workers)) {
         assertThat(printStatus()).contains("Harm");
-        return startNanos;
+        return;
       }
     }
     throw new AssertionError("the workers are not used up: " + printStatus());
@@ -186,10 +243,22 @@ final class HarmfulProgramsIT {
 
   /** Returns the time at which the program was started. */
   private long crash() throws IOException {
+    Started bystander = startBystander();
+    List<NodeStatus> before = nodes();
     long startNanos = System.nanoTime();
     String output = cusinart("submit Harm.java crash").awaitExit(0);
     System.out.print(output);
     assertThat(output).contains("99 completed").containsPattern("failed: .*input.*57");
+    patiently().until(this::isAtFullStrength);
+    // The input crashes two processes, so at least one worker keeps its task.
+    List<NodeStatus> after = nodes();
+    List<String> spared =
+        IntStream.range(0, before.size())
+            .filter(i -> after.get(i).restarts() == before.get(i).restarts())
+            .mapToObj(i -> "completed on " + after.get(i).name())
+            .toList();
+    assertThat(spared).isNotEmpty();
+    assertThat(endBystander(bystander)).contains(spared);
     return startNanos;
   }
 
