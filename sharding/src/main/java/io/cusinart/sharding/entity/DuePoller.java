@@ -27,6 +27,7 @@ final class DuePoller {
   private final DueDispatcher dispatcher;
   private final SequencedMap<DueAttempt, Future<?>> futures = new LinkedHashMap<>();
   private final List<Registration> timers;
+  private boolean pollScheduled;
 
   DuePoller(
       DueWork work,
@@ -53,13 +54,22 @@ final class DuePoller {
   }
 
   private void dispatch() {
-    long now = scheduler.nanoTime();
-    dispatcher.takeStarts(now).forEach(this::start);
-    dispatcher.takePolls(now).forEach(this::send);
+    dispatcher.takeStarts(scheduler.nanoTime()).forEach(this::start);
+    if (!pollScheduled) {
+      pollScheduled = true;
+      // Tasks that end at about the same time share a request, which is sent without the lock.
+      var _ = scheduler.after(Duration.ZERO, () -> takePolls().forEach(this::send));
+    }
+  }
+
+  private synchronized List<Poll> takePolls() {
+    pollScheduled = false;
+    List<Poll> polls = dispatcher.takePolls(scheduler.nanoTime());
+    polls.forEach(each -> restartTimer(each.shard()));
+    return polls;
   }
 
   private void send(Poll poll) {
-    restartTimer(poll.shard());
     var _ =
         store
             .apply(poll)
