@@ -1,6 +1,7 @@
 package io.cusinart.core.peers;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.mailbox.EarlyMessages;
 import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.peers.WaitingCalls.WaitingCall;
 import io.cusinart.core.services.PeerId;
@@ -66,6 +67,7 @@ final class PeerConnection {
   private volatile boolean used = true;
 
   // The following fields, and changes of those above, are guarded by this object's monitor.
+  private final EarlyMessages<Object> early;
   private Duration pause = BACKOFF.first();
   private long openedNanos;
   private Registration retry = () -> {};
@@ -84,6 +86,7 @@ final class PeerConnection {
     this.opener = opener;
     this.onConnected = onConnected;
     this.waiting = new WaitingCalls(limits.maxQueuedBytes());
+    this.early = new EarlyMessages<>(limits.maxQueuedBytes());
   }
 
   /**
@@ -205,17 +208,32 @@ final class PeerConnection {
   }
 
   /**
-   * Sends a message. Drops it if there is no connection, and closes the connection if it is full.
-   * In both cases the connection is opened again, and {@code onConnected} tells of the gap.
+   * Sends a message, or keeps it for the first connection. Drops it if the connection was lost, and
+   * closes the connection if it is full. In both cases the connection is opened again, and {@code
+   * onConnected} tells of the gap.
+   *
+   * @param bytes approximate size of the message
    */
-  void send(Object message) {
+  void send(Object message, int bytes) {
     CommunicationChannel<Object, Object> open = channel;
+    if (open == null) {
+      open = keepUnlessOpen(message, bytes);
+    }
     if (open == null) {
       open();
     } else if (!open.send(message)) {
       forget(open);
       open.close();
     }
+  }
+
+  /** Returns the channel if it has opened meanwhile. */
+  private synchronized @Nullable CommunicationChannel<Object, Object> keepUnlessOpen(
+      Object message, int bytes) {
+    if (channel == null) {
+      early.offer(message, bytes, scheduler.nanoTime());
+    }
+    return channel;
   }
 
   /** Makes sure that no later message arrives without the one that was refused. */
@@ -251,6 +269,14 @@ final class PeerConnection {
     if (phase != Phase.OPENING || listener.closed) {
       return false;
     }
+    for (Object message : early.takeAll()) {
+      if (!next.send(message)) {
+        break; // onConnected tells of the gap.
+      }
+    }
+    if (listener.closed) {
+      return false;
+    }
     phase = Phase.OPEN;
     channel = next;
     current = listener;
@@ -276,6 +302,7 @@ final class PeerConnection {
 
   /** Schedules the next attempt, with exponential back-off. Called with the monitor held. */
   private void startPause() {
+    early.expire(scheduler.nanoTime());
     phase = Phase.PAUSED;
     retry = scheduler.after(pause, this::retryNow);
     pause = BACKOFF.next(pause);

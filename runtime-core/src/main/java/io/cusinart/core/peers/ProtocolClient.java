@@ -217,9 +217,9 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
       sendsMessages = true;
     }
     Object prepared = PeerFormats.prepare(protocol.requests(), message);
-    var _ = requireSize(prepared);
+    int bytes = requireSize(prepared);
     try {
-      connectionTo(peer).send(prepared);
+      connectionTo(peer).send(prepared, bytes);
     } catch (RuntimeFailure.Unavailable noMember) {
       LOG.debug("A message of [{}] was dropped: [{}]", name(), noMember.getMessage());
     }
@@ -297,7 +297,7 @@ final class ProtocolClient<Q, R> implements PeerClient<Q, R> {
 
   /**
    * Closes the connections that had no call since the last invocation; a call opens them again. A
-   * protocol that sends messages keeps its connections, because it would lose the next message.
+   * protocol that sends messages keeps its connections, because closing one may lose a message.
    */
   void closeUnused() {
     if (sendsMessages) {

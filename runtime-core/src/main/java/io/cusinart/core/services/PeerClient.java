@@ -35,8 +35,9 @@ public interface PeerClient<Q, R> extends Registration {
 
   /**
    * Sends a message that has no reply. Messages to a peer arrive in the order in which they were
-   * sent. Some may be lost, and those to a peer that is not a member are; {@link
-   * PeerHandler#onConnected} is called after each gap.
+   * sent. The first ones wait for about 10 s for the connection to open. Some may be lost, and
+   * those to a peer that is not a member are; {@link PeerHandler#onConnected} is called after each
+   * gap.
    *
    * @throws RuntimeFailure.Invalid if the message is too large
    */

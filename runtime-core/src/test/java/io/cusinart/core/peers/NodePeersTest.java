@@ -130,14 +130,12 @@ final class NodePeersTest {
   }
 
   @Test
-  void messagesArriveInOrderOnceTheConnectionIsOpen() {
+  void messagesArriveInOrderFromTheFirstOne() {
     try (var nodes = PeerNodes.start(2, route)) {
       var sender = Recorder.echo();
       var receiver = Recorder.echo();
       var client = register(nodes.get(0), sender);
       var _ = register(nodes.get(1), receiver);
-      client.send(nodes.get(1).id(), new Ask("opens the connection"));
-      await().until(() -> sender.connected.contains(nodes.get(1).id()));
 
       var sent = new ArrayList<String>();
       for (int i = 0; i < 5_000; i++) {
@@ -147,6 +145,7 @@ final class NodePeersTest {
 
       await().untilAsserted(() -> assertThat(receiver.messages).hasSize(5_000));
       assertThat(receiver.messages).containsExactlyElementsOf(sent);
+      await().until(() -> sender.connected.contains(nodes.get(1).id()));
     }
   }
 

@@ -3,6 +3,7 @@ package io.cusinart.testkit.services;
 import static java.util.Objects.requireNonNull;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.mailbox.EarlyMessages;
 import io.cusinart.core.services.PeerHandler;
 import io.cusinart.core.services.PeerId;
 import io.cusinart.core.services.PeerProtocol;
@@ -41,6 +42,7 @@ final class SimulatedPeerLink<Q, R> {
   private final PeerHandler<Q, R> handler;
   private final Set<SimulatedCall<R>> pending = new LinkedHashSet<>();
   private final List<SimulatedPacket<R>> outbox = new ArrayList<>();
+  private final EarlyMessages<SimulatedPacket<R>> early;
   private State state = State.IDLE;
   private Duration backoff = MIN_BACKOFF;
   private String closeReason = "";
@@ -56,6 +58,7 @@ final class SimulatedPeerLink<Q, R> {
     this.peer = peer;
     this.protocol = protocol;
     this.handler = handler;
+    this.early = new EarlyMessages<>(protocol.limits().maxQueuedBytes());
   }
 
   PeerId peer() {
@@ -106,11 +109,17 @@ final class SimulatedPeerLink<Q, R> {
     return outboxBytes + (connection == null ? 0 : connection.queuedBytes());
   }
 
-  /** Sends a message, or drops it if there is no connection. Closes one that is full. */
+  /**
+   * Sends a message, or keeps it for the first connection. Drops it if the connection was lost, and
+   * closes one that is full.
+   */
   void send(Q message) {
     byte[] bytes = Messages.encode(protocol.requests(), message);
     if (bytes.length > protocol.limits().maxMessageBytes()) {
       throw tooLarge(bytes.length);
+    }
+    if (state != State.OPEN) {
+      early.offer(new SimulatedPacket<>(bytes, null), bytes.length, peers.simulation().nowNanos());
     }
     if (state == State.IDLE) {
       open();
@@ -267,6 +276,7 @@ final class SimulatedPeerLink<Q, R> {
     openedNanos = peers.simulation().nowNanos();
     var waiting = List.copyOf(outbox);
     outbox.clear();
+    early.takeAll().forEach(each -> enqueue(each, true));
     process.dispatch(handler.blocks(), () -> handler.onConnected(peer));
     outbox.addAll(waiting);
     flushSoon();
@@ -287,6 +297,7 @@ final class SimulatedPeerLink<Q, R> {
     if (state == State.OPEN && lasted > MAX_BACKOFF.toNanos()) {
       backoff = MIN_BACKOFF;
     }
+    early.expire(peers.simulation().nowNanos());
     state = State.BACKING_OFF;
     end(reason);
     process.executeAfter(backoff.toNanos(), false, this::retryNow);
