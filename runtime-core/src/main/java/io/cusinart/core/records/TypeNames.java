@@ -29,6 +29,17 @@ final class TypeNames {
   /** The tag of an {@code Optional} that is null, since CBOR's null is the empty one. */
   static final String NULL = "null";
 
+  /**
+   * The JDK looks up the permitted subclasses anew for each call, which every message would pay.
+   */
+  private static final ClassValue<List<Class<?>>> VARIANTS =
+      new ClassValue<>() {
+        @Override
+        protected List<Class<?>> computeValue(Class<?> type) {
+          return findVariants(type);
+        }
+      };
+
   private TypeNames() {}
 
   static boolean isJdk(Class<?> type) {
@@ -53,6 +64,10 @@ final class TypeNames {
 
   /** Returns the concrete classes that a sealed type permits, directly or indirectly. */
   static List<Class<?>> variantsOf(Class<?> type) {
+    return VARIANTS.get(type);
+  }
+
+  private static List<Class<?>> findVariants(Class<?> type) {
     var variants = new LinkedHashSet<Class<?>>();
     if (type.isEnum() || !Modifier.isAbstract(type.getModifiers())) {
       variants.add(type);
