@@ -22,7 +22,7 @@ final class Layers extends ArchCondition<JavaClass> {
           Set.of("internal.introductions"),
           Set.of("operator", "internal.programs"),
           Set.of("internal.history", "internal.memory", "internal.restarts"),
-          Set.of("internal.debug"),
+          Set.of("actors", "internal.debug"),
           Set.of("engine", "routing", "internal.code"),
           Set.of("internal.lineage", "internal.fallback"),
           Set.of("internal.blocks"),

@@ -1,14 +1,16 @@
 package io.cusinart.testkit.services;
 
+import io.cusinart.core.internal.mailbox.SimulatedTime;
 import io.cusinart.core.services.Registration;
 import io.cusinart.core.services.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /** The timers of one process. Not thread-safe. */
-final class SimulatedScheduler implements Scheduler {
+final class SimulatedScheduler implements Scheduler, SimulatedTime {
 
   private final SimulatedProcess process;
   private final SimulatedClock clock;
@@ -36,6 +38,11 @@ final class SimulatedScheduler implements Scheduler {
     var timer = new Timer(action);
     process.executeAfter(delay.toNanos(), true, timer);
     return timer;
+  }
+
+  @Override
+  public <T> CompletableFuture<T> newFuture() {
+    return new SimulatedFuture<>(process.peers().simulation());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.cusinart.core.internal.plugins;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigObject;
 import io.cusinart.api.RuntimeFailure;
 import io.cusinart.core.services.HealthIssue;
@@ -89,9 +90,17 @@ public final class PluginCatalog {
   }
 
   static RuntimeFailure failure(String problem, Throwable cause) {
-    var failure =
-        new RuntimeFailure.Invalid(
-            "%s (%s); correct it, or leave out its --lib".formatted(problem, cause));
+    Throwable inner = cause.getCause();
+    // The message of the service loader omits what the constructor has thrown.
+    String reason =
+        cause instanceof ServiceConfigurationError && inner != null
+            ? cause + ": " + inner
+            : cause.toString();
+    String advice =
+        cause instanceof ConfigException.Missing || inner instanceof ConfigException.Missing
+            ? "define the setting in a reference.conf in its jar, or beside its source file"
+            : "correct it, or leave out its --lib";
+    var failure = new RuntimeFailure.Invalid("%s (%s); %s".formatted(problem, reason, advice));
     failure.initCause(cause);
     return failure;
   }
@@ -151,8 +160,8 @@ public final class PluginCatalog {
     for (String name : enabled) {
       if (!names().contains(name)) {
         throw new IllegalArgumentException(
-            "there is no service [%s]; choose from %s, or add the jar of its plugin (--lib)"
-                .formatted(HealthIssue.oneLine(name, 80), names()));
+            "there is no service [%s]; choose from %s, or %s"
+                .formatted(HealthIssue.oneLine(name, 80), names(), adviceForUnknown(name)));
       }
     }
     boolean unnamed = options.mode() == PluginOptions.Mode.PROCESS;
@@ -160,6 +169,13 @@ public final class PluginCatalog {
         .filter(each ->
             options.plugins().contains(each) || each.name().map(enabled::contains).orElse(unnamed))
         .toList();
+  }
+
+  private static String adviceForUnknown(String service) {
+    return service.matches(".*\\.(java|jar)")
+        ? "pass this file to --lib instead"
+        : "add the jar of its plugin (--lib), which must list the class in META-INF/services/%s; --lib FILE.java does that for you, and a PeerActor needs no --service"
+            .formatted(NodePlugin.class.getName());
   }
 
   /** Returns the plugins that start with the node or may start later, in order. */

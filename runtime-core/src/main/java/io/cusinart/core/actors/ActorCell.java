@@ -1,0 +1,278 @@
+package io.cusinart.core.actors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.actors.ActorEnvelope.Letter;
+import io.cusinart.core.internal.mailbox.SimulatedTime;
+import io.cusinart.core.services.HealthIssue;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.Registration;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A started actor: connects the user's handlers to a mailbox and to the links. Thread-safe. */
+final class ActorCell<M> implements ActorLink.Listener {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ActorCell.class);
+  private static final Duration MAX_WAIT_FOR_PEERS = Duration.ofSeconds(5);
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+  private static final int MAX_FAILURE_CHARS = 1_000;
+
+  private final PeerActor<M> actor;
+  private final String name;
+  private final KernelServices node;
+  private final long maxQueuedBytes;
+  private final ActorCodec<M> codec;
+  private final ActorMailbox mailbox;
+  private final PendingAsks asks;
+  private final ActorLinks links;
+
+  /**
+   * The sessions that the handlers have been told of. They lag behind the links, so that no message
+   * enters a new session before those of its {@code onPeerUp}.
+   */
+  private final Map<PeerId, Long> sessions =
+      new ConcurrentSkipListMap<>(
+          Comparator.comparing(PeerId::id).thenComparingLong(PeerId::incarnation));
+
+  /** Completes when the peers are up. Until then, a new node would act as if it were alone. */
+  private final CompletableFuture<Void> readyForClients = new CompletableFuture<>();
+
+  private final AtomicLong dropped = new AtomicLong();
+  private volatile long nextWarningNanos;
+  private volatile PeerId self;
+  private volatile @Nullable LineServer server;
+
+  ActorCell(PeerActor<M> actor, String name, Class<M> messageType, KernelServices node) {
+    this.actor = actor;
+    this.name = name;
+    this.node = node;
+    this.self = node.membership().now().self();
+    this.nextWarningNanos = node.scheduler().nanoTime();
+    this.maxQueuedBytes = Math.clamp(node.maxHeapBytes() / 16, 8L << 20, 256L << 20);
+    this.codec = new ActorCodec<>(messageType, actor.getClass());
+    this.mailbox = new ActorMailbox(name, node.scheduler(), maxQueuedBytes);
+    this.asks = new PendingAsks(node.scheduler());
+    this.links = new ActorLinks(node, self, this, this::onRejoined);
+  }
+
+  void start() {
+    mailbox.add(0, () -> announceUp(self));
+    Registration linked = links.start(name, maxQueuedBytes);
+    var _ = node.beforeLeaving(() -> stop(linked));
+    try {
+      actor.onStart(node);
+    } catch (Exception failure) { // from the user's code
+      stop(linked);
+      throw new IllegalStateException(
+          "%s, at %s".formatted(failure, ActorMailbox.lineOf(failure.getStackTrace())), failure);
+    }
+    String check = "actor-" + name;
+    var _ =
+        node.addHealthCheck(
+            check, () -> mailbox.findProblem().map(text -> HealthIssue.warns(check, text)));
+    var _ = node.scheduler().after(MAX_WAIT_FOR_PEERS, () -> readyForClients.complete(null));
+    provideAs(actor.getClass());
+    mailbox.open();
+  }
+
+  private <T> void provideAs(Class<T> type) {
+    var _ = node.provide(type, type.cast(actor));
+  }
+
+  private void stop(Registration linked) {
+    mailbox.close();
+    Optional.ofNullable(server).ifPresent(LineServer::close);
+    linked.close();
+    asks.failAll(_ -> true, "this node has stopped");
+  }
+
+  PeerId self() {
+    return self;
+  }
+
+  List<PeerId> peers() {
+    var all = new ArrayList<>(sessions.keySet());
+    all.add(self);
+    all.sort(Comparator.comparing(PeerId::id));
+    return List.copyOf(all);
+  }
+
+  void tell(PeerId peer, M message) {
+    if (!send(peer, new Letter(Letter.MESSAGE, 0, codec.encodeMessage(message)))) {
+      warnOfDrop(peer);
+    }
+  }
+
+  void tellAll(M message) {
+    var letter = new Letter(Letter.MESSAGE, 0, codec.encodeMessage(message));
+    send(self, letter);
+    sessions.keySet().forEach(peer -> send(peer, letter));
+  }
+
+  private void warnOfDrop(PeerId peer) {
+    long total = dropped.incrementAndGet();
+    long now = node.scheduler().nanoTime();
+    if (now - nextWarningNanos >= 0) {
+      nextWarningNanos = now + WARNING_INTERVAL.toNanos();
+      LOG.warn(
+          "The actor [{}] dropped a message to [{}], which is not up ({} dropped so far)",
+          name,
+          peer,
+          total);
+    }
+  }
+
+  <R> CompletionStage<R> ask(
+      PeerId peer, Function<ReplyTo<R>, ? extends M> factory, Duration timeout) {
+    long request = asks.nextRequest();
+    byte[] body = codec.encodeMessage(factory.apply(new ReplyTo<>(self, request)));
+    CompletableFuture<R> reply = asks.add(request, peer, timeout);
+    try {
+      if (!reply.isDone() && !send(peer, new Letter(Letter.MESSAGE, request, body))) {
+        asks.fail(request, PendingAsks.notSent(peer + " was not asked, because it is not up"));
+      }
+    } catch (RuntimeFailure.Unavailable full) {
+      asks.fail(request, full);
+    }
+    return reply;
+  }
+
+  void reply(ReplyTo<?> to, @Nullable Object value) {
+    send(to.peer(), new Letter(Letter.REPLY, to.request(), codec.encodeReply(value)));
+  }
+
+  /** Returns false if the peer is not up. */
+  private boolean send(PeerId peer, Letter letter) {
+    PeerId from = self;
+    if (!peer.id().equals(from.id())) {
+      Long session = sessions.get(peer);
+      return session != null && links.send(from, peer, session, letter);
+    }
+    if (letter.kind() == Letter.MESSAGE && !mailbox.hasRoomForOwnMessage()) {
+      throw PendingAsks.notSent(mailbox.describeRefusal());
+    }
+    onLetter(from, letter);
+    return true;
+  }
+
+  Registration startTimer(Duration delay, boolean repeats, M message) {
+    var letter = new Letter(Letter.MESSAGE, 0, codec.encodeMessage(message));
+    var timer =
+        new ActorTimer(node.scheduler(), mailbox, delay, repeats, () -> deliver(self, letter));
+    timer.schedule();
+    return timer;
+  }
+
+  void execute(Runnable action) {
+    if (!mailbox.hasRoomForAction()) {
+      throw new RejectedExecutionException(mailbox.describeRefusal());
+    }
+    mailbox.add(0, action::run);
+  }
+
+  void listen(InetSocketAddress preferred, Consumer<LineConnection> session) {
+    if (server != null) {
+      throw new IllegalStateException("the actor [%s] already listens at a port".formatted(name));
+    }
+    if (!(node.scheduler() instanceof SimulatedTime)) {
+      var bound =
+          new LineServer(name, StablePort.bind(node, name, preferred), node.scheduler(), session);
+      server = bound;
+      node.publishAddress(name, bound.address());
+      var _ = readyForClients.thenRun(bound::start);
+    }
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return mailbox.hasRoom();
+  }
+
+  @Override
+  public void onLetter(PeerId peer, Letter letter) {
+    byte[] body = letter.body();
+    switch (letter.kind()) {
+      case Letter.MESSAGE -> mailbox.add(body.length, () -> deliver(peer, letter));
+      case Letter.REPLY -> asks.complete(letter.request(), () -> codec.decodeReply(body));
+      case Letter.FAILURE ->
+          asks.fail(letter.request(), new RuntimeFailure.Indeterminate(new String(body, UTF_8)));
+      default -> LOG.debug("A letter of the unknown kind [{}] is ignored", letter.kind());
+    }
+  }
+
+  private void deliver(PeerId peer, Letter letter) throws Exception {
+    // This node may have rejoined since it told itself the message.
+    PeerId from = peer.id().equals(self.id()) ? self : peer;
+    try {
+      actor.receive(from, codec.decodeMessage(letter.body()));
+    } catch (Exception | Error failure) { // from the user's code
+      if (letter.request() != 0) {
+        String text = "the actor [%s] on %s failed: %s".formatted(name, self, failure);
+        byte[] body = HealthIssue.oneLine(text, MAX_FAILURE_CHARS).getBytes(UTF_8);
+        send(from, new Letter(Letter.FAILURE, letter.request(), body));
+      }
+      throw failure;
+    }
+  }
+
+  @Override
+  public void onUp(PeerId peer, long session) {
+    mailbox.add(
+        0,
+        () -> {
+          sessions.put(peer, session);
+          announceUp(peer);
+        });
+  }
+
+  private void announceUp(PeerId peer) throws Exception {
+    actor.onPeerUp(peer);
+    if (sessions.keySet().containsAll(node.membership().now().trustedOthers())) {
+      readyForClients.complete(null);
+    }
+  }
+
+  @Override
+  public void onDown(PeerId peer, String reason) {
+    LOG.info("The peer [{}] of the actor [{}] is down: {}", peer, name, reason);
+    mailbox.add(
+        0,
+        () -> {
+          sessions.remove(peer);
+          actor.onPeerDown(peer);
+        });
+    asks.failAll(peer::equals, reason);
+  }
+
+  private void onRejoined(PeerId next) {
+    mailbox.add(
+        0,
+        () -> {
+          PeerId former = self;
+          self = next;
+          try {
+            actor.onPeerDown(former);
+          } finally {
+            announceUp(next);
+          }
+        });
+  }
+}

@@ -1,0 +1,33 @@
+package io.cusinart.core.actors;
+
+import io.cusinart.core.internal.records.PlainMessage;
+
+/**
+ * The only message of an actor's protocol. Immutable.
+ *
+ * @param session the number of the session, as its sender knows it
+ * @param sequence the number of letters that the sender has sent before in this session
+ * @param heard whether the sender has heard the receiver in this session
+ * @param letter the content; {@link Letter#HEARTBEAT} is not counted as a letter
+ */
+record ActorEnvelope(long session, long sequence, boolean heard, Letter letter)
+    implements PlainMessage {
+
+  /**
+   * A message or a reply.
+   *
+   * @param request the number of the request that this letter makes or answers; 0 for none
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Letter(int kind, long request, byte[] body) implements PlainMessage {
+
+    static final int MESSAGE = 1;
+    static final int REPLY = 2;
+    static final int FAILURE = 3;
+    static final Letter HEARTBEAT = new Letter(0, 0, new byte[0]);
+  }
+
+  boolean hasLetter() {
+    return letter.kind() != Letter.HEARTBEAT.kind();
+  }
+}

@@ -1,0 +1,127 @@
+package io.cusinart.core.actors;
+
+import io.cusinart.core.actors.ActorEnvelope.Letter;
+import io.cusinart.core.services.PeerId;
+import java.util.function.Consumer;
+
+/**
+ * The state machine of the sessions with one peer. A session delivers a prefix of the letters in
+ * each direction: a gap in their sequence numbers ends it, and so does silence. It comes up by the
+ * three-way handshake of Bidirectional Forwarding Detection (RFC 5880), so only if both directions
+ * work. The higher session number wins. Pure; not thread-safe.
+ */
+final class ActorLink {
+
+  /** Silence is counted in ticks, so that a pause of this process is not blamed on the peer. */
+  private static final int MAX_SILENT_TICKS = 10;
+
+  /** The receiver of a link's events. It must not block. */
+  interface Listener {
+
+    /** Returns false while no letter can be accepted. */
+    boolean hasRoom();
+
+    void onUp(PeerId peer, long session);
+
+    void onLetter(PeerId peer, Letter letter);
+
+    void onDown(PeerId peer, String reason);
+  }
+
+  private enum State {
+    DOWN,
+    INIT,
+    UP
+  }
+
+  private final PeerId peer;
+  private final Consumer<ActorEnvelope> network;
+  private final Listener listener;
+  private State state = State.DOWN;
+  private long session;
+  private long sent;
+  private long received;
+  private int silentTicks;
+
+  ActorLink(PeerId peer, Consumer<ActorEnvelope> network, Listener listener) {
+    this.peer = peer;
+    this.network = network;
+    this.listener = listener;
+  }
+
+  /** Sends a letter in a session that has come up. Returns false if that session has ended. */
+  boolean send(long inSession, Letter letter) {
+    boolean open = state == State.UP && inSession == session;
+    if (open) {
+      network.accept(new ActorEnvelope(session, sent++, true, letter));
+    }
+    return open;
+  }
+
+  /** Sends the state of this side, which also reveals the loss of its latest letters. */
+  void sendHeartbeat() {
+    network.accept(new ActorEnvelope(session, sent, state != State.DOWN, Letter.HEARTBEAT));
+  }
+
+  void onTick() {
+    if (state != State.DOWN && ++silentTicks > MAX_SILENT_TICKS) {
+      endSession("it does not answer");
+    } else {
+      sendHeartbeat();
+    }
+  }
+
+  void onEnvelope(ActorEnvelope envelope) {
+    if (envelope.session() < session) {
+      return;
+    }
+    if (envelope.session() > session) {
+      moveTo(envelope.session(), "it has missed messages or heartbeats, or its mailbox is full");
+    }
+    silentTicks = 0;
+    if (envelope.sequence() != received) {
+      endSession("messages from it were lost");
+    } else if (listener.hasRoom()) {
+      accept(envelope);
+    } else if (envelope.hasLetter()) {
+      endSession("the mailbox on this node is full");
+    }
+  }
+
+  private void accept(ActorEnvelope envelope) {
+    State reached = envelope.heard() ? State.UP : State.INIT;
+    if (state != State.UP && state != reached) {
+      state = reached;
+      sendHeartbeat();
+      if (state == State.UP) {
+        listener.onUp(peer, session);
+      }
+    }
+    if (state == State.UP && envelope.hasLetter()) {
+      received++;
+      listener.onLetter(peer, envelope.letter());
+    }
+  }
+
+  /** Ends the session for good, without telling the peer. */
+  void close(String reason) {
+    moveTo(session + 1, reason);
+  }
+
+  /** Ends the session, and offers the peer the next one. */
+  private void endSession(String reason) {
+    moveTo(session + 1, reason);
+    sendHeartbeat();
+  }
+
+  private void moveTo(long next, String reason) {
+    boolean wasUp = state == State.UP;
+    state = State.DOWN;
+    session = next;
+    sent = 0;
+    received = 0;
+    if (wasUp) {
+      listener.onDown(peer, reason);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.cusinart.core.actors;
+
+import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.actors.ActorEnvelope.Letter;
+import io.cusinart.core.services.KernelServices;
+import io.cusinart.core.services.MembershipView;
+import io.cusinart.core.services.PeerClient;
+import io.cusinart.core.services.PeerHandler;
+import io.cusinart.core.services.PeerId;
+import io.cusinart.core.services.PeerProtocol;
+import io.cusinart.core.services.RecordCodec;
+import io.cusinart.core.services.Registration;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** Keeps a link to each other worker, and drives it by the network and a timer. Thread-safe. */
+final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
+
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final int HEADER_BYTES = 1_024;
+  private static final RecordCodec<ActorEnvelope> CODEC =
+      RecordCodec.of(ActorEnvelope.class).withoutRoundTripCheck();
+
+  private final KernelServices node;
+  private final ActorLink.Listener listener;
+  private final Consumer<PeerId> onRejoined;
+  private final Map<PeerId, ActorLink> links = new LinkedHashMap<>();
+  private PeerId self;
+  private boolean closed;
+
+  /**
+   * Creates links that are not started yet.
+   *
+   * @param onRejoined called with each incarnation of this node after {@code self}
+   */
+  ActorLinks(
+      KernelServices node, PeerId self, ActorLink.Listener listener, Consumer<PeerId> onRejoined) {
+    this.node = node;
+    this.self = self;
+    this.listener = listener;
+    this.onRejoined = onRejoined;
+  }
+
+  /** Takes part in the protocol of an actor until the registration is closed. */
+  Registration start(String actor, long maxQueuedBytes) {
+    var limits =
+        new PeerProtocol.Limits(TICK, 1, ActorCodec.MAX_BYTES + HEADER_BYTES, maxQueuedBytes);
+    PeerClient<ActorEnvelope, ActorEnvelope> client =
+        node.peers().register(new PeerProtocol<>("actor-" + actor, CODEC, CODEC, limits), this);
+    Registration members = node.membership().onChange(view -> onMembership(view, client));
+    var _ = node.scheduler().after(TICK, this::onTick);
+    return () -> {
+      close();
+      members.close();
+      client.close();
+    };
+  }
+
+  private synchronized void close() {
+    closed = true;
+    links.clear();
+  }
+
+  private synchronized void onMembership(MembershipView view, PeerClient<ActorEnvelope, ?> client) {
+    boolean rejoined = !view.self().equals(self);
+    List<PeerId> members = view.joined() && !closed ? view.others() : List.of();
+    for (PeerId peer : List.copyOf(links.keySet())) {
+      if (rejoined || !members.contains(peer)) {
+        Objects.requireNonNull(links.remove(peer)).close("it or this node has left the cluster");
+      }
+    }
+    if (rejoined) {
+      self = view.self();
+      onRejoined.accept(self);
+    }
+    for (PeerId peer : members) {
+      if (!links.containsKey(peer)) {
+        var link = new ActorLink(peer, envelope -> client.send(peer, envelope), listener);
+        links.put(peer, link);
+        link.sendHeartbeat();
+      }
+    }
+  }
+
+  private synchronized void onTick() {
+    if (!closed) {
+      var _ = node.scheduler().after(TICK, this::onTick);
+      links.values().forEach(ActorLink::onTick);
+    }
+  }
+
+  /**
+   * Sends a letter, or returns false if its session has ended.
+   *
+   * @param from the incarnation of this node in which the session has come up
+   */
+  synchronized boolean send(PeerId from, PeerId to, long session, Letter letter) {
+    ActorLink link = links.get(to);
+    return link != null && from.equals(self) && link.send(session, letter);
+  }
+
+  @Override
+  public synchronized void onConnected(PeerId to) {
+    ActorLink link = links.get(to);
+    if (link != null) {
+      link.sendHeartbeat();
+    }
+  }
+
+  @Override
+  public synchronized void onMessages(PeerId from, List<ActorEnvelope> envelopes) {
+    ActorLink link = links.get(from);
+    if (link != null) {
+      envelopes.forEach(link::onEnvelope);
+    }
+  }
+
+  @Override
+  public CompletionStage<ActorEnvelope> onRequest(PeerId from, ActorEnvelope request) {
+    throw new RuntimeFailure.Invalid("the protocol of an actor has no calls");
+  }
+}

@@ -1,0 +1,177 @@
+package io.cusinart.core.actors;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.cusinart.api.Stages;
+import io.cusinart.core.services.Registration;
+import io.cusinart.core.services.Scheduler;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A {@link LineConnection} whose output is written by a virtual thread while there is some. */
+final class LineSocket implements LineConnection {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LineSocket.class);
+  private static final int MAX_LINE_BYTES = 64 << 10;
+  private static final int MAX_BACKLOG = 4 << 20;
+
+  /** The backlog from which no input is read, so that a client's own requests cannot overrun it. */
+  private static final int PAUSING_BACKLOG = MAX_BACKLOG / 4;
+
+  /** The cost of a queued line beyond its characters. */
+  private static final int LINE_OVERHEAD = 16;
+
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+  private final Socket socket;
+  private final Scheduler scheduler;
+  private final InputStream in;
+  private final OutputStream out;
+  private volatile boolean closed;
+
+  // The following fields are guarded by this object's monitor.
+  private final Queue<String> queue = new ArrayDeque<>();
+  private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
+  private long backlog;
+
+  LineSocket(Socket socket, Scheduler scheduler) throws IOException {
+    this.socket = socket;
+    this.scheduler = scheduler;
+    this.in = new BufferedInputStream(socket.getInputStream());
+    this.out = new BufferedOutputStream(socket.getOutputStream());
+    socket.setTcpNoDelay(true);
+    socket.setKeepAlive(true);
+  }
+
+  @Override
+  public @Nullable String readLine() {
+    while (true) {
+      var _ = Stages.join(whenCaughtUp());
+      try {
+        byte[] line = readBytes();
+        if (line == null || closed) {
+          return null;
+        }
+        if (line.length <= MAX_LINE_BYTES) {
+          return decode(line);
+        }
+        send("ERROR a line of more than %s bytes was ignored; split it".formatted(MAX_LINE_BYTES));
+      } catch (CharacterCodingException _) {
+        send("ERROR a line that is not UTF-8 was ignored; convert it, for example with iconv");
+      } catch (IOException _) {
+        return null;
+      }
+    }
+  }
+
+  private synchronized CompletionStage<Boolean> whenCaughtUp() {
+    return backlog > PAUSING_BACKLOG ? written : CompletableFuture.completedFuture(true);
+  }
+
+  /** Reads a line, and keeps at most one byte more than the limit. */
+  private byte @Nullable [] readBytes() throws IOException {
+    var line = new ByteArrayOutputStream();
+    int next = in.read();
+    for (; next >= 0 && next != '\n'; next = in.read()) {
+      if (line.size() <= MAX_LINE_BYTES) {
+        line.write(next);
+      }
+    }
+    return next < 0 && line.size() == 0 ? null : line.toByteArray();
+  }
+
+  /** Decodes a line without a byte order mark and a carriage return. */
+  private static String decode(byte[] line) throws CharacterCodingException {
+    String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(line)).toString();
+    return text.substring(
+        text.startsWith("\uFEFF") ? 1 : 0, text.length() - (text.endsWith("\r") ? 1 : 0));
+  }
+
+  @Override
+  public synchronized void send(String line) {
+    if (closed) {
+      return;
+    }
+    if (backlog > MAX_BACKLOG) {
+      LOG.info(
+          "The client [{}] reads too slowly, and is disconnected", socket.getRemoteSocketAddress());
+      disconnect();
+      return;
+    }
+    backlog += line.length() + LINE_OVERHEAD;
+    queue.add(line);
+    if (written.isDone()) {
+      written = new CompletableFuture<>();
+      scheduler.execute(this::writeQueued);
+    }
+  }
+
+  private void writeQueued() {
+    do {
+      try {
+        for (String line = poll(); line != null; line = poll()) {
+          out.write(line.getBytes(UTF_8));
+          out.write('\n');
+        }
+        out.flush();
+      } catch (IOException _) {
+        // The client has gone, but the lines that it has sent can still be read.
+        discardQueued();
+      }
+    } while (!finishWriting());
+  }
+
+  private synchronized @Nullable String poll() {
+    String line = queue.poll();
+    backlog -= line == null ? 0 : line.length() + LINE_OVERHEAD;
+    return line;
+  }
+
+  private synchronized void discardQueued() {
+    queue.clear();
+    backlog = 0;
+  }
+
+  private synchronized boolean finishWriting() {
+    return queue.isEmpty() && written.complete(true);
+  }
+
+  @Override
+  public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    try {
+      socket.shutdownInput();
+    } catch (IOException _) {
+      // The connection is already broken, which also ends the input.
+    }
+    Registration deadline = scheduler.after(CLOSE_TIMEOUT, this::disconnect);
+    var _ = written.thenRun(this::disconnect).thenRun(deadline::close);
+  }
+
+  private void disconnect() {
+    closed = true;
+    try {
+      socket.close();
+    } catch (IOException failed) {
+      LOG.debug("The socket of a client cannot be closed", failed);
+    }
+  }
+}
