@@ -3,6 +3,7 @@ package io.cusinart.cli.hosts;
 import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
+import io.cusinart.cli.submit.SourceLibrary;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.configuration.SettingsFile;
 import io.cusinart.core.internal.client.ClusterProfile;
@@ -71,7 +72,7 @@ public record UpOnHosts(
     List<SshHost> wanted = before.mergedWith(listed);
     HostedOptions options =
         before.options().withJvm(jvm).withLibraries(pathsOf(lib)).withPaths(given);
-    List<Path> libraries = load(options.libraries());
+    List<Path> libraries = load(options.libraries(), command);
     var settings =
         new HostedSettings(withSettings(options, command.findOption("--config").getValue()));
     Release release = Release.ofThisProcess(libraries);
@@ -122,10 +123,11 @@ public record UpOnHosts(
   }
 
   /** Loads the user's jars, whose plugins check their settings, and returns all that they need. */
-  private static List<Path> load(List<String> libraries) {
+  private static List<Path> load(List<String> libraries, CommandSpec command) {
     LibOption all =
         CommandLine.populateCommand(
             new LibOption(), libraries.stream().map(jar -> "--lib=" + jar).toArray(String[]::new));
+    all.compileSources(new SourceLibrary(command), Optional.empty());
     all.useCopies(Optional.empty());
     all.load();
     return pathsOf(all).stream().map(Path::of).toList();

@@ -4,6 +4,7 @@ import io.cusinart.cli.options.ConfigOption;
 import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
 import io.cusinart.cli.options.TlsOption;
+import io.cusinart.cli.submit.SourceLibrary;
 import io.cusinart.core.internal.seeds.SeedResolver;
 import io.cusinart.core.joining.FormerMemberSeeds;
 import io.cusinart.core.services.PluginOptions;
@@ -16,7 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that {@code node} and its presets {@code kvs-server} and {@code chat} share. */
 final class NodeOptions {
@@ -60,9 +63,12 @@ final class NodeOptions {
   @Mixin private TlsOption tls = new TlsOption();
   @Mixin private LibOption lib = new LibOption();
 
+  @Spec private CommandSpec spec;
+
   /** Prepares this process to run a node. Must be called first, since jars may add settings. */
   void load() {
     ParentWatch.exitWithParent();
+    lib.compileSources(new SourceLibrary(spec.commandLine().getCommandSpec()), Optional.empty());
     lib.useCopies(Optional.empty());
     lib.load();
   }

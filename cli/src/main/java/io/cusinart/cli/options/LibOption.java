@@ -11,27 +11,85 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** The option {@code --lib JAR}: jars with a user's own computations, for nodes to run. */
+/** The option {@code --lib FILE}: jars and source files with a user's code, for nodes to run. */
 public final class LibOption {
+
+  /** A compiler for source files. */
+  public interface Compiler {
+
+    /** Writes the classes of a source file to a jar in an empty directory. */
+    void compile(Path source, List<Path> libraries, Path jar) throws IOException;
+  }
 
   @Option(
       names = "--lib",
-      paramLabel = "JAR",
-      description = "A jar with your own computations; may be repeated.")
+      paramLabel = "FILE",
+      description =
+          "A jar or a .java file with your own actors, plugins or computations; may be repeated.")
   private List<Path> jars = new ArrayList<>();
 
   /** Returns these options as arguments for nodes that a command starts. */
   public List<String> arguments() {
     return jars.stream()
-        .peek(LibOption::requireJar)
+        .peek(LibOption::requireJarOrSource)
         .flatMap(jar -> Stream.of("--lib", jar.toAbsolutePath().toString()))
         .toList();
+  }
+
+  /**
+   * Replaces the source files by jars. Must be called before {@link #useCopies} and {@link #load}.
+   *
+   * @param parent the directory for the jars; empty for the system's temporary directory
+   * @throws RuntimeFailure.Invalid if a file is missing or does not compile
+   */
+  public void compileSources(Compiler compiler, Optional<Path> parent) {
+    jars.forEach(LibOption::requireJarOrSource);
+    List<Path> libraries = jars.stream().filter(each -> !isSource(each)).toList();
+    var compiled = new ArrayList<Path>();
+    for (Path file : jars) {
+      try {
+        Path jar = file;
+        if (isSource(file)) {
+          jar = createDirectory(parent).resolve(file.getFileName() + ".jar");
+          compiler.compile(file, libraries, jar);
+        }
+        compiled.add(jar);
+      } catch (IOException failed) {
+        throw new UncheckedIOException("%s cannot be compiled: %s".formatted(file, failed), failed);
+      }
+    }
+    jars = compiled;
+  }
+
+  private static Path createDirectory(Optional<Path> parent) throws IOException {
+    return TemporaryDirectory.deleteOnExit(
+        parent.isPresent()
+            ? TemporaryDirectory.createIn(parent.get())
+            : TemporaryDirectory.create());
+  }
+
+  private static boolean isSource(Path file) {
+    return file.toString().toLowerCase(Locale.ROOT).endsWith(".java");
+  }
+
+  private static void requireJarOrSource(Path file) {
+    if (Files.isDirectory(file)) {
+      throw new RuntimeFailure.Invalid(
+          "--lib %s is a folder; name the .java file instead, or pack the folder with `jar cf app.jar -C %s .`"
+              .formatted(file, file));
+    }
+    if (!isSource(file)) {
+      requireJar(file);
+    } else if (!Files.isRegularFile(file)) {
+      throw new RuntimeFailure.Invalid("--lib %s: there is no such file".formatted(file));
+    }
   }
 
   /**
@@ -46,11 +104,7 @@ public final class LibOption {
       return;
     }
     try {
-      Path directory =
-          TemporaryDirectory.deleteOnExit(
-              parent.isPresent()
-                  ? TemporaryDirectory.createIn(parent.get())
-                  : TemporaryDirectory.create());
+      Path directory = createDirectory(parent);
       var copies = new ArrayList<Path>();
       for (Path jar : ClassPath.withManifestEntries(jars)) {
         if (Files.isDirectory(jar)) {

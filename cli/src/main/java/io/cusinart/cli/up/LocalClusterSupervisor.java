@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalClusterSupervisor implements AutoCloseable {
 
+  /** Begins the line in which a node says why it cannot start. */
+  private static final String FAILURE_PREFIX = "cusinart node: ";
+
   // Exit status of a shell for a command that cannot be run.
   private static final int NOT_STARTED = 127;
 
@@ -159,6 +162,9 @@ public final class LocalClusterSupervisor implements AutoCloseable {
     node.serviceIn(line).ifPresent(service -> loop.run(() -> onService(node, process, service)));
     node.endpointIn(line).ifPresent(endpoint -> loop.run(() -> onUp(node, process, endpoint)));
     node.restartReasonIn(line).ifPresent(reason -> loop.run(() -> node.planRestart(reason)));
+    if (line.startsWith(FAILURE_PREFIX)) {
+      printLine(node.name() + ": " + line.substring(FAILURE_PREFIX.length()));
+    }
     if (node.isRemovedLine(line)) {
       loop.run(() -> onRemoved(node, process));
     }

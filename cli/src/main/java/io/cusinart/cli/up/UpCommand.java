@@ -7,6 +7,7 @@ import io.cusinart.cli.options.LibOption;
 import io.cusinart.cli.options.ServiceOption;
 import io.cusinart.cli.options.SharedConfig;
 import io.cusinart.cli.options.StopDeadline;
+import io.cusinart.cli.submit.SourceLibrary;
 import io.cusinart.cli.terminal.ExitStatus;
 import io.cusinart.core.console.ConsoleServer;
 import io.cusinart.core.internal.client.ClusterFinder;
@@ -234,6 +235,7 @@ public final class UpCommand implements Callable<Integer> {
 
   private int runNodes() throws InterruptedException {
     int count = new NodeRoster(directory).namesToStart(nodes).size();
+    lib.compileSources(new SourceLibrary(spec), Optional.of(directory));
     lib.useCopies(Optional.of(directory));
     lib.load();
     HealingSettings healing = config.healing().healing();
