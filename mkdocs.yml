@@ -71,6 +71,7 @@ nav:
       - docs/guide/commit-log.md
       - docs/guide/file-store.md
       - docs/guide/chat.md
+      - docs/guide/peer-actors.md
       - docs/guide/services.md
   - Operations:
       - docs/checklist.md

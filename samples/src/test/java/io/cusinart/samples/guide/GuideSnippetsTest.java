@@ -117,7 +117,11 @@ class GuideSnippetsTest {
     List<Block> blocks = blocks("README.md", Files.readAllLines(root().resolve("README.md")));
     var program = new ArrayList<>(blocks.getFirst().code());
     // The last two lines close the try block and the main method.
-    blocks.stream().skip(1).forEach(block -> program.addAll(program.size() - 2, block.code()));
+    // The peer actor is a file of its own.
+    blocks.stream()
+        .skip(1)
+        .filter(block -> !block.above().contains("Room#"))
+        .forEach(block -> program.addAll(program.size() - 2, block.code()));
     Path source = Files.write(directory.resolve("App.java"), program);
     var errors = new ByteArrayOutputStream();
 
