@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
       ScaleBenchCommand.class,
       StateBenchCommand.class,
       CrawlerBenchCommand.class,
+      ActorsBenchCommand.class,
       ReplicaCommand.class,
       JournalCommand.class,
       FilesBenchCommand.class,
