@@ -163,7 +163,10 @@ final class TreeReader {
     @Nullable Object[] values = new Object[shape.components().size()];
     for (int i = 0; i < values.length; i++) {
       ObjectShape.Component each = shape.components().get(i);
-      Optional<String> stored = each.names().stream().filter(rest::containsKey).findFirst();
+      Optional<String> stored =
+          rest.containsKey(each.name())
+              ? Optional.of(each.name())
+              : each.names().stream().filter(rest::containsKey).findFirst();
       if (stored.isPresent()) {
         if (unknown != null && !stored.get().equals(each.name())) {
           unknown.storedTypes().include(each.name(), unknown.storedTypes(), stored.get());

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Currency;
 import java.util.Date;
@@ -87,9 +88,13 @@ final class TypeNames {
   }
 
   private static List<Class<?>> variantsNamed(String name, Class<?> declared) {
-    return variantsOf(declared).stream()
-        .filter(each -> each.getSimpleName().equals(name) || each.getName().equals(name))
-        .toList();
+    var named = new ArrayList<Class<?>>(1);
+    for (Class<?> each : variantsOf(declared)) {
+      if (each.getSimpleName().equals(name) || each.getName().equals(name)) {
+        named.add(each);
+      }
+    }
+    return named;
   }
 
   /** Returns the class of a tag. Initializes no class. */

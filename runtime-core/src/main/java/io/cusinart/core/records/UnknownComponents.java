@@ -197,6 +197,9 @@ public final class UnknownComponents {
 
   /** Checks that each record with unknown components was either written or clearly removed. */
   void requireNoneErased() {
+    if (byPath.isEmpty()) {
+      return;
+    }
     List<Origin> lost =
         byPath.values().stream().filter(each -> !kept.contains(each.path())).toList();
     var traits = new HashSet<Object>();
