@@ -133,6 +133,9 @@ public final class LibOption {
   public void load() {
     if (!jars.isEmpty()) {
       jars.forEach(LibOption::requireJar);
+      jars.stream()
+          .flatMap(jar -> UnlistedActors.describe(jar).stream())
+          .forEach(warning -> LoggerFactory.getLogger(LibOption.class).warn("{}", warning));
       URL[] urls = jars.stream().map(LibOption::url).toArray(URL[]::new);
       Thread thread = Thread.currentThread();
       thread.setContextClassLoader(new URLClassLoader("lib", urls, thread.getContextClassLoader()));
