@@ -16,19 +16,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /** A typed remote actor: {@code PORT} answers, and {@code PORT TURNS} drives that actor. */
 final class PekkoActorMain {
 
-  private static final String SETTINGS =
-      """
-      pekko.actor {
-        provider = remote
-        serialization-bindings { "%s" = jackson-cbor }
-      }
-      pekko.remote.artery {
-        canonical { hostname = "%s", port = %s }
-        advanced.compression.manifests.advertisement-interval = 5s
-        advanced.compression.actor-refs.advertisement-interval = 5s
-      }
-      """;
-
   private final ActorLoad load = new ActorLoad();
   private Consumer<Message> partner = _ -> {};
 
@@ -53,12 +40,26 @@ final class PekkoActorMain {
         system.scheduler());
   }
 
+  private static String settingsWith(String port) {
+    return """
+    pekko.actor {
+      provider = remote
+      serialization-bindings { "%s" = jackson-cbor }
+    }
+    pekko.remote.artery {
+      canonical { hostname = "%s", port = %s }
+      advanced.compression.manifests.advertisement-interval = 5s
+      advanced.compression.actor-refs.advertisement-interval = 5s
+    }
+    """
+        .formatted(Message.class.getName(), MemberAddress.HOST, port);
+  }
+
   /** Starts the actor system. */
   public static void main(String[] args) {
     ParentWatch.exitWithParent();
     boolean drives = args.length > 1;
-    String settings =
-        SETTINGS.formatted(Message.class.getName(), MemberAddress.HOST, drives ? "0" : args[0]);
+    String settings = settingsWith(drives ? "0" : args[0]);
     var actor = new PekkoActorMain();
     ActorSystem<Message> system =
         ActorSystem.create(

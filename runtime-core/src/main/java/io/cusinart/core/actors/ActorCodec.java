@@ -1,10 +1,14 @@
 package io.cusinart.core.actors;
 
 import io.cusinart.core.records.RecordFormat;
+import java.lang.reflect.RecordComponent;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes the messages and replies of one actor. Immutable. */
+/** Encodes the messages and replies of one actor. Thread-safe. */
 final class ActorCodec<M> {
 
   static final int MAX_BYTES = 4 << 20;
@@ -15,6 +19,12 @@ final class ActorCodec<M> {
   private final RecordFormat<M> messages;
   private final RecordFormat<Reply> replies;
 
+  /**
+   * The classes of which a message has read back equal, and whether they are flat. Primitives and
+   * strings are encoded exactly, so the check, which doubles the cost, is not repeated for those.
+   */
+  private final Map<Class<?>, Boolean> flatByClass = new ConcurrentHashMap<>();
+
   /** Creates a codec that finds the classes of replies through the loader of the actor. */
   ActorCodec(Class<M> messageType, Class<?> actorType) {
     this.messages = new RecordFormat<>(messageType);
@@ -22,7 +32,21 @@ final class ActorCodec<M> {
   }
 
   byte[] encodeMessage(M message) {
-    return requireSize(messages.encode(Objects.requireNonNull(message, "message")).bytes());
+    Class<?> type = Objects.requireNonNull(message, "message").getClass();
+    if (flatByClass.getOrDefault(type, false)) {
+      return requireSize(messages.encodeUnchecked(message));
+    }
+    byte[] bytes = messages.encode(message).bytes();
+    flatByClass.computeIfAbsent(type, ActorCodec::isFlat);
+    return requireSize(bytes);
+  }
+
+  private static boolean isFlat(Class<?> type) {
+    return type.isRecord()
+        ? Stream.of(type.getRecordComponents())
+            .map(RecordComponent::getType)
+            .allMatch(each -> each.isPrimitive() || each == String.class)
+        : type == String.class;
   }
 
   M decodeMessage(byte[] bytes) {

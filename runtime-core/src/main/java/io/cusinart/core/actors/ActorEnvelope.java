@@ -1,6 +1,7 @@
 package io.cusinart.core.actors;
 
 import io.cusinart.core.internal.records.PlainMessage;
+import java.util.List;
 
 /**
  * The only message of an actor's protocol. Immutable.
@@ -8,9 +9,9 @@ import io.cusinart.core.internal.records.PlainMessage;
  * @param session the number of the session, as its sender knows it
  * @param sequence the number of letters that the sender has sent before in this session
  * @param heard whether the sender has heard the receiver in this session
- * @param letter the content; {@link Letter#HEARTBEAT} is not counted as a letter
+ * @param letters the content; a heartbeat has none
  */
-record ActorEnvelope(long session, long sequence, boolean heard, Letter letter)
+record ActorEnvelope(long session, long sequence, boolean heard, List<Letter> letters)
     implements PlainMessage {
 
   /**
@@ -24,10 +25,5 @@ record ActorEnvelope(long session, long sequence, boolean heard, Letter letter)
     static final int MESSAGE = 1;
     static final int REPLY = 2;
     static final int FAILURE = 3;
-    static final Letter HEARTBEAT = new Letter(0, 0, new byte[0]);
-  }
-
-  boolean hasLetter() {
-    return letter.kind() != Letter.HEARTBEAT.kind();
   }
 }

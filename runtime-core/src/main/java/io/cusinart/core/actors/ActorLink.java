@@ -2,6 +2,7 @@ package io.cusinart.core.actors;
 
 import io.cusinart.core.actors.ActorEnvelope.Letter;
 import io.cusinart.core.services.PeerId;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,7 @@ final class ActorLink {
   private final PeerId peer;
   private final Consumer<ActorEnvelope> network;
   private final Listener listener;
+  private final LetterBatch batch = new LetterBatch();
   private State state = State.DOWN;
   private long session;
   private long sent;
@@ -49,18 +51,34 @@ final class ActorLink {
     this.listener = listener;
   }
 
-  /** Sends a letter in a session that has come up. Returns false if that session has ended. */
-  boolean send(long inSession, Letter letter) {
+  /** Sends a letter, or keeps it for {@link #flush}. Returns false if that session has ended. */
+  boolean send(long inSession, Letter letter, long nowNanos) {
     boolean open = state == State.UP && inSession == session;
     if (open) {
-      network.accept(new ActorEnvelope(session, sent++, true, letter));
+      batch.add(letter, nowNanos);
+      if (!batch.mayWait()) {
+        flush();
+      }
     }
     return open;
   }
 
+  boolean needsFlush() {
+    return !batch.isEmpty();
+  }
+
+  void flush() {
+    if (needsFlush()) {
+      List<Letter> letters = batch.takeAll();
+      var envelope = new ActorEnvelope(session, sent, true, letters);
+      sent += letters.size();
+      network.accept(envelope);
+    }
+  }
+
   /** Sends the state of this side, which also reveals the loss of its latest letters. */
   void sendHeartbeat() {
-    network.accept(new ActorEnvelope(session, sent, state != State.DOWN, Letter.HEARTBEAT));
+    network.accept(new ActorEnvelope(session, sent, state != State.DOWN, List.of()));
   }
 
   void onTick() {
@@ -83,7 +101,7 @@ final class ActorLink {
       endSession("messages from it were lost");
     } else if (listener.hasRoom()) {
       accept(envelope);
-    } else if (envelope.hasLetter()) {
+    } else if (!envelope.letters().isEmpty()) {
       endSession("the mailbox on this node is full");
     }
   }
@@ -97,9 +115,9 @@ final class ActorLink {
         listener.onUp(peer, session);
       }
     }
-    if (state == State.UP && envelope.hasLetter()) {
-      received++;
-      listener.onLetter(peer, envelope.letter());
+    if (state == State.UP) {
+      received += envelope.letters().size();
+      envelope.letters().forEach(letter -> listener.onLetter(peer, letter));
     }
   }
 
@@ -118,6 +136,7 @@ final class ActorLink {
     boolean wasUp = state == State.UP;
     state = State.DOWN;
     session = next;
+    var _ = batch.takeAll();
     sent = 0;
     received = 0;
     if (wasUp) {

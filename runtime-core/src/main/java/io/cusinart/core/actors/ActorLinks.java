@@ -22,7 +22,8 @@ import java.util.function.Consumer;
 final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
 
   private static final Duration TICK = Duration.ofSeconds(1);
-  private static final int HEADER_BYTES = 1_024;
+  private static final Duration LINGER = Duration.ofNanos(300_000);
+  private static final int MAX_ENVELOPE_BYTES = ActorCodec.MAX_BYTES + 2 * LetterBatch.FULL_BYTES;
   private static final RecordCodec<ActorEnvelope> CODEC =
       RecordCodec.of(ActorEnvelope.class).withoutRoundTripCheck();
 
@@ -31,6 +32,7 @@ final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
   private final Consumer<PeerId> onRejoined;
   private final Map<PeerId, ActorLink> links = new LinkedHashMap<>();
   private PeerId self;
+  private boolean flushScheduled;
   private boolean closed;
 
   /**
@@ -48,8 +50,7 @@ final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
 
   /** Takes part in the protocol of an actor until the registration is closed. */
   Registration start(String actor, long maxQueuedBytes) {
-    var limits =
-        new PeerProtocol.Limits(TICK, 1, ActorCodec.MAX_BYTES + HEADER_BYTES, maxQueuedBytes);
+    var limits = new PeerProtocol.Limits(TICK, 1, MAX_ENVELOPE_BYTES, maxQueuedBytes);
     PeerClient<ActorEnvelope, ActorEnvelope> client =
         node.peers().register(new PeerProtocol<>("actor-" + actor, CODEC, CODEC, limits), this);
     Registration members = node.membership().onChange(view -> onMembership(view, client));
@@ -63,6 +64,7 @@ final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
 
   private synchronized void close() {
     closed = true;
+    flushAll();
     links.clear();
   }
 
@@ -101,7 +103,21 @@ final class ActorLinks implements PeerHandler<ActorEnvelope, ActorEnvelope> {
    */
   synchronized boolean send(PeerId from, PeerId to, long session, Letter letter) {
     ActorLink link = links.get(to);
-    return link != null && from.equals(self) && link.send(session, letter);
+    if (link == null
+        || !from.equals(self)
+        || !link.send(session, letter, node.scheduler().nanoTime())) {
+      return false;
+    }
+    if (link.needsFlush() && !flushScheduled) {
+      flushScheduled = true;
+      var _ = node.scheduler().after(LINGER, this::flushAll);
+    }
+    return true;
+  }
+
+  private synchronized void flushAll() {
+    flushScheduled = false;
+    links.values().forEach(ActorLink::flush);
   }
 
   @Override

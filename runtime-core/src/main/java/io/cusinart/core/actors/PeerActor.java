@@ -82,7 +82,8 @@ public abstract class PeerActor<M> implements NodePlugin, Executor {
 
   /**
    * Returns this actor as a peer. If its node is removed from the cluster and joins again, the
-   * actor keeps its state, but this peer goes down and a new one comes up.
+   * actor keeps its state, timers and messages to itself, but this peer goes down and a new one
+   * comes up.
    */
   public final PeerId self() {
     return cell().self();

@@ -28,6 +28,11 @@ final class PeerActorFaultsTest {
     final Map<PeerId, Numbered> received = new HashMap<>();
     private final Map<PeerId, Integer> latestRounds = new HashMap<>();
     private final List<String> violations;
+
+    /** Messages to oneself continue without a gap when the node rejoins. */
+    private Numbered sentToSelf = new Numbered(1, 0);
+
+    private int receivedFromSelf;
     private int rounds;
 
     Checker(KernelServices node, List<String> violations) {
@@ -40,6 +45,9 @@ final class PeerActorFaultsTest {
       Numbered last = Objects.requireNonNull(sent.get(peer));
       var next = new Numbered(last.round(), last.number() + 1);
       sent.put(peer, next);
+      if (peer.equals(self())) {
+        sentToSelf = next;
+      }
       tell(peer, next);
     }
 
@@ -51,7 +59,8 @@ final class PeerActorFaultsTest {
 
     @Override
     protected void onPeerUp(PeerId peer) {
-      check(sent.put(peer, new Numbered(++rounds, 0)) == null, "second up of " + peer);
+      Numbered first = peer.equals(self()) ? sentToSelf : new Numbered(++rounds, 0);
+      check(sent.put(peer, first) == null, "second up of " + peer);
       tellNext(peer);
     }
 
@@ -68,6 +77,9 @@ final class PeerActorFaultsTest {
           last == null
               ? message.number() == 1 && message.round() > latestRounds.getOrDefault(from, 0)
               : message.equals(new Numbered(last.round(), last.number() + 1));
+      if (from.equals(self())) {
+        follows = message.number() == ++receivedFromSelf;
+      }
       latestRounds.put(from, message.round());
       check(follows && sent.containsKey(from), message + " of " + from + " after " + last);
     }
@@ -86,7 +98,9 @@ final class PeerActorFaultsTest {
     var cluster = new SimulatedCluster(3, seed);
     cluster.nodes().forEach(node -> actors.put(node, new Checker(node.services(), violations)));
     for (int step = 0; step < 60; step++) {
-      actors.values().forEach(each -> each.execute(() -> each.peers().forEach(each::tellNext)));
+      for (int burst = step % 10 == 9 ? 30 : 1; burst > 0; burst--) {
+        actors.values().forEach(each -> each.execute(() -> each.peers().forEach(each::tellNext)));
+      }
       cluster.advance(Duration.ofNanos(cluster.random().nextInt(2_000_000)));
       injectFault(cluster);
       cluster.advance(Duration.ofMillis(1L << cluster.random().nextInt(14)));

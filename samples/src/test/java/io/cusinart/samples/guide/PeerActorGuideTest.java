@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The examples of the guide to peer actors. */
+@Tag("cluster")
 final class PeerActorGuideTest {
 
   // tag::actor
@@ -92,7 +93,6 @@ final class PeerActorGuideTest {
   // end::simulation
 
   @Test
-  @Tag("cluster")
   void taskReachesTheActorOfItsWorker() {
     try (var cluster = Cusinart.local(1)) {
       Cusinart node = cluster.nodes().getFirst();

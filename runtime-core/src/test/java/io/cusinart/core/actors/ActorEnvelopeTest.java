@@ -1,0 +1,30 @@
+package io.cusinart.core.actors;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cusinart.core.actors.ActorEnvelope.Letter;
+import io.cusinart.core.records.RecordFormat;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The bytes of an envelope, which nodes of all versions must understand. */
+final class ActorEnvelopeTest {
+
+  private static final String GOLDEN =
+      "bf6773657373696f6e026873657175656e636503656865617264f5676c657474657273"
+          + "81bf646b696e640167726571756573740464626f647943626869ffff";
+
+  private final RecordFormat<ActorEnvelope> format = new RecordFormat<>(ActorEnvelope.class);
+
+  @Test
+  void envelopeKeepsItsEncoding() {
+    byte[] body = new ActorCodec<>(String.class, getClass()).encodeMessage("hi");
+    var envelope = new ActorEnvelope(2, 3, true, List.of(new Letter(Letter.MESSAGE, 4, body)));
+
+    assertThat(HexFormat.of().formatHex(format.encodeUnchecked(envelope))).isEqualTo(GOLDEN);
+    assertThat(format.decode(HexFormat.of().parseHex(GOLDEN)))
+        .usingRecursiveComparison()
+        .isEqualTo(envelope);
+  }
+}
