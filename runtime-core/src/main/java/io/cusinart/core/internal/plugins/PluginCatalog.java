@@ -100,7 +100,9 @@ public final class PluginCatalog {
         cause instanceof ConfigException.Missing || inner instanceof ConfigException.Missing
             ? "define the setting in a reference.conf in its jar, or beside its source file"
             : "correct it, or leave out its --lib";
-    var failure = new RuntimeFailure.Invalid("%s (%s); %s".formatted(problem, reason, advice));
+    // The message of a missing setting lists each jar that has defaults.
+    String brief = reason.replaceFirst("merge of .*: (?=No configuration)", "");
+    var failure = new RuntimeFailure.Invalid("%s (%s); %s".formatted(problem, brief, advice));
     failure.initCause(cause);
     return failure;
   }
