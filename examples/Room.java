@@ -4,6 +4,7 @@
 import io.cusinart.core.actors.*;
 import io.cusinart.core.services.*;
 import java.util.*;
+import java.util.concurrent.CompletableFuture;
 
 // tag::room
 public class Room extends PeerActor<String> {
@@ -23,7 +24,7 @@ public class Room extends PeerActor<String> {
     for (String line = user.readLine(); line != null; line = user.readLine()) {
       tellAll(line);
     }
-    execute(() -> users.remove(user));
+    CompletableFuture.runAsync(() -> users.remove(user), this).join(); // Awaits the last echo.
   }
 
   @Override

@@ -54,7 +54,7 @@ public class Store extends PeerActor<Store.Message> {
       case Put(var key, var value, var owners, var replyTo) -> {
         Value before = values.get(key);
         boolean changed = !values.merge(key, value, NEWER).equals(before);
-        reply(replyTo, 1);
+        reply(replyTo, 1); // The sender adds up the copies.
         if (changed && !owners.equals(ownersOf(key))) {
           repair(Set.of(key)); // The sender sees other peers than this one.
         }
@@ -69,6 +69,11 @@ public class Store extends PeerActor<Store.Message> {
 
   @Override
   protected void onPeerDown(PeerId peer) {
+    for (String key : values.keySet()) {
+      if (rank(peer, key) < rank(ownersOf(key).getLast(), key)) {
+        keysToRepair.addFirst(key); // The peer was an owner, so this may be the only copy.
+      }
+    }
     repair(values.keySet());
   }
 
@@ -79,9 +84,12 @@ public class Store extends PeerActor<Store.Message> {
       String key = keysToRepair.removeFirst();
       Value value = values.get(key);
       List<PeerId> owners = ownersOf(key);
-      runningRepairs++;
-      write(key, value, owners)
-          .whenCompleteAsync((_, failure) -> onRepaired(key, value, owners, failure), this);
+      List<PeerId> others = owners.stream().filter(owner -> !owner.equals(self())).toList();
+      if (!others.isEmpty()) {
+        runningRepairs++;
+        askAll(others, replyTo -> new Put(key, value, owners, replyTo), Integer::sum)
+            .whenCompleteAsync((_, failure) -> onRepaired(key, value, owners, failure), this);
+      }
     }
   }
 
@@ -96,8 +104,12 @@ public class Store extends PeerActor<Store.Message> {
 
   /** Rendezvous hashing: when a peer comes or goes, each key keeps one of its owners. */
   private List<PeerId> ownersOf(String key) {
-    ToLongFunction<PeerId> rank = peer -> new SplittableRandom((peer + key).hashCode()).nextLong();
-    return peers().stream().sorted(Comparator.comparingLong(rank)).limit(COPIES).toList();
+    Comparator<PeerId> byRank = Comparator.comparingLong(peer -> rank(peer, key));
+    return peers().stream().sorted(byRank).limit(COPIES).toList();
+  }
+
+  private static long rank(PeerId peer, String key) {
+    return new SplittableRandom((peer.id() + key).hashCode()).nextLong();
   }
 
   /** Asks both owners, because a new one may not have its copy yet. */
@@ -105,7 +117,8 @@ public class Store extends PeerActor<Store.Message> {
     return askAll(ownersOf(key), replyTo -> new Get(key, replyTo), NEWER);
   }
 
-  private CompletionStage<Integer> write(String key, Value value, List<PeerId> owners) {
+  private CompletionStage<Integer> write(String key, Value value) {
+    List<PeerId> owners = ownersOf(key);
     return askAll(owners, replyTo -> new Put(key, value, owners, replyTo), Integer::sum);
   }
 
@@ -131,7 +144,7 @@ public class Store extends PeerActor<Store.Message> {
   /** Stores a value, and returns the number of its copies. Blocks. */
   public int set(String key, String text) {
     long version = Math.max(clock.currentTimeMillis(), await(() -> read(key)).version() + 1);
-    return await(() -> write(key, new Value(version, text), ownersOf(key)));
+    return await(() -> write(key, new Value(version, text)));
   }
 
   /** Returns the number of keys on this peer. */

@@ -188,7 +188,7 @@ final class ExampleActorsTest {
     assertThat(errorOf("--service", source)).contains("pass this file to --lib");
     assertThat(errorOf("--service", "room")).contains("META-INF/services");
     Files.writeString(source, room.replace("tellAll", "tellEverybody"));
-    assertThat(errorOf("--lib", source)).contains("Room.java:24: ", "Room.java does not compile");
+    assertThat(errorOf("--lib", source)).contains("Room.java:25: ", "Room.java does not compile");
     Files.writeString(source, room.replace("public Room", "Room"));
     assertThat(errorOf("--lib", source)).contains("with a public constructor").hasLineCount(1);
   }
