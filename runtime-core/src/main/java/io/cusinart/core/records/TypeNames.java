@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Currency;
 import java.util.Date;
@@ -29,6 +30,17 @@ final class TypeNames {
   /** The tag of an {@code Optional} that is null, since CBOR's null is the empty one. */
   static final String NULL = "null";
 
+  /**
+   * The JDK looks up the permitted subclasses anew for each call, which every message would pay.
+   */
+  private static final ClassValue<List<Class<?>>> VARIANTS =
+      new ClassValue<>() {
+        @Override
+        protected List<Class<?>> computeValue(Class<?> type) {
+          return findVariants(type);
+        }
+      };
+
   private TypeNames() {}
 
   static boolean isJdk(Class<?> type) {
@@ -53,6 +65,10 @@ final class TypeNames {
 
   /** Returns the concrete classes that a sealed type permits, directly or indirectly. */
   static List<Class<?>> variantsOf(Class<?> type) {
+    return VARIANTS.get(type);
+  }
+
+  private static List<Class<?>> findVariants(Class<?> type) {
     var variants = new LinkedHashSet<Class<?>>();
     if (type.isEnum() || !Modifier.isAbstract(type.getModifiers())) {
       variants.add(type);
@@ -72,9 +88,13 @@ final class TypeNames {
   }
 
   private static List<Class<?>> variantsNamed(String name, Class<?> declared) {
-    return variantsOf(declared).stream()
-        .filter(each -> each.getSimpleName().equals(name) || each.getName().equals(name))
-        .toList();
+    var named = new ArrayList<Class<?>>(1);
+    for (Class<?> each : variantsOf(declared)) {
+      if (each.getSimpleName().equals(name) || each.getName().equals(name)) {
+        named.add(each);
+      }
+    }
+    return named;
   }
 
   /** Returns the class of a tag. Initializes no class. */
