@@ -56,6 +56,11 @@ public final class FilesPlugin implements NodePlugin, AutoCloseable {
             FileServer.start(node, preset.orElseGet(() -> FilesSettings.from(node.config()))));
   }
 
+  @Override
+  public void provideOnClient(KernelServices client) {
+    var _ = ObjectStores.connect(client);
+  }
+
   /** Stops the store on this node. The node does that itself when it is closed. */
   @Override
   public void close() {

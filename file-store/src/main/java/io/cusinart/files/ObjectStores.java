@@ -23,7 +23,7 @@ public final class ObjectStores {
   }
 
   /** Synchronized, since a node can take part in the store's protocols only once. */
-  private static synchronized ObjectStore connect(KernelServices client) {
+  static synchronized ObjectStore connect(KernelServices client) {
     return client
         .findService(ObjectStore.class)
         .orElseGet(() -> {

@@ -11,11 +11,19 @@ public final class Bytes implements Comparable<Bytes> {
 
   private final byte[] array;
 
+  @SuppressWarnings("UnusedMethod") // The codec of tasks calls it, and then sets the field.
+  private Bytes() {
+    this(new byte[0]);
+  }
+
   private Bytes(byte[] array) {
     this.array = array;
   }
 
-  /** Returns the bytes of this array, which is not copied and must not be modified afterwards. */
+  /**
+   * Returns the bytes of this array, which is not copied. It may be modified once the call of the
+   * client that got these bytes has returned.
+   */
   public static Bytes of(byte[] array) {
     return array.length == 0 ? EMPTY : new Bytes(array);
   }

@@ -55,10 +55,11 @@ final class ClassPolicy {
       List.of("java.lang.", "java.util.", "java.time.", "java.math.", "java.net.");
 
   /**
-   * Options of the API that are classes so that they can gain values. Each holds only a record,
-   * whose constructor checks what was decoded.
+   * Values of the API that are not records. Each holds only an array of bytes, or a record whose
+   * constructor checks what was decoded.
    */
-  private static final List<String> API_VALUES = List.of("io.cusinart.files.CsvFormat");
+  private static final List<String> API_VALUES =
+      List.of("io.cusinart.files.CsvFormat", "io.cusinart.kvs.store.Bytes");
 
   /** The setting that lists the classes that a graph may contain without code shipping. */
   static final String APPLICATION_CLASSES = "cusinart.serialization.application-classes";

@@ -54,6 +54,14 @@ public interface NodePlugin {
   }
 
   /**
+   * Connects a client to the service of its workers, and {@linkplain KernelServices#provide
+   * provides} the plugin's {@linkplain #provides types} there. A client calls this when its program
+   * asks for such a type, if the plugin has a name and does not start on demand. May block; after
+   * an exception, the next request calls it again. Does nothing by default.
+   */
+  default void provideOnClient(KernelServices client) {}
+
+  /**
    * Validates the plugin's settings before a command starts any node.
    *
    * @throws IllegalArgumentException with a message that begins with the full key, such as

@@ -54,6 +54,7 @@ public final class PluginHost {
   private final CompletableFuture<Void> allStarted = new CompletableFuture<>();
   private @Nullable PluginCatalog catalog;
   private @Nullable Config config;
+  private volatile boolean client;
   private volatile boolean stopped;
 
   /**
@@ -107,6 +108,7 @@ public final class PluginHost {
    * @throws IllegalArgumentException if an enabled service does not exist
    */
   public void start(boolean worker) {
+    client = !worker;
     Config all = config();
     List<String> enabled = worker ? PluginCatalog.enabledBy(options, all) : options.services();
     starting.lock();
@@ -216,11 +218,28 @@ public final class PluginHost {
           if (registry.find(type).isEmpty()) {
             catalog().candidatesFor(type).forEach(this::startEverywhere);
           }
+          if (client && !stopped && registry.find(type).isEmpty()) {
+            provideOnClient(type);
+          }
           return type;
         };
     return starting.isHeldByCurrentThread()
         ? CompletableFuture.completedFuture(start.get())
         : runExclusively(type, start);
+  }
+
+  private void provideOnClient(Class<?> type) {
+    try {
+      catalog().atStart(catalog().names()).stream()
+          .filter(each -> each.provides().contains(type))
+          .findFirst()
+          .ifPresent(plugin -> plugin.provideOnClient(node));
+    } catch (RuntimeFailure.Unavailable notFound) {
+      // If workers are reachable, they lack the service, which is Invalid on every node.
+      throw node.membership().now().trustedOthers().isEmpty()
+          ? notFound
+          : new RuntimeFailure.Invalid(notFound.getMessage());
+    }
   }
 
   String missing(Class<?> type) {

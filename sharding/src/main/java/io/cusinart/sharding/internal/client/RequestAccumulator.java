@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue in which the calls of all callers for one shard are combined: one request is in flight,
@@ -28,12 +30,13 @@ public final class RequestAccumulator<Q, R> {
   private final Function<List<Q>, CompletionStage<List<R>>> sender;
   private final int fullBytes;
   private final long maxWaitingBytes;
+  private final @Nullable BatchCompleter completer;
   private final ArrayDeque<Call<Q, R>> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private boolean sending;
 
   /**
-   * Creates a queue.
+   * Creates a queue whose callbacks must not block.
    *
    * @param sender never throws, and ends every stage in time; it replies to the first calls, at
    *     least to one, and gets the others again
@@ -41,6 +44,19 @@ public final class RequestAccumulator<Q, R> {
    */
   public RequestAccumulator(
       Function<List<Q>, CompletionStage<List<R>>> sender, int fullBytes, long maxWaitingBytes) {
+    this(sender, fullBytes, maxWaitingBytes, null);
+  }
+
+  /**
+   * Creates a queue whose callbacks may block, if it has a completer. The sender must then end its
+   * stages on threads that may block.
+   */
+  public RequestAccumulator(
+      Function<List<Q>, CompletionStage<List<R>>> sender,
+      int fullBytes,
+      long maxWaitingBytes,
+      @Nullable BatchCompleter completer) {
+    this.completer = completer;
     this.sender = sender;
     this.fullBytes = fullBytes;
     this.maxWaitingBytes = maxWaitingBytes;
@@ -101,23 +117,45 @@ public final class RequestAccumulator<Q, R> {
 
   /** Starts the next request first, since a caller's callback may wait for it. */
   private void onReplies(List<Call<Q, R>> calls, List<R> replies) {
-    start(takeNext(calls.subList(replies.size(), calls.size())));
-    for (int i = 0; i < replies.size(); i++) {
-      calls.get(i).reply.complete(replies.get(i));
+    List<Call<Q, R>> next = takeNext(calls.subList(replies.size(), calls.size()));
+    if (next.isEmpty()) {
+      runSteps(replies.size(), i -> calls.get(i).reply.complete(replies.get(i)));
+      return;
+    }
+    // The start is a step too, because it runs the next callbacks if their reply comes at once.
+    runSteps(
+        1 + replies.size(),
+        step -> {
+          if (step == 0) {
+            start(next);
+          } else {
+            calls.get(step - 1).reply.complete(replies.get(step - 1));
+          }
+        });
+  }
+
+  private void runSteps(int count, IntConsumer step) {
+    if (completer != null && count > 1) {
+      completer.complete(count, step);
+    } else {
+      for (int i = 0; i < count; i++) {
+        step.accept(i);
+      }
     }
   }
 
   /** Fails the waiting calls too, so that none of them waits for a second timeout. */
   private void onFailure(List<Call<Q, R>> calls, Throwable failure) {
-    List<Call<Q, R>> unsent;
+    var all = new ArrayList<>(calls);
     synchronized (this) {
-      unsent = List.copyOf(waiting);
+      all.addAll(waiting);
       waiting.clear();
       waitingBytes = 0;
       sending = false;
     }
     var notSent = new RuntimeFailure.Unavailable(String.valueOf(failure.getMessage()), RETRY_AFTER);
-    calls.forEach(each -> each.reply.completeExceptionally(failure));
-    unsent.forEach(each -> each.reply.completeExceptionally(notSent));
+    runSteps(
+        all.size(),
+        i -> all.get(i).reply.completeExceptionally(i < calls.size() ? failure : notSent));
   }
 }
