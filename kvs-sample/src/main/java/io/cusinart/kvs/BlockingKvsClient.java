@@ -1,17 +1,29 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.api.Stages;
+import io.cusinart.core.execution.BodyThreads;
+import io.cusinart.core.execution.CallingBody;
 import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.KeyScan;
 import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.ScanCursor;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
-/** The calls of a {@link KvsClient} as methods that wait and throw its failures. Thread-safe. */
+/**
+ * The calls of a {@link KvsClient} as methods that wait and throw its failures. Thread-safe.
+ *
+ * <p>When a task is cancelled, its current or next call throws {@link CancellationException}, but
+ * is still carried out. Later calls work, so that the task can clean up, and so do the calls of
+ * other interrupted threads.
+ */
 public final class BlockingKvsClient {
   private final KvsClient client;
 
@@ -21,11 +33,32 @@ public final class BlockingKvsClient {
 
   /** Waits for a stage that has a deadline, and unwraps its failure. */
   static <T> T await(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException failed) {
-      throw failed.getCause() instanceof RuntimeFailure failure ? failure : failed;
+    CompletableFuture<T> reply = stage.toCompletableFuture();
+    CallingBody task = BodyThreads.caller();
+    if (task != null && isInterruptedWhileWaiting(reply) && task.takeCancellation()) {
+      throw new CancellationException(
+          "the task was cancelled while it waited for the key-value store");
     }
+    try {
+      return reply.join();
+    } catch (CompletionException failed) {
+      if (failed.getCause() instanceof RuntimeFailure) {
+        return Stages.join(reply); // Throws the failure with the caller's stack trace.
+      }
+      throw new CompletionException(failed.getCause());
+    }
+  }
+
+  /** Waits for a reply or an interrupt, whose status is kept. */
+  private static boolean isInterruptedWhileWaiting(CompletableFuture<?> reply) {
+    try {
+      var _ = reply.get();
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException _) {
+      // The caller gets the failure from the reply.
+    }
+    return Thread.currentThread().isInterrupted();
   }
 
   /** Reads a key. */

@@ -1,6 +1,10 @@
 package io.cusinart.kvs;
 
 import io.cusinart.api.RuntimeFailure;
+import io.cusinart.core.internal.client.ClientSettings;
+import io.cusinart.core.internal.client.ClusterFinder;
+import io.cusinart.core.node.Extensions;
+import io.cusinart.core.node.NodeHooks;
 import io.cusinart.core.node.RunningNode;
 import io.cusinart.core.services.KernelServices;
 import io.cusinart.core.settings.NodeSettings;
@@ -13,10 +17,7 @@ import io.cusinart.kvs.store.Operation.Lifetime;
 import io.cusinart.kvs.store.OperationResult;
 import io.cusinart.kvs.store.ScanCursor;
 import io.cusinart.kvs.store.StoreClient;
-import io.cusinart.kvs.store.StoreStateMachine;
-import io.cusinart.sharding.HashSpace;
-import io.cusinart.sharding.ShardSettings;
-import io.cusinart.sharding.replication.RaftShards;
+import io.cusinart.sharding.internal.client.PendingWrites;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,8 +25,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and changes the keys of a store. Thread-safe; only connecting and closing block.
@@ -34,26 +38,55 @@ import java.util.function.Consumer;
  * leader ({@code cusinart.kvs.patience}), and no change is made twice. Stages fail with {@link
  * RuntimeFailure.Unavailable} if nothing was changed, with {@link RuntimeFailure.Indeterminate} if
  * the change may have been made, and with {@link RuntimeFailure.Invalid} if it can never succeed.
- * They complete on virtual threads, several on one, so a callback that blocks delays others. {@link
- * #blocking()} and {@link #asMap()} are views whose methods wait.
+ * They complete on virtual threads, and their callbacks may block. {@link #blocking()} and {@link
+ * #asMap()} are views whose methods wait.
+ *
+ * <p>The arrays of keys and values may be reused when a call has returned. A read may overtake a
+ * write whose stage has not completed.
  */
 public final class KvsClient implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(KvsClient.class);
+
+  /** The default node port of {@code cusinart kvs-server}, which is used if no cluster is found. */
+  private static final ClusterFinder.Preset LOCAL_SERVER =
+      new ClusterFinder.Preset("127.0.0.1:16379", false, _ -> false);
 
   private static final Duration FULL_RETRY = Duration.ofSeconds(1);
 
   private final StoreClient store;
   private final int maxKeyBytes;
 
-  private final Runnable release;
+  /** Null for the client of a server. */
+  private final @Nullable Consumer<KvsClient> onClose;
+
+  private final PendingWrites writes = new PendingWrites();
 
   KvsClient(StoreClient store, int maxKeyBytes) {
-    this(store, maxKeyBytes, () -> {});
+    this(store, maxKeyBytes, null);
   }
 
-  private KvsClient(StoreClient store, int maxKeyBytes, Runnable release) {
+  KvsClient(StoreClient store, int maxKeyBytes, @Nullable Consumer<KvsClient> onClose) {
     this.store = store;
     this.maxKeyBytes = maxKeyBytes;
-    this.release = release;
+    this.onClose = onClose;
+  }
+
+  /**
+   * Connects to the store of the cluster that {@code Cusinart.connect()} finds, or else to a {@code
+   * kvs-server} with the default ports on this machine. Blocks until a server has answered.
+   *
+   * @throws RuntimeFailure.Unavailable if no server is reached
+   */
+  public static KvsClient connect() {
+    NodeSettings settings = NodeSettings.defaults();
+    if (settings.seeds().isEmpty()
+        && System.getProperty(ClientSettings.ADDRESSES, "").isEmpty()
+        && ClusterFinder.ofUser().find(null, null, LOCAL_SERVER)
+            instanceof ClusterFinder.Address(String server)) {
+      settings = settings.withSeeds(List.of(server));
+    }
+    return openOnOwnNode(RunningNode.connect(settings, Extensions.NONE, NodeHooks.NONE));
   }
 
   /**
@@ -74,58 +107,51 @@ public final class KvsClient implements AutoCloseable {
       throw new IllegalArgumentException(
           "a client needs the node port of a server, such as 127.0.0.1:16379");
     }
-    RunningNode node = RunningNode.connectAs(settings);
+    return openOnOwnNode(RunningNode.connectAs(settings));
+  }
+
+  private static KvsClient openOnOwnNode(RunningNode node) {
     node.finishStart(node.services()::startPlugins);
     try {
-      return open(node.services(), node::close);
+      return StoreConnection.open(node.services(), node::close);
     } catch (RuntimeException failure) {
       node.close();
       throw failure;
     }
   }
 
-  /** Connects by a client node that the program has already, and that stays open. Blocks. */
+  /**
+   * Connects by a node that the program has already, and that stays open. Each call on a client
+   * node returns a client that is closed separately; a server returns its own. Blocks.
+   */
   public static KvsClient connect(KernelServices clientNode) {
-    return open(clientNode, () -> {});
-  }
-
-  private static KvsClient open(KernelServices node, Runnable closeNode) {
-    Duration patience = KvsSettings.defaults().patience();
-    var described = StoreDescription.fetch(node, patience);
-    var settings =
-        ShardSettings.DEFAULT
-            .withSpace(new HashSpace(described.shards(), described.replicas()))
-            .withTimeout(patience);
-    var shards =
-        RaftShards.open(
-            node, KvsServer.NAME, settings, StoreStateMachine::new, StoreStateMachine.VERSION);
-    var store =
-        new StoreClient(
-            shards,
-            described.limits(),
-            node.scheduler(),
-            patience,
-            Thread::startVirtualThread,
-            StoreDescription.allowanceOn(node));
-    var closed = new AtomicBoolean();
-    return new KvsClient(
-        store,
-        described.keyBytes(),
-        () -> {
-          if (!closed.getAndSet(true)) {
-            store.close();
-            shards.close();
-            closeNode.run();
-          }
-        });
+    return clientNode
+        .findService(KvsClient.class)
+        .filter(provided -> provided.onClose == null)
+        .orElseGet(() -> StoreConnection.open(clientNode, () -> {}));
   }
 
   /**
-   * Disconnects and ends all calls and watches. Does nothing to the client of a {@link KvsServer}.
+   * Waits up to 30 s for the accepted writes, and logs how many of them have failed. Then it
+   * disconnects, and ends all other calls and watches. Does nothing to the client that a node
+   * provides as a service, or to that of a {@link KvsServer}.
    */
   @Override
   public void close() {
-    release.run();
+    if (onClose != null) {
+      onClose.accept(this);
+    }
+  }
+
+  /** Waits for the accepted writes, and then ends all calls. Idempotent. */
+  void shutDown(Duration timeout) {
+    int failed = writes.close(timeout);
+    store.close();
+    if (failed > 0) {
+      LOG.warn(
+          "[{}] writes to the key-value store have failed while the client closed, and may be lost; wait for their stages first",
+          failed);
+    }
   }
 
   /** Returns a view whose methods wait for their results. */
@@ -140,7 +166,7 @@ public final class KvsClient implements AutoCloseable {
 
   /** Reads a key. */
   public CompletionStage<Optional<KvsValue>> get(Bytes key) {
-    return run(new Operation.Get(key, true)).thenApply(KvsValue::of);
+    return run(new Operation.Get(copyOf(key), true)).thenApply(KvsValue::of);
   }
 
   /** Sets a key, which then does not expire. */
@@ -165,7 +191,7 @@ public final class KvsClient implements AutoCloseable {
   /** Sets a key if the condition holds. */
   public CompletionStage<KvsUpdate> put(
       Bytes key, Bytes value, Condition condition, Lifetime lifetime) {
-    return run(new Operation.Put(key, value, condition, lifetime, false))
+    return run(new Operation.Put(copyOf(key), copyOf(value), copyOf(condition), lifetime, false))
         .thenApply(result -> new KvsUpdate(result.done(), result.number() == 1, result.version()));
   }
 
@@ -176,18 +202,19 @@ public final class KvsClient implements AutoCloseable {
 
   /** Deletes a key if the condition holds. Returns whether it was deleted. */
   public CompletionStage<Boolean> delete(Bytes key, Condition condition) {
-    return run(new Operation.Delete(key, condition, false)).thenApply(OperationResult::done);
+    return run(new Operation.Delete(copyOf(key), copyOf(condition), false))
+        .thenApply(OperationResult::done);
   }
 
   /** Adds to an integer in decimal digits and returns the sum. An absent key counts as 0. */
   public CompletionStage<Long> increment(Bytes key, long delta) {
-    return run(new Operation.Increment(key, delta)).thenApply(OperationResult::number);
+    return run(new Operation.Increment(copyOf(key), delta)).thenApply(OperationResult::number);
   }
 
   /** Lets a key expire after this time. Returns whether it is there. */
   public CompletionStage<Boolean> expire(Bytes key, Duration timeToLive) {
     var lifetime = Lifetime.ofMillis(timeToLive.toMillis());
-    return run(new Operation.Expire(key, lifetime, DeadlineChange.ANY, false))
+    return run(new Operation.Expire(copyOf(key), lifetime, DeadlineChange.ANY, false))
         .thenApply(OperationResult::done);
   }
 
@@ -201,7 +228,7 @@ public final class KvsClient implements AutoCloseable {
    * RuntimeFailure.Indeterminate}, because others may have been cleared.
    */
   public CompletionStage<Long> clear() {
-    return sum(new Operation.Clear())
+    return write(() -> sum(new Operation.Clear()))
         .exceptionallyCompose(thrown -> {
           Throwable cause = StoreClient.causeOf(thrown);
           return CompletableFuture.failedStage(
@@ -241,7 +268,7 @@ public final class KvsClient implements AutoCloseable {
    */
   public CompletionStage<Optional<KvsValue>> awaitChange(
       Bytes key, long version, Duration timeout) {
-    return awaitChange(key, version, timeout, store.scheduler().nanoTime());
+    return awaitChange(copyOf(key), version, timeout, store.scheduler().nanoTime());
   }
 
   private CompletionStage<Optional<KvsValue>> awaitChange(
@@ -271,7 +298,17 @@ public final class KvsClient implements AutoCloseable {
    * while the key is absent. The watch outlasts changes of the leader. The listener may block.
    */
   public KvsWatch watch(Bytes key, Consumer<Optional<KvsValue>> listener) {
-    return KvsWatch.start(this, key, listener);
+    return KvsWatch.start(this, copyOf(key), listener);
+  }
+
+  private static Bytes copyOf(Bytes bytes) {
+    return Bytes.of(bytes.array().clone());
+  }
+
+  private static Condition copyOf(Condition condition) {
+    return condition.value().length() == 0
+        ? condition
+        : new Condition(condition.kind(), copyOf(condition.value()), condition.version());
   }
 
   /** Reads the text of a cursor. */
@@ -309,6 +346,26 @@ public final class KvsClient implements AutoCloseable {
               "value of %d bytes exceeds the limit of %d bytes (cusinart.kvs.max-value)"
                   .formatted(put.value().length(), store.limits().valueBytes())));
     }
+    return operation instanceof Operation.Get || operation instanceof Operation.Changes
+        ? sendAndCheck(operation)
+        : write(() -> sendAndCheck(operation));
+  }
+
+  /** Starts a write for which closing waits. */
+  private <T> CompletionStage<T> write(Supplier<CompletionStage<T>> start) {
+    if (!writes.tryBegin()) {
+      return CompletableFuture.failedStage(
+          new RuntimeFailure.Invalid("the client of the store is closed"));
+    }
+    try {
+      return start.get().whenComplete((_, failure) -> writes.end(failure == null));
+    } catch (RuntimeException refused) {
+      writes.end(false);
+      throw refused;
+    }
+  }
+
+  private CompletionStage<OperationResult> sendAndCheck(Operation.OnKey operation) {
     return store
         .send(store.shardOf(operation.key()), operation)
         .thenApply(result -> {

@@ -9,25 +9,41 @@ import io.cusinart.kvs.store.Operation;
 import io.cusinart.kvs.store.Operation.Condition;
 import io.cusinart.kvs.store.Operation.Lifetime;
 import io.cusinart.kvs.store.ScanCursor;
+import java.util.AbstractCollection;
 import java.util.AbstractMap;
-import java.util.AbstractSet;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The store as a map of texts. Thread-safe; all methods block, and throw a {@link RuntimeFailure}.
  *
- * <p>Changes of one key are atomic, those by {@code merge} and {@code compute} too. Iterators read
- * the store in parts while it changes.
+ * <p>Changes of one key are atomic, those by {@code merge} and {@code compute} too. Iterators and
+ * streams read the store in parts while it changes, and their entries are immutable. In a cancelled
+ * task, the methods end as those of {@link BlockingKvsClient} do.
  */
 public final class KvsMap extends AbstractMap<String, String>
     implements ConcurrentMap<String, String> {
+
+  /** The number of calls that are sent together. All threads share the client's limited queues. */
+  private static final int BATCH_CALLS = 256;
+
+  private static final int BATCH_BYTES = 1 << 20;
 
   private final KvsClient client;
 
@@ -68,6 +84,34 @@ public final class KvsMap extends AbstractMap<String, String>
   @Override
   public @Nullable String put(String key, String value) {
     return putIf(Condition.NONE, key, value, Lifetime.UNLIMITED);
+  }
+
+  /** Sets keys in batches, in any order and not atomically. After a failure, some may be set. */
+  @Override
+  public void putAll(Map<? extends String, ? extends String> entries) {
+    var remaining = entries.entrySet().iterator();
+    while (remaining.hasNext()) {
+      putBatch(remaining);
+    }
+  }
+
+  /** Sends nothing after an invalid entry, and waits for all earlier ones even then. */
+  private void putBatch(Iterator<? extends Map.Entry<? extends String, ? extends String>> entries) {
+    var sent = new ArrayList<CompletableFuture<?>>();
+    try {
+      for (long bytes = 0;
+          entries.hasNext() && sent.size() < BATCH_CALLS && bytes < BATCH_BYTES; ) {
+        var entry = entries.next();
+        Bytes value = Bytes.of(entry.getValue());
+        sent.add(client.put(Bytes.of(entry.getKey()), value).toCompletableFuture());
+        bytes += value.length();
+        if (sent.getLast().isCompletedExceptionally()) {
+          break;
+        }
+      }
+    } finally {
+      await(CompletableFuture.allOf(sent.toArray(CompletableFuture<?>[]::new)));
+    }
   }
 
   private @Nullable String putIf(Condition condition, String key, String value, Lifetime lifetime) {
@@ -136,48 +180,103 @@ public final class KvsMap extends AbstractMap<String, String>
   /** Returns a view whose iterator reads the store in parts. */
   @Override
   public Set<Map.Entry<String, String>> entrySet() {
-    return new AbstractSet<>() {
+    return new ConcurrentView<>(this) {
       @Override
       public Iterator<Map.Entry<String, String>> iterator() {
-        return new Entries();
+        return new Entries<>(entry -> entry);
+      }
+    };
+  }
+
+  @Override
+  public Set<String> keySet() {
+    // Only a view of a class of the JDK can be the input or result of a task.
+    return Collections.checkedSet(keyView(), String.class);
+  }
+
+  private Set<String> keyView() {
+    return new ConcurrentView<>(this) {
+      @Override
+      public Iterator<String> iterator() {
+        return new Entries<>(Map.Entry::getKey);
+      }
+
+      @Override
+      public boolean contains(@Nullable Object key) {
+        return containsKey(key);
+      }
+    };
+  }
+
+  @Override
+  public Collection<String> values() {
+    return Collections.checkedCollection(valueView(), String.class);
+  }
+
+  private Collection<String> valueView() {
+    return new AbstractCollection<>() {
+      @Override
+      public Iterator<String> iterator() {
+        return new Entries<>(Map.Entry::getValue);
+      }
+
+      @Override
+      public Spliterator<String> spliterator() {
+        return Spliterators.spliteratorUnknownSize(iterator(), ConcurrentView.CHARACTERISTICS);
       }
 
       @Override
       public int size() {
         return KvsMap.this.size();
       }
+
+      @Override
+      public void clear() {
+        KvsMap.this.clear();
+      }
     };
   }
 
-  private final class Entries implements Iterator<Map.Entry<String, String>> {
-
+  private final class Entries<E> implements Iterator<E> {
+    private final Function<Map.Entry<String, String>, E> element;
     private final ArrayDeque<Map.Entry<String, String>> read = new ArrayDeque<>();
     private ScanCursor cursor = ScanCursor.START;
     private boolean ended;
     private @Nullable String last;
 
+    Entries(Function<Map.Entry<String, String>, E> element) {
+      this.element = element;
+    }
+
     @Override
     public boolean hasNext() {
       while (read.isEmpty() && !ended) {
         KeyScan.Page page = await(client.scan("", cursor));
-        for (Bytes each : page.keys()) {
-          await(client.get(each))
-              .ifPresent(value -> read.add(Map.entry(each.toString(), value.text())));
-        }
+        page.keys().stream()
+            .gather(Gatherers.windowFixed(BATCH_CALLS))
+            .forEachOrdered(this::readValues);
         cursor = page.next();
         ended = cursor.isStart();
       }
       return !read.isEmpty();
     }
 
+    private void readValues(List<Bytes> keys) {
+      List<CompletionStage<Optional<KvsValue>>> values = keys.stream().map(client::get).toList();
+      for (int i = 0; i < keys.size(); i++) {
+        String key = keys.get(i).toString();
+        await(values.get(i)).ifPresent(value -> read.add(Map.entry(key, value.text())));
+      }
+    }
+
     @Override
-    public Map.Entry<String, String> next() {
+    public E next() {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
       Map.Entry<String, String> next = read.removeFirst();
       last = next.getKey();
-      return next;
+      return element.apply(next);
     }
 
     @Override

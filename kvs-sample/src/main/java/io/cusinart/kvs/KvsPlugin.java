@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * The service {@code kvs}: a {@link KvsServer} for Redis clients, which also provides its {@link
- * KvsClient} to tasks. Thread-safe.
+ * KvsClient} to tasks and programs. Thread-safe.
  */
 public final class KvsPlugin implements NodePlugin, AutoCloseable {
 
@@ -68,6 +68,11 @@ public final class KvsPlugin implements NodePlugin, AutoCloseable {
             .in(value -> value, (_, next) -> next);
     node.findService(Configurators.class)
         .ifPresent(live -> live.register(new RecordConfigurator<>("Kvs", limit, List.of(key))));
+  }
+
+  @Override
+  public void provideOnClient(KernelServices client) {
+    var _ = client.provide(KvsClient.class, StoreConnection.openShared(client));
   }
 
   /** Stops the store before its node drains, so that a restart moves no replicas. */

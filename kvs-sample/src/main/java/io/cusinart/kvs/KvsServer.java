@@ -20,6 +20,7 @@ import io.cusinart.sharding.HashSpace;
 import io.cusinart.sharding.ReplicatedShards;
 import io.cusinart.sharding.ShardSettings;
 import io.cusinart.sharding.internal.client.ClusterWallClock;
+import io.cusinart.sharding.internal.client.PendingWrites;
 import io.cusinart.sharding.replication.RaftShards;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,10 +63,12 @@ public final class KvsServer implements AutoCloseable {
     var described = StoreDescription.of(node, settings, shards.count(), durable);
     Supplier<Allowance> allowance = StoreDescription.allowanceOn(node);
     Duration patience = settings.patience();
+    var store =
+        new StoreClient(
+            shards, described.limits(), node.scheduler(), patience, Runnable::run, allowance);
     this.server =
         RespServer.start(
-            new StoreClient(
-                shards, described.limits(), node.scheduler(), patience, Runnable::run, allowance),
+            store,
             respSettings(settings),
             tlsOf(node, settings.access()),
             new TreeMap<>(
@@ -78,16 +81,8 @@ public final class KvsServer implements AutoCloseable {
                     Boolean.toString(durable))),
             node.metrics(),
             ClientPort.of(node, NAME));
-    var store =
-        new StoreClient(
-            shards,
-            described.limits(),
-            node.scheduler(),
-            patience,
-            Thread::startVirtualThread,
-            allowance);
-    this.client = new KvsClient(store, described.keyBytes());
-    registrations.add(store::close);
+    this.client = new KvsClient(store.withBlockingCallbacks(), described.keyBytes());
+    registrations.add(() -> client.shutDown(PendingWrites.NODE_CLOSE_TIMEOUT));
     registrations.add(described.publish(node));
     registrations.add(
         node.metrics()
@@ -98,6 +93,7 @@ public final class KvsServer implements AutoCloseable {
     registrations.add(node.admin().register(KvsCommands.SERVICE, new KvsCommands(client)));
     registrations.add(node.provide(KvsClient.class, client));
     registrations.add(node.beforeLeaving(this::close));
+    registrations.add(StoreConnection.closeWithNode(client, node));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.cusinart.kvs.store.Bytes;
 import io.cusinart.kvs.store.DecimalText;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.ArrayList;
@@ -79,6 +80,13 @@ final class RespDecoder extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+    if (requests == 0 && missingParts == 0 && !closing && NodeClientRefusal.appliesTo(in)) {
+      closing = true;
+      var _ =
+          context
+              .writeAndFlush(NodeClientRefusal.newFrame())
+              .addListener(ChannelFutureListener.CLOSE);
+    }
     if (closing) {
       in.skipBytes(in.readableBytes());
       return;

@@ -1,11 +1,13 @@
 package io.cusinart.kvs.store;
 
+import io.cusinart.sharding.internal.client.BatchCompleter;
 import io.cusinart.sharding.internal.client.RequestAccumulator;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of one shard in which the batches of all callers are combined: one request is under
@@ -20,11 +22,19 @@ final class BatchAccumulator {
 
   /** Creates a queue whose sender never throws, and ends every stage in time. */
   BatchAccumulator(Function<StoreBatch, CompletionStage<BatchReply>> sender) {
+    this(sender, null);
+  }
+
+  /** Creates a queue whose callbacks may block, if it has a completer. */
+  BatchAccumulator(
+      Function<StoreBatch, CompletionStage<BatchReply>> sender,
+      @Nullable BatchCompleter completer) {
     this.queue =
         new RequestAccumulator<>(
             batches -> sender.apply(join(batches)).thenApply(reply -> split(reply, batches)),
             MAX_BATCH_BYTES,
-            MAX_WAITING_BYTES);
+            MAX_WAITING_BYTES,
+            completer);
   }
 
   /** Sends a batch that is not atomic and not empty. All batches must have the same limits. */

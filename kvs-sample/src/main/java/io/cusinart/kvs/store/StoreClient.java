@@ -7,6 +7,7 @@ import io.cusinart.core.internal.memory.Allowance;
 import io.cusinart.core.internal.retries.Backoff;
 import io.cusinart.core.services.Scheduler;
 import io.cusinart.sharding.ReplicatedShards;
+import io.cusinart.sharding.internal.client.BatchCompleter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +18,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends batches to the shards of a store. Thread-safe; never blocks.
@@ -86,14 +89,30 @@ public final class StoreClient {
     this.scheduler = requireNonNull(scheduler, "scheduler");
     this.patience = requireNonNull(patience, "patience");
     this.callbacks = callbacks;
-    this.queues =
-        IntStream.range(0, shards.count())
-            .mapToObj(shard -> new Queues(newQueue(shard), newQueue(shard), newQueue(shard)))
-            .toList();
+    this.queues = newQueues(null);
   }
 
-  private BatchAccumulator newQueue(int shard) {
-    return new BatchAccumulator(batch -> sendNow(shard, batch));
+  private StoreClient(StoreClient other, BatchCompleter completer) {
+    this.allowance = other.allowance;
+    this.shards = other.shards;
+    this.limits = other.limits;
+    this.scheduler = other.scheduler;
+    this.patience = other.patience;
+    this.callbacks = Thread::startVirtualThread;
+    this.queues = newQueues(completer);
+  }
+
+  /** Returns a separate client whose stages complete on virtual threads, and may block there. */
+  public StoreClient withBlockingCallbacks() {
+    return new StoreClient(this, new BatchCompleter());
+  }
+
+  private List<Queues> newQueues(@Nullable BatchCompleter completer) {
+    IntFunction<BatchAccumulator> queue =
+        shard -> new BatchAccumulator(batch -> sendNow(shard, batch), completer);
+    return IntStream.range(0, shards.count())
+        .mapToObj(shard -> new Queues(queue.apply(shard), queue.apply(shard), queue.apply(shard)))
+        .toList();
   }
 
   /** Returns the limits for what this client adds to the store. */

@@ -55,6 +55,7 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   private @Nullable Thread thread;
   private volatile boolean cancelled;
   private volatile boolean fetching;
+  private boolean cancellationTaken;
   private long interruptedNanos;
   private long lastProgressNanos;
   private @Nullable BatchCursor cursor;
@@ -367,6 +368,13 @@ final class TaskAttempt implements Runnable, TaskContext, NestedQueue.Entry, Cal
   @Override
   public boolean cancelled() {
     return cancelled;
+  }
+
+  @Override
+  public synchronized boolean takeCancellation() {
+    boolean first = cancelled && !cancellationTaken;
+    cancellationTaken = cancelled;
+    return first;
   }
 
   @Override

@@ -258,7 +258,7 @@ public final class OperatorClient implements AutoCloseable {
 
   private String adviceOn(NegotiationFailure failure) {
     if (failure.kind() != NegotiationFailure.Kind.CONNECTION_REFUSED) {
-      return "check the address, the firewall, and that the certificate (--tls) is of that cluster";
+      return "check the address (the node's own port, not that for Redis or HTTP), the firewall, and that the certificate (--tls) is of that cluster";
     }
     return address.getAddress().isLoopbackAddress()
         ? "check that the node runs, and its address, which `cusinart up` and `cusinart node` print"

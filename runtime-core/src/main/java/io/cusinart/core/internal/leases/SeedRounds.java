@@ -163,6 +163,6 @@ final class SeedRounds {
         + (more > 0 ? " or at %s other seeds".formatted(more) : "")
         + (open.isEmpty() && failures.stream().map(Failure::reason).allMatch(NOT_LISTENING::equals)
             ? "; check that the node runs, and its address, which `cusinart up` and `cusinart node` print"
-            : "; check the address, the firewall, and that the certificate is of that cluster");
+            : "; check the address (the node's own port, not that for Redis or HTTP), the firewall, and that the certificate is of that cluster");
   }
 }

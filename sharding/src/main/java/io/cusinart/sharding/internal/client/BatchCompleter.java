@@ -32,7 +32,7 @@ public final class BatchCompleter {
   public BatchCompleter() {}
 
   /** Runs the steps from 0 to {@code count - 1}. Some may still be running when this returns. */
-  void complete(int count, IntConsumer step) {
+  public void complete(int count, IntConsumer step) {
     var batch = new Batch(count, step);
     if (add(batch)) {
       Thread.ofVirtual().name("cusinart-callback-watchdog").start(this::watch);

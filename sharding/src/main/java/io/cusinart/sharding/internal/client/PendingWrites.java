@@ -12,8 +12,8 @@ public final class PendingWrites {
 
   private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
-  // Changed only while this object is locked.
-  private volatile boolean closed;
+  // Guarded by this object.
+  private boolean closed;
   private int open;
   private int failedSinceClose;
   private boolean reported;
@@ -42,10 +42,6 @@ public final class PendingWrites {
     if (closed && open == 0) {
       drained.complete(true);
     }
-  }
-
-  public boolean isClosed() {
-    return closed;
   }
 
   /**
