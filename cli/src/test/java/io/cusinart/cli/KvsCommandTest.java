@@ -1,9 +1,11 @@
 package io.cusinart.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cusinart.core.Cusinart;
 import io.cusinart.core.LocalCluster;
+import io.cusinart.kvs.KvsClient;
 import io.cusinart.kvs.KvsMap;
 import io.cusinart.kvs.KvsServer;
 import io.cusinart.kvs.KvsSettings;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
@@ -149,6 +152,30 @@ final class KvsCommandTest extends CommandFixture {
     watch.interrupt();
     map.put("door", "gone");
     watch.join();
+  }
+
+  @Test
+  @Timeout(60)
+  void watchEndsWhenItsOutputIsClosed() {
+    var closed = new PrintWriter(new StringWriter());
+    closed.close();
+    String[] words = {"kvs", "--at", address(), "watch", "door"};
+    assertThat(Main.run(words, closed, new PrintWriter(new StringWriter()))).isZero();
+  }
+
+  @Test
+  void verbsOfRedisAreAccepted() {
+    expectOutput("created", "set", "greeting", "hello");
+    expectOutput("deleted", "del", "greeting");
+  }
+
+  @Test
+  void redisPortIsNamedAsTheCauseToCommandsAndClients() {
+    String redis = "127.0.0.1:" + server.address().getPort();
+    assertThat(run("kvs", "--at", redis, "get", "greeting")).isNotZero();
+    assertThat(err).contains("this port is for Redis clients").hasLineCount(1);
+    assertThatThrownBy(() -> KvsClient.connect(redis))
+        .hasMessageContaining("this port is for Redis clients");
   }
 
   @Test

@@ -50,6 +50,7 @@ import picocli.CommandLine.Spec;
       "  restore FILE           sets all keys of such a copy; other keys stay",
       "  shell FILE             stores the words of a text and looks up the word after another",
       "",
+      "`set` and `del` are other names for put and delete.",
       "VALUE may be - for stdin, or @FILE. `get --json` shows the version.",
       "The FILE of a backup may be a pipe, or - for stdout or stdin.",
       "Without --at and --dir, a server at " + KvsCommand.DEFAULT_NODE + " is tried first."
@@ -66,8 +67,10 @@ public final class KvsCommand implements Callable<Integer> {
   private enum Action {
     GET(1, 1),
     PUT(2, 2),
+    SET(2, 2),
     CAS(3, 3),
     DELETE(1, 1),
+    DEL(1, 1),
     SCAN(0, 1),
     WATCH(1, 1),
     BACKUP(1, 1),
@@ -139,9 +142,9 @@ public final class KvsCommand implements Callable<Integer> {
     String first = arguments.isEmpty() ? "*" : arguments.getFirst();
     switch (action) {
       case GET -> print(first, store.get(first).orElseThrow(() -> noSuchKey(first)));
-      case PUT -> put(store, first);
+      case PUT, SET -> put(store, first);
       case CAS -> compareAndSet(store, first);
-      case DELETE -> delete(store, first);
+      case DELETE, DEL -> delete(store, first);
       case SCAN -> store.scan(first, key -> println(json ? text(key) : printable(key)));
       case WATCH -> watch(store, first, access);
       case BACKUP -> backup(store, Path.of(first));
@@ -188,7 +191,7 @@ public final class KvsCommand implements Callable<Integer> {
     println("deleted");
   }
 
-  /** Prints the value and every change, forever. */
+  /** Prints the value and every change, for as long as the output is open. */
   private void watch(KvsStore store, String key, ClusterAccess access) {
     store.watch(
         key,
@@ -197,7 +200,8 @@ public final class KvsCommand implements Callable<Integer> {
             spec.commandLine()
                 .getErr()
                 .println("the watch fell behind and may have skipped changes"),
-        access::reopen);
+        access::reopen,
+        () -> spec.commandLine().getOut().checkError() || OutputPipe.isBroken());
   }
 
   private void runShell(KvsStore store, String file) {

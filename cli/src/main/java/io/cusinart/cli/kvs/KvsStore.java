@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -76,15 +77,17 @@ public final class KvsStore {
    *
    * @param onGap called if changes may have been skipped
    * @param beforeRetry called after each failed request
+   * @param unwanted ends the watch if it is true; tested at least every few seconds
    */
   public void watch(
       String key,
       Consumer<Optional<VersionedValue>> listener,
       Runnable onGap,
-      Runnable beforeRetry) {
+      Runnable beforeRetry,
+      BooleanSupplier unwanted) {
     long revision = -1;
     long version = -1;
-    while (!Thread.currentThread().isInterrupted()) {
+    while (!Thread.currentThread().isInterrupted() && !unwanted.getAsBoolean()) {
       JsonNode changes = changesAfter(key, revision, beforeRetry);
       revision = changes.path("revision").asLong(revision);
       if (changes.path("gap").asBoolean()) {
