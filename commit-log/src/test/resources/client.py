@@ -1,4 +1,5 @@
 """Uses every gRPC call on the empty log "py". Arguments: the folder of log_pb2.py, HOST:PORT."""
+import http.client
 import itertools
 import sys
 
@@ -57,6 +58,15 @@ fails(Code.INVALID_ARGUMENT, lambda: channel.unary_unary("/log.v1.Log/Produce")(
 fails(Code.UNIMPLEMENTED, lambda: channel.unary_unary("/log.v1.Log/None")(b""))
 fails(Code.RESOURCE_EXHAUSTED, lambda: produce(request(bytes(2**20 + 1))))
 fails(Code.RESOURCE_EXHAUSTED, lambda: produce(request(bytes(5 << 20))))
+
+# A consumer learns where a log begins.
+admin = http.client.HTTPConnection(sys.argv[2])
+admin.request("PUT", "/logs/late", '{"startAt":70}')
+assert admin.getresponse().status == 200
+produce(pb.ProduceRequest(log="late", record=pb.Record(value=b"a")))
+for start in (consume.future, consume_stream):
+    trailers = dict(start(pb.ConsumeRequest(log="late")).trailing_metadata())
+    assert (trailers["cusinart-first-offset"], trailers["cusinart-next-offset"]) == ("70", "71")
 
 # A stream waits for new records, and replies come in the order of the requests.
 tail = consume_stream(at(2))

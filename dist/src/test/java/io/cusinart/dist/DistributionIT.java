@@ -95,6 +95,12 @@ final class DistributionIT {
   }
 
   @Test
+  void grpcInterfaceOfTheLogIsAtThePathOfItsGuide() {
+    assertThat(installation.home().resolve("commit-log/src/main/proto/log/v1/log.proto"))
+        .isNotEmptyFile();
+  }
+
+  @Test
   void everyLibraryIsListedWithLicenseTextsThatTheArchiveContains() throws IOException {
     Path home = installation.home();
     String index = Files.readString(home.resolve("THIRD-PARTY.md"));

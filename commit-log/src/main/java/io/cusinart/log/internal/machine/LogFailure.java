@@ -8,6 +8,7 @@ import io.cusinart.log.internal.proto.StateProto.LogStatus;
 import io.cusinart.log.internal.proto.StateProto.Result;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +49,17 @@ public final class LogFailure extends RuntimeException {
 
   private final Code code;
   private final long offset;
+  private final transient @Nullable LogStatus log;
 
   private LogFailure(Code code, String message, long offset) {
+    this(code, message, offset, null);
+  }
+
+  private LogFailure(Code code, String message, long offset, @Nullable LogStatus log) {
     super(message, null, false, false);
     this.code = code;
     this.offset = offset;
+    this.log = log;
   }
 
   /** Creates the failure of a read outside a log. */
@@ -65,7 +72,8 @@ public final class LogFailure extends RuntimeException {
         Code.OUT_OF_RANGE,
         "offset not found: %s is out of range; [%s] %s"
             .formatted(Long.toUnsignedString(offset), log.getName(), range),
-        offset);
+        offset,
+        log);
   }
 
   /** Creates the failure of a request whose sequence belongs to the records at this offset. */
@@ -138,6 +146,11 @@ public final class LogFailure extends RuntimeException {
   /** Returns the offset that was out of range. */
   public long offset() {
     return offset;
+  }
+
+  /** Returns the log whose range does not include the {@link #offset}. */
+  public Optional<LogStatus> log() {
+    return Optional.ofNullable(log);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.cusinart.log.internal.client.AppendRequest;
 import io.cusinart.log.internal.machine.LogFailure;
 import io.cusinart.log.internal.machine.LogFailure.Code;
 import io.cusinart.log.internal.proto.StandardProto.ErrorStatus;
+import io.cusinart.log.internal.proto.StateProto.LogStatus;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.common.GrpcMessage;
 import io.vertx.grpc.common.GrpcStatus;
@@ -336,11 +337,17 @@ final class GrpcCall {
     if (failure.code() == Code.OUT_OF_RANGE) {
       message = "offset out of range: " + Long.toUnsignedString(failure.offset());
       response.trailers().set("grpc-status-details-bin", detailsOf(failure, message));
+      failure.log().ifPresent(this::setRangeTrailers);
     } else if (failure.code() == Code.UNAVAILABLE) {
       response.trailers().set(APPENDED_TRAILER, "none");
     }
     response.status(GrpcStatus.valueOf(failure.code().grpc)).statusMessage(message);
     end();
+  }
+
+  private void setRangeTrailers(LogStatus log) {
+    response.trailers().set("cusinart-first-offset", Long.toString(log.getFirst()));
+    response.trailers().set("cusinart-next-offset", Long.toString(log.getNext()));
   }
 
   private static String detailsOf(LogFailure failure, String message) {
